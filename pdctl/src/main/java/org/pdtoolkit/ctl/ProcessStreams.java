@@ -45,7 +45,7 @@ final class ProcessStreams {
                         new BufferedOutputStream(new FileOutputStream(FileDescriptor.err), 1024),
                         System.getenv(),
                         tty);
-        console.measureThrough(() -> askTerminal(console));
+        console.setSizeProbe(() -> queryTerminalSize(console));
         return console;
     }
 
@@ -109,7 +109,7 @@ final class ProcessStreams {
      * Updates the terminal size by running {@code stty}. Only long-running screens call this, so
      * the cost of a subprocess is acceptable.
      */
-    private static void askTerminal(Console console) {
+    private static void queryTerminalSize(Console console) {
         if (!console.tty().out()) {
             return;
         }

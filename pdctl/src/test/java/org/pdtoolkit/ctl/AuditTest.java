@@ -49,7 +49,7 @@ class AuditTest {
     }
 
     @Test
-    void anotherRecordDoesNotStandInForOneThatIsNotThere() {
+    void missingRecordIsNotFound() {
         pd.on(AUDIT + "1&before=2001", 200, "[" + RECORD + "]");
         assertEquals(3, run("audit show 2000").exit());
         assertEquals(2, run("audit show 0").exit());

@@ -57,6 +57,6 @@ class ColourTest {
     @Test
     void aPipeGetsNone() {
         assertFalse(Cli.run("-u", pd.url(), "health", "-o", "table").out().contains(ESCAPE));
-        assertFalse(Cli.run("-u", PdServer.nobody(), "health").err().contains(ESCAPE));
+        assertFalse(Cli.run("-u", PdServer.unusedUrl(), "health").err().contains(ESCAPE));
     }
 }

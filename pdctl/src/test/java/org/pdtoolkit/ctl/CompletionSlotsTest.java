@@ -23,7 +23,7 @@ class CompletionSlotsTest {
     void tabHasAValueForNearlyEverySlot() {
         CommandSpec root = CommandTree.all();
         visit(root);
-        for (OptionSpec option : HelpPage.global(root)) {
+        for (OptionSpec option : HelpPage.globalFlags(root)) {
             visit(root, option);
         }
 
@@ -38,7 +38,7 @@ class CompletionSlotsTest {
             check(before, HelpPage.path(spec) + " " + positional.paramLabel());
             before.add("1");
         }
-        HelpPage.own(spec).forEach(option -> visit(spec, option));
+        HelpPage.ownFlags(spec).forEach(option -> visit(spec, option));
         HelpPage.children(spec).forEach(this::visit);
     }
 

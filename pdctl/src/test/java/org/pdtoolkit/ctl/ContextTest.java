@@ -141,7 +141,7 @@ class ContextTest {
     }
 
     @Test
-    void aWordOfOnesOwnHidesNoCommand() {
+    void aliasDoesNotOverrideACommand() {
         tokyo.on("GET /pd/api/v1/members", 200, Bodies.members("pd1"));
 
         assertTrue(run("", "member").out().contains("member_id"));

@@ -49,7 +49,7 @@ class DestructiveCommandsTest {
 
     @ParameterizedTest
     @CsvFileSource(resources = TABLE, delimiter = '|', useHeadersInDisplayName = true)
-    void onlyAPersonIsAsked(String command, String answer, String call) {
+    void promptsOnlyOnATerminal(String command, String answer, String call) {
         serve(call);
 
         Cli refused = typing("y", command);
@@ -81,7 +81,7 @@ class DestructiveCommandsTest {
                 "rule-bundle save --in src/test/resources/tables/rules/groups.json",
                 "rule-bundle save --partial --in src/test/resources/tables/rules/no-group.json"
             })
-    void whoLosesNothingIsNotAsked(String line) {
+    void noPromptIfNoRuleIsDeleted(String line) {
         serve("POST /pd/api/v1/config/placement-rule" + (line.contains("partial") ? PARTIAL : ""));
 
         Cli done = typing("", "config placement-rules " + line);
@@ -91,7 +91,7 @@ class DestructiveCommandsTest {
     }
 
     @Test
-    void theTableNamesThemAll() throws Exception {
+    void tableCoversAllDestructiveCommands() throws Exception {
         Set<String> asking = new TreeSet<>();
         collect(CommandTree.all(), asking);
         String table;

@@ -194,7 +194,12 @@ class DoctorTest {
 
     @Test
     void aMemberThatDoesNotAnswerIsNamed() {
-        serve(HEALTHY, "," + member("pd2", PdServer.nobody(), ""), "", store("Up", "60GiB"), NONE);
+        serve(
+                HEALTHY,
+                "," + member("pd2", PdServer.unusedUrl(), ""),
+                "",
+                store("Up", "60GiB"),
+                NONE);
 
         assertEquals(List.of("ports failed"), findings(9));
     }
@@ -211,7 +216,7 @@ class DoctorTest {
 
     /** Starts a server whose Date header is in 1999. */
     private static ServerSocket lateServer() throws IOException {
-        int port = Integer.parseInt(PdServer.nobody().replaceAll(".*:", ""));
+        int port = Integer.parseInt(PdServer.unusedUrl().replaceAll(".*:", ""));
         ServerSocket server = new ServerSocket(port, 50, InetAddress.getLoopbackAddress());
         Thread thread =
                 new Thread(

@@ -42,7 +42,7 @@ class EventsTest {
     }
 
     @Test
-    void tellsWhoLeadsAndWhichStoreIsSilent() {
+    void reportsLeaderAndStoreChanges() {
         try (PdServer pd = quiet()) {
             pd.on(API + "members", 200, Bodies.members("pd1"))
                     .on(API + "members", 200, Bodies.members("pd2"))
@@ -64,7 +64,7 @@ class EventsTest {
 
     /** On a fast cluster, most operators start and finish between two polls. */
     @Test
-    void tellsWhatBeganAndEndedBetweenTwoLooks() {
+    void reportsOperatorsThatFinishBetweenPolls() {
         try (PdServer pd = quiet()) {
             pd.on(API + "members", 200, Bodies.members("pd1"))
                     .on(API + "stores", 200, stores("Up"))
@@ -81,7 +81,7 @@ class EventsTest {
     }
 
     @Test
-    void whoFollowsSeesAtOnceHowThingsStand() throws Exception {
+    void followPrintsTheInitialState() throws Exception {
         try (PdServer pd = quiet()) {
             pd.on(API + "members", 200, Bodies.members("pd1"))
                     .on(API + "stores", 200, stores("Up"))

@@ -8,7 +8,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
-import org.pdtoolkit.ctl.cli.Words;
+import org.pdtoolkit.ctl.cli.ShellWords;
 
 /**
  * Checks that each failing command sets its exit code, prints an error and a hint to standard
@@ -52,7 +52,7 @@ class FailingCallsTest {
             pd.on(call, status, says);
         }
 
-        Cli cli = Cli.run(Words.split("-u " + pd.url() + " " + line));
+        Cli cli = Cli.run(ShellWords.split("-u " + pd.url() + " " + line));
 
         assertEquals(exit, cli.exit(), cli.err());
         assertEquals("", cli.out());

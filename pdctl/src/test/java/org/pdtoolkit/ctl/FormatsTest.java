@@ -153,7 +153,7 @@ class FormatsTest {
         "table, 'Success! done\n'",
         "raw, 'Success! done\n'",
     })
-    void aDeedHasEveryFormatToo(String format, String expected) {
+    void writeResultSupportsEveryFormat(String format, String expected) {
         pd.on("POST /pd/api/v1/store/1/weight", 200, "\"done\"");
 
         assertEquals(

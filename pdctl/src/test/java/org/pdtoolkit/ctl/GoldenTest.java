@@ -78,7 +78,7 @@ class GoldenTest {
     }
 
     private static String address(String word, PdServer pd) {
-        String nobody = PdServer.nobody();
+        String nobody = PdServer.unusedUrl();
         String result = word;
         // In the recordings with two addresses, the first member was down.
         if (word.contains(",")) {

@@ -57,9 +57,9 @@ class HelpTest {
         for (CommandSpec child : HelpPage.children(spec)) {
             assertTrue(cli.out().contains("  " + child.name()), child.name() + "\n" + cli.out());
         }
-        HelpPage.own(spec)
+        HelpPage.ownFlags(spec)
                 .forEach(option -> assertTrue(cli.out().contains("  " + HelpPage.names(option))));
-        if (HelpPage.acts(spec)) {
+        if (HelpPage.isRunnable(spec)) {
             assertTrue(parts.length == 2 && parts[1].contains(path), cli.out());
         }
     }
@@ -91,7 +91,7 @@ class HelpTest {
     }
 
     @Test
-    void aTopicSaysWhatThereIsNoRoomForOnTheFirstPage() {
+    void topicsShowTheDetails() {
         String balance = Cli.run("help", "balance").out();
         String flags = Cli.run("help", "flags").out();
 

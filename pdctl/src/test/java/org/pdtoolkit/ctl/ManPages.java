@@ -57,9 +57,9 @@ public final class ManPages {
             line(escaped(noun.usageMessage().description()[0]));
         }
         section("GLOBAL FLAGS");
-        options(HelpPage.global(root));
+        options(HelpPage.globalFlags(root));
         section("STARTUP FLAGS");
-        options(HelpPage.own(root));
+        options(HelpPage.ownFlags(root));
         section("EXIT STATUS");
         for (ExitCode code : ExitCode.values()) {
             item(bold(Integer.toString(code.number())));
@@ -94,7 +94,7 @@ public final class ManPages {
     }
 
     private void synopses(CommandSpec spec) {
-        if (HelpPage.acts(spec)) {
+        if (HelpPage.isRunnable(spec)) {
             line(escaped(HelpPage.synopsis(spec)));
             line(".br");
         }
@@ -113,7 +113,7 @@ public final class ManPages {
             item(italic(positional.paramLabel()));
             line(escaped(positional.description()[0]));
         }
-        options(HelpPage.own(spec));
+        options(HelpPage.ownFlags(spec));
         for (CommandSpec child : HelpPage.children(spec)) {
             describe(child);
         }

@@ -34,7 +34,7 @@ class MemberRemovalTest {
     }
 
     @Test
-    void whoTypesTheNameAgainRemovesTheMember() {
+    void typingTheNameConfirms() {
         pd.on(MEMBERS, 200, Bodies.members("pd3")).on(PD3, 200, REMOVED);
 
         Cli cli = typing("pd3\n", "name", "pd3");
@@ -91,7 +91,7 @@ class MemberRemovalTest {
     }
 
     @Test
-    void anUnknownNameOfAScriptIsToldWithTheNamesThereAre() {
+    void unknownNameInAScriptListsTheMembers() {
         pd.on(MEMBERS, 200, Bodies.members("pd1")).on(PD3, 404, "\"not found, pd: pd3\"\n");
 
         Cli cli = Cli.run("-u", pd.url(), "member", "delete", "name", "pd3");

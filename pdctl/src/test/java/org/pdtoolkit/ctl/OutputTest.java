@@ -76,7 +76,7 @@ class OutputTest {
     }
 
     @Test
-    void aDeedIsAnObjectInJson() {
+    void writeResultIsAJsonObject() {
         pd.on("POST /pd/api/v1/members/name/pd1", 200, "\"success\"");
 
         Cli cli = Cli.run("-u", pd.url(), "-o", "json", "member", "leader_priority", "pd1", "7");
@@ -87,7 +87,7 @@ class OutputTest {
     }
 
     @Test
-    void aChangeWhoseResultCannotBeShownIsToldAsMade() {
+    void outputFailureSaysTheWriteSucceeded() {
         pd.on("POST /pd/api/v1/members/name/pd1", 200, "\"success\"");
         String line = "-u " + pd.url() + " member leader_priority pd1 7 --jq .name.x";
 
@@ -140,7 +140,7 @@ class OutputTest {
     }
 
     @Test
-    void aReaderThatLeftEndsTheCommandQuietly() {
+    void brokenPipeEndsTheCommandQuietly() {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
 
         int exit =

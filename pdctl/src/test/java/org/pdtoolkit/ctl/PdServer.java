@@ -99,7 +99,7 @@ public final class PdServer implements AutoCloseable {
     }
 
     /** Returns a loopback URL on which nothing listens. */
-    public static String nobody() {
+    public static String unusedUrl() {
         for (int attempt = 0; attempt < 50; attempt++) {
             int port = 20_000 + PORTS.nextInt(11_000);
             try (ServerSocket probe = new ServerSocket()) {
@@ -128,7 +128,7 @@ public final class PdServer implements AutoCloseable {
     }
 
     /** Makes the server close the connection after it receives this request. */
-    PdServer breakOff(String methodAndPath) {
+    PdServer closeWithoutResponse(String methodAndPath) {
         return on(methodAndPath, -1, "");
     }
 

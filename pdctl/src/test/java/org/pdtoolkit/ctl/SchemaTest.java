@@ -44,7 +44,7 @@ class SchemaTest {
     }
 
     @Test
-    void allThatItDescribesIsPrintedSo() {
+    void outputMatchesTheSchema() {
         pd.on(API + "members", 200, Bodies.members("pd1"))
                 .on(API + "members", 200, Bodies.members("pd2").replaceFirst("\\{", "{" + LOCAL))
                 .on(API + "health", 200, "[]")
@@ -91,7 +91,7 @@ class SchemaTest {
     }
 
     @Test
-    void soIsWhereTheReplicasAre() {
+    void labelIsolationMatchesTheSchema() {
         String store = "{\"store\":{\"id\":1,\"labels\":[{\"key\":\"zone\",\"value\":\"z\"}]}}";
         pd.on(API + "stores", 200, "{\"stores\":[" + store + "]}")
                 .on(API + "regions", 200, "{\"regions\":[{\"id\":7,\"peers\":[{\"store_id\":1}]}]}")
@@ -102,7 +102,7 @@ class SchemaTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"gc-state all", "gc-state keyspace"})
-    void soIsTheGarbageCollection(String name) throws IOException {
+    void gcStateMatchesTheSchema(String name) throws IOException {
         boolean one = name.endsWith("keyspace");
         String barrier = "0a016210781805";
         String global = GrpcFrames.field(3, one ? GrpcFrames.field(1, barrier) : barrier);

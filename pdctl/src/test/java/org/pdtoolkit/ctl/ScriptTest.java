@@ -88,7 +88,8 @@ class ScriptTest {
         try (PdServer pd = PdServer.start()) {
             pd.on("GET /pd/api/v1/health", 200, "[]");
 
-            Cli cli = Cli.script("health\nhealth -u " + PdServer.nobody() + "\n", "-u", pd.url());
+            Cli cli =
+                    Cli.script("health\nhealth -u " + PdServer.unusedUrl() + "\n", "-u", pd.url());
 
             assertEquals(4, cli.exit());
             assertEquals("[]\n", cli.out());

@@ -36,7 +36,7 @@ class StartTest {
             throws IOException, InterruptedException {
         File out = directory.resolve("out").toFile();
         File err = directory.resolve("err").toFile();
-        builder.environment().put("PD_ADDR", PdServer.nobody());
+        builder.environment().put("PD_ADDR", PdServer.unusedUrl());
         Process process = builder.redirectInput(in).redirectOutput(out).redirectError(err).start();
         try {
             assertTrue(process.waitFor(300, TimeUnit.SECONDS), "pdctl hangs");
@@ -50,7 +50,7 @@ class StartTest {
     }
 
     @Test
-    void aCommandLoadsNeitherTheShellNorJsonNorOtherNouns() throws Exception {
+    void commandLoadsOnlyTheClassesItNeeds() throws Exception {
         try (PdServer pd = PdServer.start()) {
             pd.on("GET /pd/api/v1/members", 200, "{}");
 

@@ -88,7 +88,7 @@ class TopTest {
     }
 
     @Test
-    void aDiskThatFillsUpCatchesTheEye() {
+    void nearlyFullDiskIsHighlighted() {
         serveStores();
         String stores = Cli.run("-u", pd.url(), "store").out();
         pd.on(API + "stores", 200, stores.replace("25GiB", "3GiB"));
@@ -114,7 +114,7 @@ class TopTest {
 
     @Test
     @Timeout(20)
-    void noAnswerHoldsUpTheOthers() throws Exception {
+    void requestsRunInParallel() throws Exception {
         CountDownLatch gate = new CountDownLatch(1);
         serveStores(gate);
         CompletableFuture<Cli> page =

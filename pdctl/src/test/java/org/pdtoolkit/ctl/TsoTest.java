@@ -29,7 +29,7 @@ class TsoTest {
     }
 
     @Test
-    void aZoneThatIsNoneIsNamed() {
+    void unknownZoneIsRejected() {
         Cli cli = Cli.run("tso", "1", "--zone", "Mars/Olympus");
 
         assertEquals(2, cli.exit());

@@ -30,7 +30,7 @@ class TypoTest {
     }
 
     @Test
-    void nearlyEverySlipIsUnderstood() {
+    void nearlyEveryTypoGetsASuggestion() {
         visit(CommandTree.all());
 
         assertEquals(List.of(), pd.requests(), "a slip was carried out");

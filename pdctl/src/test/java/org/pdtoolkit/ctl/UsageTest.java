@@ -19,7 +19,7 @@ class UsageTest {
     @ParameterizedTest
     @CsvFileSource(resources = "/tables/usage.csv", useHeadersInDisplayName = true, delimiter = '|')
     void aWrongLineIsRefusedWithExitTwo(String line, String says, String hints) {
-        String[] words = org.pdtoolkit.ctl.cli.Words.split(line);
+        String[] words = org.pdtoolkit.ctl.cli.ShellWords.split(line);
 
         Cli cli = Cli.run(words);
 
@@ -32,7 +32,7 @@ class UsageTest {
     }
 
     @Test
-    void aWordLikeNoOtherIsToldInTwoShortLines() {
+    void unknownCommandErrorIsShort() {
         String help = "'pdctl help' lists the commands\n";
 
         assertEquals("pdctl: unknown command 'no'\nhint: " + help, Cli.run("no").err());

@@ -54,7 +54,7 @@ class WaitTest {
     }
 
     @Test
-    void readsBehindItInAScriptStillWaitForALeader() {
+    void laterReadsStillWaitForALeader() {
         pd.on("GET /pd/api/v1/store/4", 200, store("Tombstone"))
                 .on("GET /pd/api/v1/leader", 503, "no leader")
                 .on("GET /pd/api/v1/leader", 200, "{}");

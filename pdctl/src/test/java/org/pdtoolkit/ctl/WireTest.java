@@ -81,7 +81,7 @@ class WireTest {
                     HTTP/1.1 200 OK/Content-Le                           | is truncated
                     SSH-2.0-OpenSSH_9.2/                                 | is not HTTP
                     """)
-    void whatIsNoWholeAnswerIsNotTakenForOne(String answer, String says) throws Exception {
+    void incompleteResponseIsRejected(String answer, String says) throws Exception {
         Cli cli = ask(answer.replace("/", "\r\n").replace("HTTP\r\n", "HTTP/"), 1000, 0);
 
         assertEquals(4, cli.exit(), cli.err());

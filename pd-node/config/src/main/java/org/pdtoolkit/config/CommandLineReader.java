@@ -47,7 +47,7 @@ final class CommandLineReader {
             settings.add(key, text, option.longestName());
         }
         problems.addAll(unknown(result.unmatched()));
-        result.errors().forEach(error -> problems.add(plain(error.getMessage())));
+        result.errors().forEach(error -> problems.add(shortenMessage(error.getMessage())));
         return new Flags(
                 result.isUsageHelpRequested(), result.isVersionHelpRequested(), settings, problems);
     }
@@ -59,7 +59,7 @@ final class CommandLineReader {
     private static CommandLine parser(String line) {
         CommandSpec spec = CommandSpec.create().name("pd-node");
         // Declare each alias as a separate option, so that conflicting aliases can be reported.
-        for (ConfigKey<?> key : ConfigSchema.rows()) {
+        for (ConfigKey<?> key : ConfigSchema.options()) {
             List<String> names = new ArrayList<>();
             names.add("--" + key.name());
             if (key.letter() != 0) {
@@ -68,18 +68,18 @@ final class CommandLineReader {
             if (key.letter() != 0 || line.contains(key.name())) {
                 spec.addOption(option(names, key.isSwitch()).userObject(key).build());
             }
-            for (String alias : line.contains(EXPERIMENTAL) ? key.etcdSpellings() : key.aliases()) {
+            for (String alias : line.contains(EXPERIMENTAL) ? key.etcdFlagNames() : key.aliases()) {
                 if (!alias.equals(key.name()) && line.contains(alias)) {
                     spec.addOption(
                             option(List.of("--" + alias), key.isSwitch()).userObject(key).build());
                 }
             }
         }
-        for (String flag : ForeignKeys.etcdFlags()) {
+        for (String flag : UnimplementedOptions.etcdFlags()) {
             if (!line.contains(flag)) {
                 continue;
             }
-            boolean isSwitch = ForeignKeys.isEtcdSwitch(flag);
+            boolean isSwitch = UnimplementedOptions.isEtcdSwitch(flag);
             spec.addOption(option(List.of("--" + flag), isSwitch).build());
             String experimental = EXPERIMENTAL + flag;
             spec.addOption(option(List.of("--" + experimental), isSwitch).build());
@@ -129,7 +129,7 @@ final class CommandLineReader {
         return spelling.equals("help")
                 || spelling.equals("version")
                 || ConfigSchema.byFlag(spelling).isPresent()
-                || ForeignKeys.ofEtcdFlag(spelling).isPresent();
+                || UnimplementedOptions.ofEtcdFlag(spelling).isPresent();
     }
 
     private static List<String> unknown(List<String> words) {
@@ -155,7 +155,7 @@ final class CommandLineReader {
         int equals = word.indexOf('=');
         String flag = equals < 0 ? word : word.substring(0, equals);
         Set<String> known = new TreeSet<>();
-        ConfigSchema.rows()
+        ConfigSchema.options()
                 .forEach(
                         key -> {
                             known.add("--" + key.name());
@@ -170,7 +170,7 @@ final class CommandLineReader {
      * Returns the first line of picocli's message, without its placeholder for an unnamed
      * parameter.
      */
-    private static String plain(String message) {
+    private static String shortenMessage(String message) {
         return message.lines().findFirst().orElse("").replace(" (PARAM)", "");
     }
 }

@@ -82,11 +82,11 @@ public final class ConfigFile {
     }
 
     /** Returns a value as Long, BigDecimal, Boolean, String, List, Map or null. */
-    static Object plain(JsonNode value) {
-        return plain(value, VALUE_DEPTH_MAX);
+    static Object toJava(JsonNode value) {
+        return toJava(value, VALUE_DEPTH_MAX);
     }
 
-    private static Object plain(JsonNode value, int depthLeft) {
+    private static Object toJava(JsonNode value, int depthLeft) {
         if (value.isNull()) {
             return null;
         }
@@ -103,14 +103,15 @@ public final class ConfigFile {
         }
         if (value.isArray()) {
             List<Object> items = new ArrayList<>();
-            value.forEach(item -> items.add(plain(item, depthLeft - 1)));
+            value.forEach(item -> items.add(toJava(item, depthLeft - 1)));
             return items;
         }
         Map<String, Object> fields = new LinkedHashMap<>();
         value.properties()
                 .forEach(
                         field ->
-                                fields.put(field.getKey(), plain(field.getValue(), depthLeft - 1)));
+                                fields.put(
+                                        field.getKey(), toJava(field.getValue(), depthLeft - 1)));
         return fields;
     }
 

@@ -118,7 +118,7 @@ public final class ConfigKey<T> {
      * Returns the name and the aliases, each with and without the {@code experimental-} prefix.
      * etcd gives new flags this prefix and drops it in a later release.
      */
-    List<String> etcdSpellings() {
+    List<String> etcdFlagNames() {
         Set<String> spellings = new LinkedHashSet<>(aliases);
         spellings.add(name);
         for (String plain : List.copyOf(spellings)) {
@@ -170,7 +170,7 @@ public final class ConfigKey<T> {
         return new Builder<>(name, type, group);
     }
 
-    /** Builds an option; call {@link #into} last. */
+    /** Builds an option; call {@link #register} last. */
     static final class Builder<T> {
         private final String name;
         private final ConfigType<T> type;
@@ -241,7 +241,7 @@ public final class ConfigKey<T> {
         }
 
         /** Builds the option and passes it to the consumer. */
-        ConfigKey<T> into(Consumer<ConfigKey<?>> rows) {
+        ConfigKey<T> register(Consumer<ConfigKey<?>> rows) {
             ConfigKey<T> key = new ConfigKey<>(this);
             rows.accept(key);
             return key;

@@ -29,7 +29,7 @@ final class ConfigLayer extends BaseConfiguration {
     /** Returns the lowest layer, which has a value for every option. */
     static ConfigLayer defaults() {
         ConfigLayer layer = new ConfigLayer();
-        ConfigSchema.rows().forEach(option -> layer.add(option, "", "default of " + option));
+        ConfigSchema.options().forEach(option -> layer.add(option, "", "default of " + option));
         return layer;
     }
 

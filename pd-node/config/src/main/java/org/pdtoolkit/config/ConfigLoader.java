@@ -37,7 +37,7 @@ public final class ConfigLoader {
     private final ConfigSources sources;
     private final Map<ConfigKey<?>, Object> values = new LinkedHashMap<>();
     private final Set<ConfigKey<?>> given = new HashSet<>();
-    private final Set<ConfigKey<?>> broken = new HashSet<>();
+    private final Set<ConfigKey<?>> invalidOptions = new HashSet<>();
     private final List<String> problems = new ArrayList<>();
     private final List<String> unsupported = new ArrayList<>();
 
@@ -83,10 +83,10 @@ public final class ConfigLoader {
     }
 
     private LoadResult resolve(ClusterSettingsCheck check) {
-        ConfigSchema.rows().forEach(this::parse);
+        ConfigSchema.options().forEach(this::parse);
         derive();
         NodeConfig config = new NodeConfig(values, sources.clusterSettings());
-        ConfigRules rules = new ConfigRules(config, given, broken, sources::origin);
+        ConfigValidator rules = new ConfigValidator(config, given, invalidOptions, sources::origin);
         rules.check();
         problems.addAll(rules.problems());
         unsupported.addAll(rules.unsupported());
@@ -96,7 +96,7 @@ public final class ConfigLoader {
             checkClusterSettings(config, check, warnings);
         }
         if (!problems.isEmpty() || !unsupported.isEmpty()) {
-            return refusal();
+            return errorResult();
         }
         if (config.find(ConfigSchema.CONFIG_CHECK).orElse(false)) {
             // Same message as pd-server.
@@ -151,12 +151,12 @@ public final class ConfigLoader {
             given.add(option);
         }
         try {
-            demandUnit(option, value.text());
+            requireUnit(option, value.text());
             values.put(option, option.parse(value.text()));
         } catch (ConfigValueException e) {
             // Fall back to the default, so that the rules for other options can still be checked.
             parseDefault(option).ifPresent(fallback -> values.put(option, fallback));
-            broken.add(option);
+            invalidOptions.add(option);
             problems.add(sources.origin(option) + ": " + e.getMessage());
         }
     }
@@ -165,7 +165,7 @@ public final class ConfigLoader {
      * Rejects a tick or election interval without a unit if it is given under PD's name. Under
      * etcd's names a bare number means milliseconds, but a PD user who writes 10 means seconds.
      */
-    private void demandUnit(ConfigKey<?> option, String text) throws ConfigValueException {
+    private void requireUnit(ConfigKey<?> option, String text) throws ConfigValueException {
         boolean pdNamed =
                 sources.origin(option)
                         .toLowerCase(Locale.ROOT)
@@ -199,7 +199,7 @@ public final class ConfigLoader {
                 ConfigSchema.ADVERTISE_CLIENT_URLS, option -> values.get(ConfigSchema.CLIENT_URLS));
         values.computeIfAbsent(
                 ConfigSchema.ADVERTISE_PEER_URLS, option -> values.get(ConfigSchema.PEER_URLS));
-        if (ConfigRules.DISCOVERIES.stream().anyMatch(given::contains)) {
+        if (ConfigValidator.DISCOVERIES.stream().anyMatch(given::contains)) {
             return;
         }
         NodeConfig soFar = new NodeConfig(values, Map.of());
@@ -234,7 +234,7 @@ public final class ConfigLoader {
         }
     }
 
-    private LoadResult refusal() {
+    private LoadResult errorResult() {
         boolean usage = !problems.isEmpty();
         List<String> items = new ArrayList<>(problems);
         unsupported.forEach(item -> items.add(item + " is not supported yet"));

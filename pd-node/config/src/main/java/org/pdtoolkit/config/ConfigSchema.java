@@ -16,8 +16,9 @@ import org.pdtoolkit.config.ConfigKey.Group;
  *
  * <p>The definitions drive parsing, validation, {@code --help}, {@code pd-node.conf(5)}, {@code
  * pd-node(8)} and the example file. Names and defaults are pd-server's if it has the option, and
- * otherwise etcd's. etcd's names are accepted as aliases. {@link ConfigRules} checks constraints
- * between options, and {@link ForeignKeys} lists the PD and etcd options that are not implemented.
+ * otherwise etcd's. etcd's names are accepted as aliases. {@link ConfigValidator} checks
+ * constraints between options, and {@link UnimplementedOptions} lists the PD and etcd options that
+ * are not implemented.
  */
 public final class ConfigSchema {
     private static final List<ConfigKey<?>> LIST = new ArrayList<>();
@@ -33,33 +34,33 @@ public final class ConfigSchema {
                     .doc(
                             "Configuration file, in pd-server's TOML format or etcd's"
                                     + " YAML format (.yml, .yaml, .json).")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     static final ConfigKey<Boolean> CONFIG_CHECK =
             key("config-check", ConfigType.bool(), Group.MEMBER)
                     .defaults("false")
                     .notInFile()
                     .doc("Validate the configuration, print any problems, and exit.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<String> NAME =
             key("name", ConfigType.memberName(), Group.MEMBER)
                     .derived("pd-<hostname>")
                     .doc("Name of this member, unique in the cluster.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<Path> DATA_DIR =
             key("data-dir", ConfigType.path("DIR"), Group.MEMBER)
                     .derived("default.<name>")
                     .doc("Directory for this member's Raft log, state and snapshots.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<List<URI>> CLIENT_URLS =
             key("client-urls", ConfigType.listenUrls(), Group.MEMBER)
                     .alias("listen-client-urls")
                     .defaults("http://127.0.0.1:2379")
                     .doc("URLs to listen on for client traffic. gRPC and HTTP share a port.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<List<URI>> CLIENT_HTTP_URLS =
             key("listen-client-http-urls", ConfigType.listenUrls(), Group.MEMBER)
@@ -68,27 +69,27 @@ public final class ConfigSchema {
                                     + " etcd-only, client-urls then serve only gRPC, as in etcd."
                                     + " Otherwise client-urls still serve HTTP too, because PD"
                                     + " members call each other there.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<List<URI>> ADVERTISE_CLIENT_URLS =
             key("advertise-client-urls", ConfigType.urls(), Group.MEMBER)
                     .derived("<client-urls>")
                     .doc("Client URLs of this member to advertise to clients and other members.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<List<URI>> PEER_URLS =
             key("peer-urls", ConfigType.listenUrls(), Group.MEMBER)
                     .alias("listen-peer-urls")
                     .defaults("http://127.0.0.1:2380")
                     .doc("URLs to listen on for peer traffic from other members.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<List<URI>> ADVERTISE_PEER_URLS =
             key("advertise-peer-urls", ConfigType.urls(), Group.MEMBER)
                     .alias("initial-advertise-peer-urls")
                     .derived("<peer-urls>")
                     .doc("Peer URLs that the other members use to reach this member.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     // ---- Cluster
 
@@ -99,7 +100,7 @@ public final class ConfigSchema {
                             "Names and peer URLs of the initial members of a new"
                                     + " cluster. Ignored if the data directory is already"
                                     + " initialized.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<String> INITIAL_CLUSTER_STATE =
             key("initial-cluster-state", ConfigType.choice("new", "existing"), Group.CLUSTER)
@@ -108,7 +109,7 @@ public final class ConfigSchema {
                             "Use new to bootstrap a cluster, or existing to join a"
                                     + " running one. Ignored if the data directory is already"
                                     + " initialized.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<String> INITIAL_CLUSTER_TOKEN =
             key("initial-cluster-token", ConfigType.text("TOKEN"), Group.CLUSTER)
@@ -116,7 +117,7 @@ public final class ConfigSchema {
                     .doc(
                             "Token from which the cluster and member ids are derived."
                                     + " Distinguishes clusters that use the same URLs.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<List<URI>> JOIN =
             key("join", ConfigType.clientUrls(), Group.CLUSTER)
@@ -124,7 +125,7 @@ public final class ConfigSchema {
                             "Client URLs of a running cluster to join; this member adds"
                                     + " itself to that cluster. Ignored if the data directory is"
                                     + " already initialized.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<Boolean> FORCE_NEW_CLUSTER =
             key("force-new-cluster", ConfigType.bool(), Group.CLUSTER)
@@ -137,19 +138,19 @@ public final class ConfigSchema {
                                     + " force-new-cluster.done exists in the data directory. To"
                                     + " use it again, delete that file or start once without the"
                                     + " option.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<Boolean> STRICT_RECONFIG_CHECK =
             key("strict-reconfig-check", ConfigType.bool(), Group.CLUSTER)
                     .defaults("true")
                     .doc("Reject membership changes that could cause a loss of quorum.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<Long> MAX_LEARNERS =
-            key("max-learners", ConfigType.count(0, 100), Group.CLUSTER)
+            key("max-learners", ConfigType.integer(0, 100), Group.CLUSTER)
                     .defaults("1")
                     .doc("Maximum number of learners in the cluster.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<Boolean> ETCD_ONLY =
             key("etcd-only", ConfigType.bool(), Group.CLUSTER)
@@ -158,7 +159,7 @@ public final class ConfigSchema {
                             "Run as a plain etcd server: Raft and the key-value store"
                                     + " without any PD service, so only clients write to the"
                                     + " store. Must be the same on all members.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<Boolean> SYNC_STORE_CONFIG =
             key("sync-store-config", ConfigType.bool(), Group.CLUSTER)
@@ -167,7 +168,7 @@ public final class ConfigSchema {
                             "Read region sizes and bucket settings from GET /config at a"
                                     + " store's status address. If false, the leader does not"
                                     + " connect to stores for these settings.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     // ---- Discovery
 
@@ -177,7 +178,7 @@ public final class ConfigSchema {
                             "Client URLs of a running cluster through which the initial"
                                     + " members discover each other, using discovery-token."
                                     + " Ignored if the data directory is already initialized.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<String> DISCOVERY_TOKEN =
             key("discovery-token", ConfigType.text("TOKEN"), Group.DISCOVERY)
@@ -187,7 +188,7 @@ public final class ConfigSchema {
                                     + " the number of initial members to"
                                     + " /_etcd/registry/TOKEN/_config/size in the discovery"
                                     + " cluster.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<Long> DISCOVERY_DIAL_TIMEOUT =
             discoveryTime(
@@ -220,13 +221,13 @@ public final class ConfigSchema {
                     .doc(
                             "Connect without TLS to discovery endpoints given as"
                                     + " host:port. An https:// endpoint always uses TLS.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<Boolean> DISCOVERY_INSECURE_SKIP_TLS_VERIFY =
             key("discovery-insecure-skip-tls-verify", ConfigType.bool(), Group.DISCOVERY)
                     .defaults("false")
                     .doc("Do not verify the certificates of discovery endpoints. For testing only.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<Path> DISCOVERY_CACERT =
             discoveryFile(
@@ -245,7 +246,7 @@ public final class ConfigSchema {
             key("discovery-user", ConfigType.text("NAME[:PASSWORD]"), Group.DISCOVERY)
                     .secret()
                     .doc("User name for authenticating to discovery endpoints.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<String> DISCOVERY_PASSWORD =
             key("discovery-password", ConfigType.text("PASSWORD"), Group.DISCOVERY)
@@ -254,7 +255,7 @@ public final class ConfigSchema {
                             "Password for discovery-user. Prefer the environment or the"
                                     + " file, because other users of this machine can read command"
                                     + " lines.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<URI> DISCOVERY_SRV =
             key("discovery-srv", ConfigType.domain(), Group.DISCOVERY)
@@ -264,26 +265,26 @@ public final class ConfigSchema {
                                     + " members. Use dns://SERVER:PORT/DOMAIN to query a specific"
                                     + " name server. Ignored if the data directory is already"
                                     + " initialized.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<String> DISCOVERY_SRV_NAME =
             key("discovery-srv-name", ConfigType.text("NAME"), Group.DISCOVERY)
                     .doc(
                             "Suffix for the SRV service names: look up"
                                     + " _etcd-server-ssl-NAME and _etcd-server-NAME.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<URI> DISCOVERY =
             key("discovery", ConfigType.tokenUrl(), Group.DISCOVERY)
                     .doc(
                             "Token URL of a discovery service that uses etcd's v2 keys"
                                     + " API. Ignored if the data directory is already initialized.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<URI> DISCOVERY_PROXY =
             key("discovery-proxy", ConfigType.address(), Group.DISCOVERY)
                     .doc("HTTP proxy for requests to the v2 discovery service.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<String> DISCOVERY_FALLBACK =
             key("discovery-fallback", ConfigType.choice("proxy", "exit"), Group.DISCOVERY)
@@ -291,7 +292,7 @@ public final class ConfigSchema {
                     .doc(
                             "Action if v2 discovery finds that the cluster is already"
                                     + " full: run as a proxy to that cluster, or exit.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     // ---- Elections and timestamps
 
@@ -300,7 +301,7 @@ public final class ConfigSchema {
                     .alias("heartbeat-interval")
                     .defaults("100ms")
                     .doc("Raft tick interval. The Raft leader sends a heartbeat on every tick.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<Long> ELECTION_INTERVAL =
             key("election-interval", ConfigType.durationOrMillis(0, DAY_MILLIS), Group.ELECTION)
@@ -311,7 +312,7 @@ public final class ConfigSchema {
                                     + " from no leader for a random time between this value and"
                                     + " twice this value. Must be at least 5 ticks and less than"
                                     + " 50s.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<Boolean> PRE_VOTE =
             key("pre-vote", ConfigType.bool(), Group.ELECTION)
@@ -321,15 +322,15 @@ public final class ConfigSchema {
                     .doc(
                             "Enable Raft pre-vote: check that an election can be won"
                                     + " before incrementing the term.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<Long> LEASE =
-            key("lease", ConfigType.count(1, 3600), Group.ELECTION)
+            key("lease", ConfigType.integer(1, 3600), Group.ELECTION)
                     .defaults("3")
                     .doc(
                             "Lease of the PD leader in seconds. The leader renews it"
                                     + " three times per lease period.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<Long> LEADER_PRIORITY_CHECK_INTERVAL =
             key(
@@ -340,7 +341,7 @@ public final class ConfigSchema {
                     .doc(
                             "Interval at which the leader checks for a member with a"
                                     + " higher leader priority.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<Long> TSO_SAVE_INTERVAL =
             key("tso-save-interval", ConfigType.duration(100, 3_600_000), Group.ELECTION)
@@ -348,7 +349,7 @@ public final class ConfigSchema {
                     .doc(
                             "Size of the TSO window: how far ahead of the clock the"
                                     + " persisted timestamp limit is set.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     static final long TSO_UPDATE_MILLIS_MIN = 1;
     static final long TSO_UPDATE_MILLIS_MAX = 10_000;
@@ -360,7 +361,7 @@ public final class ConfigSchema {
                             Group.ELECTION)
                     .defaults("50ms")
                     .doc("Interval at which the physical part of TSO timestamps advances.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<Boolean> ENABLE_LOCAL_TSO =
             key("enable-local-tso", ConfigType.bool(), Group.ELECTION)
@@ -369,14 +370,14 @@ public final class ConfigSchema {
                             "Enable local TSO: each datacenter (zone) gets its own"
                                     + " timestamp allocator on one of its members. Must be the"
                                     + " same on all members. See pd-node/docs/LOCAL-TSO.md.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<String> ZONE =
             key("zone", ConfigType.text("NAME"), Group.ELECTION)
                     .inFile("labels.zone")
                     .defaults("")
                     .doc("Datacenter of this member, used by enable-local-tso.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     // ---- Storage and limits
 
@@ -387,34 +388,34 @@ public final class ConfigSchema {
                             "Storage backend: file, h2, or a backend on the class path"
                                     + " (PD_NODE_CLASS_PATH). A data directory can be opened only"
                                     + " by the backend that created it.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<Map<String, String>> STORAGE_OPTIONS =
             key("storage-options", ConfigType.assignments(), Group.STORAGE)
                     .defaults("")
                     .doc("Options for the storage backend. See pd-node/docs/STORAGE.md.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<Long> SNAPSHOT_COUNT =
-            key("snapshot-count", ConfigType.count(0, 1_000_000_000L), Group.STORAGE)
+            key("snapshot-count", ConfigType.integer(0, 1_000_000_000L), Group.STORAGE)
                     .defaults("10000")
                     .doc("Take a snapshot after this many applied log entries; 0 means 10000.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<Long> SNAPSHOT_CATCH_UP_ENTRIES =
-            key("snapshot-catchup-entries", ConfigType.count(0, 1_000_000_000L), Group.STORAGE)
+            key("snapshot-catchup-entries", ConfigType.integer(0, 1_000_000_000L), Group.STORAGE)
                     .alias("experimental-snapshot-catch-up-entries")
                     .defaults("5000")
                     .doc(
                             "Number of log entries to keep after a snapshot, so that"
                                     + " slow followers can catch up.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<Long> MAX_REQUEST_BYTES =
             key("max-request-bytes", ConfigType.bytes(1024, 150 * MEBIBYTE), Group.STORAGE)
                     .defaults("1572864")
                     .doc("Maximum size of a client request.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<Long> QUOTA_BACKEND_BYTES =
             key("quota-backend-bytes", ConfigType.quota(), Group.STORAGE)
@@ -424,7 +425,7 @@ public final class ConfigSchema {
                                     + " rejected. 0 means as much as fits in the heap, up to 8 GiB"
                                     + " (2 GiB with etcd-only). A negative number means as much as"
                                     + " fits in the heap.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<String> AUTO_COMPACTION_MODE =
             key("auto-compaction-mode", ConfigType.text("periodic|revision"), Group.STORAGE)
@@ -432,7 +433,7 @@ public final class ConfigSchema {
                     .doc(
                             "Whether auto-compaction-retention is a duration (periodic)"
                                     + " or a number of revisions (revision).")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<String> AUTO_COMPACTION_RETENTION =
             key("auto-compaction-retention", ConfigType.text("DURATION|N"), Group.STORAGE)
@@ -441,7 +442,7 @@ public final class ConfigSchema {
                             "Amount of history that auto-compaction keeps: a duration (a"
                                     + " bare number means hours) or a number of revisions. 0"
                                     + " disables auto-compaction.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<Long> WATCH_PROGRESS_NOTIFY_INTERVAL =
             key(
@@ -452,7 +453,7 @@ public final class ConfigSchema {
                     .doc(
                             "Interval between progress notifications to idle watches"
                                     + " that request them.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<Long> CORRUPT_CHECK_TIME =
             key("corrupt-check-time", ConfigType.duration(0, DAY_MILLIS), Group.STORAGE)
@@ -461,7 +462,7 @@ public final class ConfigSchema {
                             "Interval between corruption checks, which compare the"
                                     + " members' data. A mismatch raises the CORRUPT alarm. 0"
                                     + " disables the check.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     // ---- Security
 
@@ -474,21 +475,21 @@ public final class ConfigSchema {
                                     + " peers. If set, both must present a certificate. Renewed"
                                     + " CA, certificate and key files are reloaded without a"
                                     + " restart.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<Path> CERT =
             key("cert", ConfigType.path("FILE"), Group.SECURITY)
                     .alias("cert-file")
                     .inFile("security.cert-path")
                     .doc("PEM file with this member's certificate chain.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<Path> KEY =
             key("key", ConfigType.path("FILE"), Group.SECURITY)
                     .alias("key-file")
                     .inFile("security.key-path")
                     .doc("PEM file with this member's private key.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<Path> PEER_CACERT =
             key("peer-cacert", ConfigType.path("FILE"), Group.SECURITY)
@@ -497,7 +498,7 @@ public final class ConfigSchema {
                     .doc(
                             "PEM file with the CA certificates that verify other"
                                     + " members, if different from cacert.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<Path> PEER_CERT =
             key("peer-cert", ConfigType.path("FILE"), Group.SECURITY)
@@ -506,14 +507,14 @@ public final class ConfigSchema {
                     .doc(
                             "PEM file with the certificate chain for peer connections,"
                                     + " if different from cert.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<Path> PEER_KEY =
             key("peer-key", ConfigType.path("FILE"), Group.SECURITY)
                     .alias("peer-key-file")
                     .derived("<key>")
                     .doc("PEM file with the private key for peer-cert.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<Boolean> CLIENT_CERT_AUTH =
             key("client-cert-auth", ConfigType.bool(), Group.SECURITY)
@@ -521,7 +522,7 @@ public final class ConfigSchema {
                     .doc(
                             "If authentication is enabled, use the common name of a"
                                     + " client's certificate as its user name. Requires cacert.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     static {
         LIST.addAll(TlsKeys.ROWS);
@@ -534,30 +535,30 @@ public final class ConfigSchema {
                             "Type of authentication token: simple (kept in memory on"
                                     + " every member) or jwt (signed). The jwt options are"
                                     + " sign-method, priv-key and pub-key (PEM files), and ttl.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<Long> AUTH_TOKEN_TTL =
-            key("auth-token-ttl", ConfigType.count(1, 31_536_000), Group.SECURITY)
+            key("auth-token-ttl", ConfigType.integer(1, 31_536_000), Group.SECURITY)
                     .defaults("300")
                     .doc("Seconds after its last use until a simple token expires.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<Long> BCRYPT_COST =
             key(
                             "bcrypt-cost",
-                            ConfigType.count(Integer.MIN_VALUE, Integer.MAX_VALUE),
+                            ConfigType.integer(Integer.MIN_VALUE, Integer.MAX_VALUE),
                             Group.SECURITY)
                     .defaults("10")
                     .doc(
                             "bcrypt cost factor for password hashes, from 4 to 31. Any"
                                     + " other value means 10.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<String> CORS =
             key("cors", ConfigType.text("ORIGIN[,ORIGIN...]"), Group.SECURITY)
                     .defaults("*")
                     .doc("Origins allowed to make cross-origin (CORS) requests; * allows all.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<String> HOST_WHITELIST =
             key("host-whitelist", ConfigType.text("HOST[,HOST...]"), Group.SECURITY)
@@ -565,7 +566,7 @@ public final class ConfigSchema {
                     .doc(
                             "Host names and addresses accepted in the Host header of"
                                     + " HTTP requests without TLS; * allows all.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     // ---- Logs and metrics
 
@@ -581,14 +582,14 @@ public final class ConfigSchema {
                     .defaults("info")
                     .reloadable()
                     .doc("Minimum severity of logged messages.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<Path> LOG_FILE =
             key("log-file", ConfigType.path("FILE"), Group.LOG)
                     .inFile("log.file.filename")
                     .derived("standard error")
                     .doc("Log file. Must be outside the data directory.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<String> LOG_FORMAT =
             key("log-format", ConfigType.choice("text", "json", "console"), Group.LOG)
@@ -597,7 +598,7 @@ public final class ConfigSchema {
                     .doc(
                             "Log format: text writes key=value pairs, json writes one"
                                     + " object per line. console is an alias for text.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     static final ConfigKey<String> REDACT_INFO_LOG =
             key("redact-info-log", ConfigType.choice("false", "true", "marker"), Group.LOG)
@@ -607,28 +608,28 @@ public final class ConfigSchema {
                             "Redact user data, such as region keys, in the log: true"
                                     + " replaces the data with ?, marker encloses it in angle"
                                     + " quotation marks.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<Long> LOG_FILE_MAX_SIZE =
-            key("log-file-max-size", ConfigType.count(1, 1_000_000), Group.LOG)
+            key("log-file-max-size", ConfigType.integer(1, 1_000_000), Group.LOG)
                     .inFile("log.file.max-size")
                     .defaults("300")
                     .doc("Size in MiB at which the log file is rotated.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<Long> LOG_FILE_MAX_DAYS =
-            key("log-file-max-days", ConfigType.count(0, 36_500), Group.LOG)
+            key("log-file-max-days", ConfigType.integer(0, 36_500), Group.LOG)
                     .inFile("log.file.max-days")
                     .defaults("0")
                     .doc("Number of days to keep rotated log files; 0 keeps them forever.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<Long> LOG_FILE_MAX_BACKUPS =
-            key("log-file-max-backups", ConfigType.count(0, 10_000), Group.LOG)
+            key("log-file-max-backups", ConfigType.integer(0, 10_000), Group.LOG)
                     .inFile("log.file.max-backups")
                     .defaults("0")
                     .doc("Number of rotated log files to keep; 0 keeps all.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<String> METRICS_ADDR =
             key("metrics-addr", ConfigType.text("HOST:PORT"), Group.LOG)
@@ -637,7 +638,7 @@ public final class ConfigSchema {
                             "Address of a Prometheus Pushgateway. Not supported yet:"
                                     + " setting it only logs a warning. Metrics are served at"
                                     + " /metrics on the client port.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     static {
         LIST.addAll(EtcdKeys.ROWS);
@@ -650,25 +651,25 @@ public final class ConfigSchema {
     private ConfigSchema() {}
 
     private static ConfigKey<Path> discoveryFile(String name, String doc) {
-        return key(name, ConfigType.path("FILE"), Group.DISCOVERY).doc(doc).into(LIST::add);
+        return key(name, ConfigType.path("FILE"), Group.DISCOVERY).doc(doc).register(LIST::add);
     }
 
     private static ConfigKey<Long> discoveryTime(String name, String time, String doc) {
         return key(name, ConfigType.duration(1, DAY_MILLIS), Group.DISCOVERY)
                 .defaults(time)
                 .doc(doc)
-                .into(LIST::add);
+                .register(LIST::add);
     }
 
     /** Returns all options in the order of the help and the man pages. */
-    public static List<ConfigKey<?>> rows() {
+    public static List<ConfigKey<?>> options() {
         return ROWS;
     }
 
     /** Returns the option with the given flag name or alias, written without leading dashes. */
     static Optional<ConfigKey<?>> byFlag(String spelling) {
         return ROWS.stream()
-                .filter(option -> option.etcdSpellings().contains(spelling))
+                .filter(option -> option.etcdFlagNames().contains(spelling))
                 .findFirst();
     }
 

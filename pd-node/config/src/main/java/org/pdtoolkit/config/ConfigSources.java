@@ -15,15 +15,15 @@ import java.util.stream.Stream;
 import org.apache.commons.configuration2.CompositeConfiguration;
 import org.apache.commons.configuration2.Configuration;
 import org.pdtoolkit.config.CommandLineReader.Flags;
-import org.pdtoolkit.config.ForeignKeys.Effect;
+import org.pdtoolkit.config.UnimplementedOptions.Effect;
 
 /**
  * Reads the flags, the environment and the configuration file, and stacks them over the defaults in
  * a {@link CompositeConfiguration}. The first layer that has an option supplies its value.
  *
  * <p>Options of PD and etcd that pd-node does not implement are accepted with a warning or
- * rejected; see {@link ForeignKeys}. Any other unknown flag is an error. An unknown file key or
- * environment variable causes only a warning, as in PD.
+ * rejected; see {@link UnimplementedOptions}. Any other unknown flag is an error. An unknown file
+ * key or environment variable causes only a warning, as in PD.
  */
 final class ConfigSources {
     private static final String JAVA_OPTIONS = "PD_NODE_JAVA_OPTS";
@@ -51,7 +51,7 @@ final class ConfigSources {
         if (!text(ConfigSchema.CONFIG).isEmpty()) {
             addFile(text(ConfigSchema.CONFIG));
         }
-        originalFlags();
+        reportUnimplementedFlags();
     }
 
     /** See {@link NodeConfig#clusterSettings}. */
@@ -92,7 +92,7 @@ final class ConfigSources {
     }
 
     /** Returns whether any listen URL uses https. */
-    private boolean speaksTls() {
+    private boolean usesTls() {
         return Stream.of(
                         ConfigSchema.CLIENT_URLS,
                         ConfigSchema.CLIENT_HTTP_URLS,
@@ -101,24 +101,24 @@ final class ConfigSources {
     }
 
     /** Reports a PD or etcd security option that pd-node does not support. */
-    private void stricter(String key, String shown, String text) {
-        if (!speaksTls() && ForeignKeys.needsTls(key)) {
+    private void reportUnsupported(String key, String shown, String text) {
+        if (!usesTls() && UnimplementedOptions.needsTls(key)) {
             warnings.add(shown + " has no effect without TLS: no listen URL uses https");
         } else {
             unsupported.add(shown + " \"" + text + "\"");
         }
     }
 
-    private void originalFlags() {
+    private void reportUnimplementedFlags() {
         Configuration flags = layers.subset(ConfigLayer.UNIMPLEMENTED);
         Set<String> ignored = new LinkedHashSet<>();
         for (Iterator<String> names = flags.getKeys(); names.hasNext(); ) {
             String flag = names.next();
             String text = (String) flags.getProperty(flag);
-            if (ForeignKeys.ofEtcdFlag(flag).orElseThrow() == Effect.IGNORED) {
+            if (UnimplementedOptions.ofEtcdFlag(flag).orElseThrow() == Effect.IGNORED) {
                 ignored.add("--" + flag);
-            } else if (!ForeignKeys.isOff(flag, text)) {
-                stricter(flag, "--" + flag, text);
+            } else if (!UnimplementedOptions.isOff(flag, text)) {
+                reportUnsupported(flag, "--" + flag, text);
             }
         }
         // This flag is not ignored: peer certificates are always required once a CA is set.
@@ -126,7 +126,7 @@ final class ConfigSources {
         if (ConfigType.isTrue((String) flags.getProperty("peer-client-cert-auth"))
                 && text(ConfigSchema.CACERT).isEmpty()
                 && text(ConfigSchema.PEER_CACERT).isEmpty()) {
-            (speaksTls() ? problems : warnings).add(SecurityRules.CERTIFICATES_NEED_AUTHORITIES);
+            (usesTls() ? problems : warnings).add(SecurityValidator.CERTIFICATES_NEED_AUTHORITIES);
         }
         if (!ignored.isEmpty()) {
             warnings.add("ignored because not implemented: " + String.join(", ", ignored));
@@ -135,7 +135,7 @@ final class ConfigSources {
 
     private void addEnvironment(Map<String, String> environment) {
         Map<String, ConfigKey<?>> known = new LinkedHashMap<>();
-        ConfigSchema.rows().forEach(option -> known.put(option.environmentName(), option));
+        ConfigSchema.options().forEach(option -> known.put(option.environmentName(), option));
         ConfigLayer source = new ConfigLayer();
         new TreeMap<>(environment)
                 .forEach(
@@ -166,15 +166,15 @@ final class ConfigSources {
             return;
         }
         ConfigLayer source = new ConfigLayer();
-        for (ConfigKey<?> option : ConfigSchema.rows()) {
-            for (String spelling : option.etcdSpellings()) {
+        for (ConfigKey<?> option : ConfigSchema.options()) {
+            for (String spelling : option.etcdFlagNames()) {
                 String variable = etcdVariable(spelling);
                 if (environment.containsKey(variable)) {
                     source.add(option, environment.get(variable), variable);
                 }
             }
         }
-        for (String flag : ForeignKeys.etcdFlags()) {
+        for (String flag : UnimplementedOptions.etcdFlags()) {
             for (String spelling : List.of(flag, CommandLineReader.EXPERIMENTAL + flag)) {
                 // etcd treats an empty variable as unset.
                 Optional.ofNullable(environment.get(etcdVariable(spelling)))
@@ -197,8 +197,8 @@ final class ConfigSources {
             ConfigFile.read(file)
                     .forEach(
                             (key, value) -> {
-                                if (ForeignKeys.isClusterSetting(key)) {
-                                    clusterSettings.put(key, ConfigFile.plain(value));
+                                if (UnimplementedOptions.isClusterSetting(key)) {
+                                    clusterSettings.put(key, ConfigFile.toJava(value));
                                 } else {
                                     content.put(key, ConfigFile.text(value));
                                 }
@@ -208,7 +208,7 @@ final class ConfigSources {
             problems.add(origin(ConfigSchema.CONFIG) + ": " + e.getMessage());
             return;
         }
-        for (String[] keys : ForeignKeys.PD_OUTDATED) {
+        for (String[] keys : UnimplementedOptions.PD_DEPRECATED_KEYS) {
             if (content.containsKey(keys[1]) && content.remove(keys[0]) != null) {
                 warnings.add(
                         keys[0]
@@ -220,7 +220,7 @@ final class ConfigSources {
             }
         }
         ConfigLayer source = new ConfigLayer();
-        for (ConfigKey<?> option : ConfigSchema.rows()) {
+        for (ConfigKey<?> option : ConfigSchema.options()) {
             for (String key : option.fileKeys()) {
                 String text = content.remove(key);
                 if (text != null) {
@@ -232,7 +232,7 @@ final class ConfigSources {
             addEtcdKeys(content, name, source);
         }
         addLayer(source);
-        originalFileKeys(content, name);
+        reportRemainingFileKeys(content, name);
     }
 
     /**
@@ -250,7 +250,7 @@ final class ConfigSources {
             Optional<ConfigKey<?>> option = ConfigSchema.byFlag(flag);
             if (option.isPresent()) {
                 source.add(option.get(), content.remove(key), key + " in " + file);
-            } else if (ForeignKeys.ofEtcdFlag(flag).isPresent()) {
+            } else if (UnimplementedOptions.ofEtcdFlag(flag).isPresent()) {
                 String text = content.remove(key);
                 if (!text.isEmpty()) {
                     source.addUnimplemented(flag, text);
@@ -259,11 +259,11 @@ final class ConfigSources {
         }
     }
 
-    private void originalFileKeys(Map<String, String> content, String file) {
+    private void reportRemainingFileKeys(Map<String, String> content, String file) {
         Map<String, List<String>> ignored = new TreeMap<>();
         content.forEach(
                 (key, text) -> {
-                    Optional<Effect> effect = ForeignKeys.ofFileKey(key);
+                    Optional<Effect> effect = UnimplementedOptions.ofFileKey(key);
                     if (effect.isEmpty()) {
                         warnings.add(
                                 "unknown key "
@@ -276,8 +276,8 @@ final class ConfigSources {
                         String table = dot < 0 ? "" : "[" + key.substring(0, dot) + "] ";
                         ignored.computeIfAbsent(table, t -> new ArrayList<>())
                                 .add(key.substring(dot + 1));
-                    } else if (!ForeignKeys.isOff(key, text)) {
-                        stricter(key, key + " in " + file, text);
+                    } else if (!UnimplementedOptions.isOff(key, text)) {
+                        reportUnsupported(key, key + " in " + file, text);
                     }
                 });
         ignored.forEach(
@@ -290,8 +290,8 @@ final class ConfigSources {
 
     private static Set<String> knownFileKeys() {
         Set<String> known = new LinkedHashSet<>();
-        ConfigSchema.rows().forEach(option -> known.addAll(option.fileKeys()));
-        ForeignKeys.pdTables()
+        ConfigSchema.options().forEach(option -> known.addAll(option.fileKeys()));
+        UnimplementedOptions.pdTables()
                 .forEach(
                         (table, keys) ->
                                 keys.stream()

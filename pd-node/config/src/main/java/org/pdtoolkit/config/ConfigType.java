@@ -38,7 +38,7 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
     private static final Pattern BACKEND_NAME = Pattern.compile("[a-z][a-z0-9-]*");
 
     /** The character that Java substitutes for bytes that are invalid in the locale's encoding. */
-    private static final char LOST_LETTER = '\uFFFD';
+    private static final char REPLACEMENT_CHARACTER = '\uFFFD';
 
     private static final int NAME_LENGTH_MAX = 255;
 
@@ -53,8 +53,8 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
     }
 
     /** Returns the type for a comma-separated list of strings. */
-    static ConfigType<List<String>> words(String placeholder) {
-        return new ConfigType<>(placeholder + "[,...]", "", ListText::items);
+    static ConfigType<List<String>> stringList(String placeholder) {
+        return new ConfigType<>(placeholder + "[,...]", "", CommaList::items);
     }
 
     static ConfigType<String> tlsVersion() {
@@ -77,7 +77,7 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
                 "NAME[,...]",
                 "",
                 text -> {
-                    List<String> names = ListText.items(text);
+                    List<String> names = CommaList.items(text);
                     for (String name : names) {
                         if (!CipherSuites.isKnown(name)) {
                             throw new ConfigValueException(
@@ -97,7 +97,7 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
                 "NAME",
                 "no comma or equals sign, at most 255 characters",
                 text -> {
-                    if (text.indexOf(LOST_LETTER) >= 0) {
+                    if (text.indexOf(REPLACEMENT_CHARACTER) >= 0) {
                         throw new ConfigValueException(
                                 "\""
                                         + text
@@ -148,7 +148,7 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
         if (text.isBlank()) {
             return values;
         }
-        for (String item : ListText.items(text)) {
+        for (String item : CommaList.items(text)) {
             int equals = item.indexOf('=');
             String name = equals < 0 ? "" : item.substring(0, equals).trim();
             if (name.isEmpty()) {
@@ -217,7 +217,7 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
     }
 
     /** Returns the type for an integer within inclusive bounds. */
-    static ConfigType<Long> count(long min, long max) {
+    static ConfigType<Long> integer(long min, long max) {
         String range = min + " to " + max;
         return new ConfigType<>(
                 "N",
@@ -358,7 +358,7 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
                 "endpoints with a host and a port",
                 text -> {
                     List<String> endpoints = new ArrayList<>();
-                    for (String item : ListText.items(text)) {
+                    for (String item : CommaList.items(text)) {
                         String endpoint = item.replaceFirst("/$", "");
                         if (endpoint.isEmpty()) {
                             throw new ConfigValueException("must not contain empty endpoints");
@@ -400,6 +400,6 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
 
     /** Returns the type for {@code name=url[,name=url...]}. A name may occur several times. */
     static ConfigType<Map<String, List<String>>> initialCluster() {
-        return new ConfigType<>("NAME=URL[,...]", "no duplicate URLs", InitialClusterText::parse);
+        return new ConfigType<>("NAME=URL[,...]", "no duplicate URLs", InitialClusterParser::parse);
     }
 }

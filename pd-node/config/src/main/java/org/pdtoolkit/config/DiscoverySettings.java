@@ -20,7 +20,7 @@ public sealed interface DiscoverySettings {
             String token,
             Optional<Login> login,
             Transport transport,
-            Times times)
+            Timeouts times)
             implements DiscoverySettings {}
 
     /** Credentials. {@code toString} omits the password. */
@@ -48,7 +48,7 @@ public sealed interface DiscoverySettings {
             Optional<Path> key) {}
 
     /** Timeouts and keepalive settings for discovery endpoints, in milliseconds. */
-    record Times(
+    record Timeouts(
             long dialMillis, long requestMillis, long keepaliveMillis, long keepaliveTimeout) {}
 
     /**

@@ -20,7 +20,7 @@ public final class EtcdKeys {
             key("enable-grpc-gateway", ConfigType.bool(), Group.MEMBER)
                     .defaults("true")
                     .doc("Serve etcd's API as JSON under /v3/ on the client port.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     public static final ConfigKey<Long> GRPC_KEEPALIVE_MIN_TIME =
             keepalive(
@@ -44,29 +44,29 @@ public final class EtcdKeys {
                             + " the connection; 0 means the default.");
 
     public static final ConfigKey<Long> MAX_CONCURRENT_STREAMS =
-            key("max-concurrent-streams", ConfigType.count(0, 0xffff_ffffL), Group.STORAGE)
+            key("max-concurrent-streams", ConfigType.integer(0, 0xffff_ffffL), Group.STORAGE)
                     .defaults("0")
                     .doc(
                             "Maximum number of concurrent gRPC calls per client"
                                     + " connection, up to 100000. 0 means 1000, or 100000 with"
                                     + " etcd-only.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     static final ConfigKey<List<String>> LOG_OUTPUTS =
-            key("log-outputs", ConfigType.words("TARGET"), Group.LOG)
+            key("log-outputs", ConfigType.stringList("TARGET"), Group.LOG)
                     .alias("log-output")
                     .doc(
                             "etcd's equivalent of log-file; the first file in the list"
                                     + " is used. The targets default, stderr, stdout and"
                                     + " systemd/journal all mean standard error.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     static final ConfigKey<Boolean> DEBUG =
             key("debug", ConfigType.bool(), Group.LOG)
                     .defaults("false")
                     .reloadable()
                     .doc("Same as log-level=debug.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     static final List<ConfigKey<?>> ROWS = Collections.unmodifiableList(LIST);
 
@@ -76,7 +76,7 @@ public final class EtcdKeys {
         return key(name, ConfigType.durationOrNanos(time), Group.MEMBER)
                 .defaults(time)
                 .doc(doc)
-                .into(LIST::add);
+                .register(LIST::add);
     }
 
     /** Returns the first file among the log outputs. */

@@ -37,7 +37,7 @@ final class HelpText {
         text.append("  pd-node --name pd1\n");
         for (Group group : Group.values()) {
             text.append('\n').append(group.title()).append(":\n");
-            for (ConfigKey<?> option : ConfigSchema.rows()) {
+            for (ConfigKey<?> option : ConfigSchema.options()) {
                 if (option.group() == group) {
                     flag(text, option);
                 }

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import org.pdtoolkit.config.DiscoverySettings.Login;
 import org.pdtoolkit.config.DiscoverySettings.Registry;
 import org.pdtoolkit.config.DiscoverySettings.Srv;
-import org.pdtoolkit.config.DiscoverySettings.Times;
+import org.pdtoolkit.config.DiscoverySettings.Timeouts;
 import org.pdtoolkit.config.DiscoverySettings.TokenUrl;
 import org.pdtoolkit.config.DiscoverySettings.Transport;
 
@@ -24,7 +24,7 @@ import org.pdtoolkit.config.DiscoverySettings.Transport;
  * The validated configuration of a node. Immutable and thread-safe.
  *
  * <p>Every value was parsed by its option in {@link ConfigSchema} and has passed {@link
- * ConfigRules}. An option that the user did not set has its default, which may be derived from
+ * ConfigValidator}. An option that the user did not set has its default, which may be derived from
  * other options.
  */
 public final class NodeConfig {
@@ -189,7 +189,7 @@ public final class NodeConfig {
                         find(ConfigSchema.DISCOVERY_CACERT),
                         find(ConfigSchema.DISCOVERY_CERT),
                         find(ConfigSchema.DISCOVERY_KEY)),
-                new Times(
+                new Timeouts(
                         get(ConfigSchema.DISCOVERY_DIAL_TIMEOUT),
                         get(ConfigSchema.DISCOVERY_REQUEST_TIMEOUT),
                         get(ConfigSchema.DISCOVERY_KEEPALIVE_TIME),
@@ -240,7 +240,7 @@ public final class NodeConfig {
      * is unchanged.
      */
     public static Set<String> resolved(Set<String> urls) {
-        return ConfigRules.resolved(urls);
+        return ConfigValidator.resolved(urls);
     }
 
     /** Returns whether to restart as a one-member cluster with the existing data. */
@@ -529,15 +529,15 @@ public final class NodeConfig {
      * @param members the peer URLs by name, from {@link #initialCluster} or from discovery
      */
     public List<String> bootstrapProblems(Map<String, List<String>> members) {
-        return ConfigRules.bootstrapProblems(this, members);
+        return ConfigValidator.bootstrapProblems(this, members);
     }
 
     /**
      * Returns the names of the options that differ in {@code other} and require a restart to
      * change.
      */
-    public List<String> fixedKeysThatDiffer(NodeConfig other) {
-        return ConfigSchema.rows().stream()
+    public List<String> changesRequiringRestart(NodeConfig other) {
+        return ConfigSchema.options().stream()
                 .filter(option -> !option.reloadable())
                 .filter(option -> !Objects.equals(values.get(option), other.values.get(option)))
                 .map(ConfigKey::name)

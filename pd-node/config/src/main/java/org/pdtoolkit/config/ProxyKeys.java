@@ -21,7 +21,7 @@ final class ProxyKeys {
                                     + " request to a member, readonly forwards only reads. A data"
                                     + " directory that has been used keeps its role as member or"
                                     + " proxy.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     static final ConfigKey<List<URI>> ENDPOINTS =
             key("endpoints", ConfigType.clientUrls(), Group.PROXY)
@@ -29,13 +29,13 @@ final class ProxyKeys {
                             "Client URLs from which a proxy fetches the member list. If"
                                     + " unset, the proxy uses the peer URLs of the initial"
                                     + " cluster.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     static final ConfigKey<Long> PROXY_FAILURE_WAIT =
             key("proxy-failure-wait", ConfigType.durationOrMillis(0, DAY_MILLIS), Group.PROXY)
                     .defaults("5s")
                     .doc("How long a proxy waits before it retries an unreachable member.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     static final ConfigKey<Long> PROXY_REFRESH_INTERVAL =
             key("proxy-refresh-interval", ConfigType.durationOrMillis(1, DAY_MILLIS), Group.PROXY)
@@ -43,13 +43,13 @@ final class ProxyKeys {
                     .doc(
                             "Interval at which a proxy refreshes the member list. While"
                                     + " the list is empty, the interval is 1s.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     static final ConfigKey<Long> PROXY_DIAL_TIMEOUT =
             key("proxy-dial-timeout", ConfigType.durationOrMillis(1, DAY_MILLIS), Group.PROXY)
                     .defaults("1s")
                     .doc("Timeout for a proxy's connection to a member.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     static final ConfigKey<Long> PROXY_WRITE_TIMEOUT =
             key("proxy-write-timeout", ConfigType.durationOrMillis(1, DAY_MILLIS), Group.PROXY)
@@ -57,7 +57,7 @@ final class ProxyKeys {
                     .doc(
                             "How long a proxy waits for a member to accept more data of"
                                     + " an HTTP request.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     static final ConfigKey<Long> PROXY_READ_TIMEOUT =
             key("proxy-read-timeout", ConfigType.durationOrMillis(0, DAY_MILLIS), Group.PROXY)
@@ -65,7 +65,7 @@ final class ProxyKeys {
                     .doc(
                             "How long a proxy waits for more data of a member's HTTP"
                                     + " response. 0 waits forever, which watches require.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     static final List<ConfigKey<?>> ROWS = Collections.unmodifiableList(LIST);
 

@@ -18,7 +18,7 @@ final class TuningKeys {
                             "Warm up the JVM with synthetic region heartbeats after the"
                                     + " start. This costs a few seconds of CPU, and speeds up the"
                                     + " first real heartbeats that the member handles as leader.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     static final ConfigKey<Boolean> TSO_FAST_PATH =
             key("tso-fast-path", ConfigType.bool(), Group.TUNING)
@@ -26,7 +26,7 @@ final class TuningKeys {
                     .doc(
                             "Serve timestamp requests directly from their HTTP/2 frames."
                                     + " If false, every request goes through the gRPC library.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     static final ConfigKey<Boolean> THROTTLE_HEARTBEATS =
             key("throttle-heartbeats", ConfigType.bool(), Group.TUNING)
@@ -35,7 +35,7 @@ final class TuningKeys {
                             "Pause briefly between batches of region heartbeats while"
                                     + " timestamps are being served, to leave CPU time for them."
                                     + " Applies only with tso-fast-path.")
-                    .into(LIST::add);
+                    .register(LIST::add);
 
     static final List<ConfigKey<?>> ROWS = Collections.unmodifiableList(LIST);
 

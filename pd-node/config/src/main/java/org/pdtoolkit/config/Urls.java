@@ -21,7 +21,7 @@ final class Urls {
     static List<URI> parseList(String text, boolean forListening) throws ConfigValueException {
         List<URI> urls = new ArrayList<>();
         List<String> problems = new ArrayList<>();
-        List<String> items = ListText.items(text);
+        List<String> items = CommaList.items(text);
         requireCount(items.size());
         for (String item : items) {
             try {
@@ -58,7 +58,8 @@ final class Urls {
                             + text.length());
         }
         // Remove a trailing slash, so that it is not rejected as a path.
-        URI url = uri(MemberUrl.normal(text).replaceFirst("(?<=[^/])/$", ""), "http://HOST:PORT");
+        URI url =
+                uri(MemberUrl.normalize(text).replaceFirst("(?<=[^/])/$", ""), "http://HOST:PORT");
         checkScheme(url, text);
         String authority = String.valueOf(url.getRawAuthority());
         if (url.getRawQuery() != null
@@ -88,7 +89,7 @@ final class Urls {
 
     /** Parses a v2 discovery URL, whose path is the cluster's token. */
     static URI parseTokenUrl(String text) throws ConfigValueException {
-        URI url = uri(MemberUrl.normal(text), "http://HOST/TOKEN");
+        URI url = uri(MemberUrl.normalize(text), "http://HOST/TOKEN");
         checkScheme(url, text);
         boolean token = url.getPath() != null && !url.getPath().replace("/", "").isEmpty();
         if (url.getRawAuthority() == null || url.getPort() > PORT_MAX || !token) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class AuthTokenTest {
     @Test
-    void optionsStandBehindTheKind() throws ConfigValueException {
+    void parsesTypeAndOptions() throws ConfigValueException {
         AuthToken token =
                 AuthToken.parse("jwt,pub-key=a.pem,priv-key=b.pem,sign-method=RS256,ttl=10m,x=y");
         assertEquals("RS256", token.signMethod());

@@ -30,7 +30,7 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void withoutAnythingItIsAClusterOfOneOnLoopback() {
+    void defaultsToOneMemberOnLoopback() {
         NodeConfig config = started(load(Map.of()));
 
         assertTrue(config.name().startsWith("pd-"), config.name());
@@ -191,7 +191,7 @@ class ConfigLoaderTest {
         "--tls-min-version=TLS1.2",
         "--cipher-suites="
     })
-    void takesWhatIsNotSupportedYetWhileItIsOff(String flag) {
+    void acceptsDisabledFeatures(String flag) {
         started(load(Map.of(), flag));
     }
 
@@ -239,7 +239,7 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void whoIsToBeDiscoveredIsNotConfigured() {
+    void discoveryLeavesInitialClusterEmpty() {
         NodeConfig srv = started(load(Map.of(), "--discovery-srv=a.example"));
         assertEquals(Map.of(), srv.initialCluster());
         assertEquals(
@@ -264,7 +264,7 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void theRegistrysUserMayBringItsPasswordAlong() throws IOException {
+    void discoveryUserMayIncludePassword() throws IOException {
         Path file =
                 file(
                         "discovery-endpoints = [\"h:1\", \"https://i:2\"]\n"
@@ -273,7 +273,7 @@ class ConfigLoaderTest {
         DiscoverySettings.Registry together =
                 registry(load(Map.of(), "--config=" + file, "--discovery-user=root:a:b"));
         assertEquals(List.of("h:1", "https://i:2"), together.endpoints());
-        assertEquals(new DiscoverySettings.Times(2_000, 5_000, 7_000, 6_000), together.times());
+        assertEquals(new DiscoverySettings.Timeouts(2_000, 5_000, 7_000, 6_000), together.times());
         assertEquals(Optional.of(new DiscoverySettings.Login("root", "a:b")), together.login());
 
         NodeConfig config =

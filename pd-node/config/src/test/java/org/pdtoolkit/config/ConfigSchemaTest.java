@@ -45,14 +45,14 @@ class ConfigSchemaTest {
                     .forEach(line -> tested.add(line.split(";")[0].strip()));
         }
         Set<String> rows = new TreeSet<>();
-        ConfigSchema.rows().forEach(row -> rows.add(row.name()));
+        ConfigSchema.options().forEach(row -> rows.add(row.name()));
 
         assertEquals(rows, tested);
     }
 
     @Test
     void everyDefaultIsAValueThatTheRowTakes() throws ConfigValueException {
-        for (ConfigKey<?> row : ConfigSchema.rows()) {
+        for (ConfigKey<?> row : ConfigSchema.options()) {
             if (!row.defaultText().isEmpty()) {
                 row.parse(row.defaultText());
             }
@@ -63,25 +63,25 @@ class ConfigSchemaTest {
     void noSpellingBelongsToTwoRows() {
         List<String> flags = new ArrayList<>();
         List<String> fileKeys = new ArrayList<>();
-        for (ConfigKey<?> row : ConfigSchema.rows()) {
+        for (ConfigKey<?> row : ConfigSchema.options()) {
             flags.add(row.name());
             flags.addAll(row.aliases());
             fileKeys.addAll(row.fileKeys());
         }
-        flags.addAll(ForeignKeys.etcdFlags());
+        flags.addAll(UnimplementedOptions.etcdFlags());
 
         assertEquals(flags.size(), new HashSet<>(flags).size(), flags.toString());
         assertEquals(fileKeys.size(), new HashSet<>(fileKeys).size(), fileKeys.toString());
         for (String key : fileKeys) {
             // In these tables, some keys are implemented and the others are ignored.
             boolean partly = key.startsWith("metric") || key.startsWith("labels.");
-            assertTrue(ForeignKeys.ofFileKey(key).isEmpty() || partly, key);
+            assertTrue(UnimplementedOptions.ofFileKey(key).isEmpty() || partly, key);
         }
     }
 
     @Test
     void everyRowIsDocumentedInSentences() {
-        for (ConfigKey<?> row : ConfigSchema.rows()) {
+        for (ConfigKey<?> row : ConfigSchema.options()) {
             assertTrue(row.doc().endsWith("."), row.name());
             assertFalse(row.doc().contains("\n"), row.name());
         }

@@ -22,7 +22,7 @@ class HelpTextTest {
     @Test
     void namesEveryFlagWithItsDefault() {
         String flat = HelpText.help().replaceAll("\\s+", " ");
-        for (ConfigKey<?> row : ConfigSchema.rows()) {
+        for (ConfigKey<?> row : ConfigSchema.options()) {
             assertTrue(flat.contains("--" + row.name() + " "), row.name());
             assertTrue(flat.contains(row.doc()), row.doc());
             if (!row.shownDefault().isEmpty() && !row.shownDefault().equals("false")) {

@@ -50,18 +50,18 @@ final class ManPages {
         page.section("OPTIONS");
         for (Group group : Group.values()) {
             page.line(".SS " + group.title());
-            ConfigSchema.rows().stream().filter(r -> r.group() == group).forEach(page::flag);
+            ConfigSchema.options().stream().filter(r -> r.group() == group).forEach(page::flag);
         }
         page.line(".SS Other");
         page.item("\\fB\\-V\\fR, \\fB\\-\\-version", "Print the version and exit.");
         page.item("\\fB\\-h\\fR, \\fB\\-\\-help", "Print the flags and exit.");
         page.line(".SS Accepted for etcd's command lines");
         page.text("Ignored with a warning:");
-        page.text(flags(ForeignKeys.Effect.IGNORED));
+        page.text(flags(UnimplementedOptions.Effect.IGNORED));
         page.text(
                 "Refused unless empty, off or at etcd's default, because ignoring"
                         + " them would be less secure than etcd:");
-        page.text(flags(ForeignKeys.Effect.REFUSED));
+        page.text(flags(UnimplementedOptions.Effect.REFUSED));
         page.text("Each may have the prefix \\fB\\-\\-experimental\\-\\fR, as in etcd" + " 3.5.");
         page.commandRest();
         page.commandExamples();
@@ -170,7 +170,7 @@ final class ManPages {
         page.section("KEYS");
         for (Group group : Group.values()) {
             List<ConfigKey<?>> rows =
-                    ConfigSchema.rows().stream()
+                    ConfigSchema.options().stream()
                             .filter(r -> r.group() == group && !r.fileKeys().isEmpty())
                             .toList();
             if (!rows.isEmpty()) {
@@ -181,7 +181,7 @@ final class ManPages {
         page.clusterSettings();
         page.section("PD-SERVER'S OTHER KEYS");
         page.text("These keys are ignored with a warning:");
-        ForeignKeys.pdTables()
+        UnimplementedOptions.pdTables()
                 .forEach(
                         (table, keys) -> {
                             page.item(
@@ -254,7 +254,7 @@ final class ManPages {
     static String example() {
         Map<String, List<String>> tables = new LinkedHashMap<>();
         tables.put("", new ArrayList<>());
-        for (ConfigKey<?> row : ConfigSchema.rows()) {
+        for (ConfigKey<?> row : ConfigSchema.options()) {
             if (row.fileKeys().isEmpty()) {
                 continue;
             }
@@ -322,9 +322,9 @@ final class ManPages {
         return row.shownDefault().isEmpty() ? "" : " Default: " + row.shownDefault() + ".";
     }
 
-    private static String flags(ForeignKeys.Effect effect) {
-        return ForeignKeys.etcdFlags().stream()
-                .filter(flag -> ForeignKeys.ofEtcdFlag(flag).orElseThrow() == effect)
+    private static String flags(UnimplementedOptions.Effect effect) {
+        return UnimplementedOptions.etcdFlags().stream()
+                .filter(flag -> UnimplementedOptions.ofEtcdFlag(flag).orElseThrow() == effect)
                 .map(flag -> escape("--" + flag))
                 .collect(Collectors.joining(", "));
     }

@@ -35,7 +35,7 @@ class ManPagesTest {
     }
 
     @Test
-    void theExampleFileWithEveryKeySetToItsDefaultIsTaken() throws IOException {
+    void exampleFileWithAllDefaultsIsAccepted() throws IOException {
         StringBuilder content = new StringBuilder();
         ManPages.example()
                 .lines()

@@ -90,10 +90,10 @@ class UrlsTest {
         String cluster = list.stream().map("m="::concat).collect(Collectors.joining(","));
         if (because == null) {
             assertDoesNotThrow(() -> Urls.parseList(text, false));
-            assertDoesNotThrow(() -> InitialClusterText.parse(cluster));
+            assertDoesNotThrow(() -> InitialClusterParser.parse(cluster));
         } else {
             refused(() -> Urls.parseList(text, false), because);
-            refused(() -> InitialClusterText.parse(cluster), because);
+            refused(() -> InitialClusterParser.parse(cluster), because);
         }
     }
 

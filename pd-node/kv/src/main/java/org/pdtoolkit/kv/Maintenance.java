@@ -73,7 +73,7 @@ public interface Maintenance {
     int hashAll();
 
     /** Defragments the store incrementally, without blocking writes. Fails with STOPPED. */
-    CompletableFuture<Void> reclaim();
+    CompletableFuture<Void> defragment();
 
     /**
      * Consumes chunks of a stream. The bytes are valid only during the call. May block or throw.

@@ -68,7 +68,7 @@ final class MemberService implements MemberChanges {
 
     @Override
     public CompletableFuture<Changed> add(List<String> asked, boolean learner) {
-        List<String> peerUrls = asked.stream().map(MemberUrl::normal).toList();
+        List<String> peerUrls = asked.stream().map(MemberUrl::normalize).toList();
         KvError refusal = valid(peerUrls) ? checkAdd(learner) : KvError.MEMBER_URLS_INVALID;
         if (refusal != null) {
             return refused(refusal);
@@ -93,7 +93,7 @@ final class MemberService implements MemberChanges {
 
     @Override
     public CompletableFuture<Changed> update(long id, List<String> asked) {
-        List<String> peerUrls = asked.stream().map(MemberUrl::normal).toList();
+        List<String> peerUrls = asked.stream().map(MemberUrl::normalize).toList();
         if (!valid(peerUrls)) {
             return refused(KvError.MEMBER_URLS_INVALID);
         }

@@ -14,13 +14,13 @@ public interface AllocatorPeers {
     AllocatorPeers NONE =
             new AllocatorPeers() {
                 @Override
-                public CompletableFuture<PdDatacentres.Passed> passTimestamp(
+                public CompletableFuture<PdDatacentres.SyncResult> syncMaxTimestamp(
                         Member target, long timestamp) {
                     return refused();
                 }
 
                 @Override
-                public CompletableFuture<PdDatacentres.Introduction> introduceAllocator(
+                public CompletableFuture<PdDatacentres.Registration> registerAllocator(
                         Member leader, String datacentre) {
                     return refused();
                 }
@@ -34,10 +34,10 @@ public interface AllocatorPeers {
                 }
             };
 
-    /** See {@link PdDatacentres#passTimestamp}. */
-    CompletableFuture<PdDatacentres.Passed> passTimestamp(Member target, long timestamp);
+    /** See {@link PdDatacentres#syncMaxTimestamp}. */
+    CompletableFuture<PdDatacentres.SyncResult> syncMaxTimestamp(Member target, long timestamp);
 
-    /** See {@link PdDatacentres#introduceAllocator}. */
-    CompletableFuture<PdDatacentres.Introduction> introduceAllocator(
+    /** See {@link PdDatacentres#registerAllocator}. */
+    CompletableFuture<PdDatacentres.Registration> registerAllocator(
             Member leader, String datacentre);
 }

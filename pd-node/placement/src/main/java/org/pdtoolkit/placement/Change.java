@@ -13,18 +13,18 @@ import org.pdtoolkit.schedule.Scheduling;
  * A set of record writes, and the function that computes the caller's result.
  *
  * @param writes the new value by path (see {@link Records}); an empty value deletes the record
- * @param answer computes the result after the writes are persisted and applied to the in-memory
+ * @param result computes the result after the writes are persisted and applied to the in-memory
  *     state
  */
-public record Change<T>(Map<String, Optional<Bytes>> writes, Function<Scheduling, T> answer) {
+public record Change<T>(Map<String, Optional<Bytes>> writes, Function<Scheduling, T> result) {
     public Change {
         writes = Collections.unmodifiableMap(new TreeMap<>(writes));
-        Objects.requireNonNull(answer, "answer");
+        Objects.requireNonNull(result, "answer");
     }
 
     /** Returns a change with no writes and the given result. */
     public static <T> Change<T> none(T answer) {
-        return new Writes().answer(answer);
+        return new Writes().returning(answer);
     }
 
     /** Builder for a {@link Change}. */
@@ -41,7 +41,7 @@ public record Change<T>(Map<String, Optional<Bytes>> writes, Function<Scheduling
             return this;
         }
 
-        public <T> Change<T> answer(T answer) {
+        public <T> Change<T> returning(T answer) {
             return then(scheduling -> answer);
         }
 

@@ -14,25 +14,25 @@ import org.pdtoolkit.schedule.region.Region;
  */
 public interface ClusterListener {
     /** Called when the cluster is about to start on this member, before any record is loaded. */
-    default void begun(Scheduling scheduling) {}
+    default void onStart(Scheduling scheduling) {}
 
     /** Called after a region heartbeat was processed. */
-    void reported(RegionChange change);
+    void onHeartbeat(RegionChange change);
 
     /**
      * Called after a batch of region heartbeats was processed, with the time that the batch took.
      */
-    default void handled(List<Region> reports, long nanos) {}
+    default void onHeartbeatBatch(List<Region> reports, long nanos) {}
 
     /** Called on a follower after it applied a region synced from the leader. */
-    void followed(RegionChange change);
+    void onRegionSynced(RegionChange change);
 
     /** Called when a cached region is dropped, e.g. because newer regions overlap its key range. */
-    void outdated(Region region);
+    void onRegionRemoved(Region region);
 
     /** Called with a command to send to a store. */
-    void command(Command command);
+    void onCommand(Command command);
 
     /** Called when the cluster stops running on this member. */
-    void ended();
+    void onStop();
 }

@@ -19,7 +19,7 @@ public interface PdDatacentres {
     int SUFFIX_BITS = 4;
 
     /** Returns whether {@code enable-local-tso} is set on this member. */
-    boolean localTimestamps();
+    boolean localTsoEnabled();
 
     /**
      * Allocates {@code count} local timestamps, {@code 1 << SUFFIX_BITS} apart. Lock-free and
@@ -50,20 +50,20 @@ public interface PdDatacentres {
     CompletableFuture<Void> transferAllocator(String datacentre, String memberName);
 
     /**
-     * Result of {@link #passTimestamp}.
+     * Result of {@link #syncMaxTimestamp}.
      *
      * @param largest upper bound of the timestamps that this member's allocators had allocated
      *     before the call
      * @param datacentres the datacentres whose allocators run on this member
      */
-    record Passed(OptionalLong largest, List<String> datacentres) {
-        public Passed {
+    record SyncResult(OptionalLong largest, List<String> datacentres) {
+        public SyncResult {
             datacentres = List.copyOf(datacentres);
         }
     }
 
     /** Advances all allocators on this member past {@code timestamp}, like PD's SyncMaxTS. */
-    CompletableFuture<Passed> passTimestamp(long timestamp);
+    CompletableFuture<SyncResult> syncMaxTimestamp(long timestamp);
 
     /**
      * The PD leader's response to a Local TSO allocator that registers before serving.
@@ -71,12 +71,12 @@ public interface PdDatacentres {
      * @param suffix the allocator's timestamp suffix
      * @param timestamp the allocator must only allocate timestamps above this value
      */
-    record Introduction(int suffix, long timestamp) {}
+    record Registration(int suffix, long timestamp) {}
 
     /**
      * Registers a datacentre's allocator with the PD leader, which then synchronizes global
      * timestamps with it. Fails with NOT_LEADER, DATACENTRE_NOT_FOUND, TOO_MANY_DATACENTRES or
      * STORE.
      */
-    CompletableFuture<Introduction> introduceAllocator(String datacentre);
+    CompletableFuture<Registration> registerAllocator(String datacentre);
 }

@@ -65,7 +65,7 @@ public interface PdLeadership {
             long prepareMillis) {
 
         /** Returns a copy with a different cause. */
-        public Election because(String other) {
+        public Election withCause(String other) {
             return new Election(
                     atMillis,
                     term,

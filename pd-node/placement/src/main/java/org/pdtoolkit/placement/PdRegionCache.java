@@ -15,8 +15,8 @@ public interface PdRegionCache {
      * @param onDisk whether to delete the region from region storage too
      * @return whether the region was cached
      */
-    CompletableFuture<Boolean> forgetRegion(long id, boolean onDisk);
+    CompletableFuture<Boolean> removeRegion(long id, boolean onDisk);
 
     /** Removes all regions from the cache. Region storage is not changed. */
-    CompletableFuture<Void> forgetRegions();
+    CompletableFuture<Void> removeAllRegions();
 }

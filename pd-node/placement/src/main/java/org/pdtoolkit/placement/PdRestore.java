@@ -11,8 +11,8 @@ public interface PdRestore {
     /** Default number of ids to skip when PD's data may be older than the stores' data. */
     long ID_MARGIN = 1_000_000_000;
 
-    /** Result of {@link #liftTimestamps}. */
-    enum Lift {
+    /** Result of {@link #resetTimestamp}. */
+    enum ResetResult {
         DONE,
         /** The current timestamp is already past the requested one. */
         BEHIND,
@@ -26,8 +26,8 @@ public interface PdRestore {
      *
      * @param aheadMillis how far {@code timestamp} may be ahead of the current timestamp
      */
-    CompletableFuture<Lift> liftTimestamps(long timestamp, long aheadMillis);
+    CompletableFuture<ResetResult> resetTimestamp(long timestamp, long aheadMillis);
 
     /** Makes all future ids larger than {@code id}. */
-    CompletableFuture<Void> liftIds(long id);
+    CompletableFuture<Void> advanceIdsPast(long id);
 }

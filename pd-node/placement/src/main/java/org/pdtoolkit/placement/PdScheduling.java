@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.region.Region;
-import org.pdtoolkit.schedule.region.RegionReads;
+import org.pdtoolkit.schedule.region.RegionReader;
 
 /**
  * Access to the running cluster on the PD leader: its persisted records, heartbeats and scheduling
@@ -21,14 +21,14 @@ public interface PdScheduling {
      * Runs a function that reads the cluster state or modifies only non-persistent state. Fails
      * with NOT_LEADER or NOT_BOOTSTRAPPED.
      */
-    <T> CompletableFuture<T> ask(Function<Scheduling, T> question);
+    <T> CompletableFuture<T> query(Function<Scheduling, T> question);
 
     /**
      * Changes persisted records. {@code decision} reads the state and returns the writes. Once they
      * are durable, the in-memory state is updated and the future completes. Changes run one at a
      * time, so the records that {@code decision} read are still current when its writes apply.
      *
-     * <p>Fails like {@link #ask}, with NOT_LEADER_ANYMORE if another member has taken over, and
+     * <p>Fails like {@link #query}, with NOT_LEADER_ANYMORE if another member has taken over, and
      * with STORE if the outcome is unknown.
      */
     <T> CompletableFuture<T> change(Function<Scheduling, Change<T>> decision);
@@ -37,14 +37,14 @@ public interface PdScheduling {
     Records records();
 
     /** Returns a snapshot of the region cache. Also available on followers. */
-    RegionReads regions();
+    RegionReader regions();
 
-    /** Queues a region heartbeat. Use {@link #whenRoom} for backpressure. */
-    void report(Region region);
+    /** Queues a region heartbeat. Use {@link #whenQueueHasCapacity} for backpressure. */
+    void submitHeartbeat(Region region);
 
     /**
      * Runs {@code next} when the heartbeat queue has capacity: immediately, or later on another
      * thread if the queue is full.
      */
-    void whenRoom(Runnable next);
+    void whenQueueHasCapacity(Runnable next);
 }

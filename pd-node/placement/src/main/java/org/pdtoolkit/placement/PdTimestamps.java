@@ -13,7 +13,7 @@ public interface PdTimestamps {
      * @return the largest allocated timestamp, {@code physical_ms << 18 | logical}
      * @throws PlacementException NOT_LEADER, NOT_LEADER_ANYMORE, TSO_NOT_READY, TSO_EXHAUSTED,
      *     TSO_COUNT_INVALID; TSO_SHARED if Local TSO allocators exist, in which case the caller
-     *     must use {@link #agreeOnTimestamps}
+     *     must use {@link #allocateGlobalTimestamps}
      */
     long allocateTimestamps(long count);
 
@@ -24,7 +24,7 @@ public interface PdTimestamps {
      *
      * <p>Thread: any; never blocks. Fails with {@link PlacementException}, e.g. TSO_NOT_AGREED.
      */
-    default CompletableFuture<Long> agreeOnTimestamps(long count) {
+    default CompletableFuture<Long> allocateGlobalTimestamps(long count) {
         try {
             return CompletableFuture.completedFuture(allocateTimestamps(count));
         } catch (PlacementException refused) {

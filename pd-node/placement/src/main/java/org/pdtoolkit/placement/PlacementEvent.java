@@ -13,7 +13,7 @@ public sealed interface PlacementEvent {
     Severity severity();
 
     /** Returns the log message: one line without a trailing period. */
-    String text();
+    String message();
 
     /** Returns the id of the other member that the event concerns, or 0 if there is none. */
     default long memberId() {
@@ -28,7 +28,7 @@ public sealed interface PlacementEvent {
         }
 
         @Override
-        public String text() {
+        public String message() {
             return (created ? "created" : "joined")
                     + " cluster id="
                     + Long.toUnsignedString(clusterId);
@@ -43,7 +43,7 @@ public sealed interface PlacementEvent {
         }
 
         @Override
-        public String text() {
+        public String message() {
             return "following pd leader member="
                     + Long.toHexString(memberId)
                     + " revision="
@@ -59,7 +59,7 @@ public sealed interface PlacementEvent {
         }
 
         @Override
-        public String text() {
+        public String message() {
             return "lost pd leader member=" + Long.toHexString(memberId);
         }
     }
@@ -76,7 +76,7 @@ public sealed interface PlacementEvent {
         }
 
         @Override
-        public String text() {
+        public String message() {
             return "removed stale leader key member="
                     + Long.toHexString(memberId)
                     + " revision="
@@ -92,7 +92,7 @@ public sealed interface PlacementEvent {
         }
 
         @Override
-        public String text() {
+        public String message() {
             return "acquired the leader key lease="
                     + Long.toUnsignedString(lease)
                     + " revision="
@@ -108,7 +108,7 @@ public sealed interface PlacementEvent {
         }
 
         @Override
-        public String text() {
+        public String message() {
             return "campaign for pd leader failed reason=\"" + reason + '"';
         }
     }
@@ -121,7 +121,7 @@ public sealed interface PlacementEvent {
         }
 
         @Override
-        public String text() {
+        public String message() {
             return "serving as pd leader revision=" + revision + " took=" + tookMillis + "ms";
         }
     }
@@ -142,7 +142,7 @@ public sealed interface PlacementEvent {
         }
 
         @Override
-        public String text() {
+        public String message() {
             return (renewed ? "renewed" : "failed to renew")
                     + " the leader lease took="
                     + tookNanos / 1_000
@@ -160,7 +160,7 @@ public sealed interface PlacementEvent {
         }
 
         @Override
-        public String text() {
+        public String message() {
             return "failed to initialize as pd leader step=" + step + " reason=\"" + reason + '"';
         }
     }
@@ -175,20 +175,20 @@ public sealed interface PlacementEvent {
         }
 
         @Override
-        public String text() {
+        public String message() {
             return "stepped down as pd leader reason=\"" + reason.text() + '"';
         }
     }
 
     /** A transfer of Raft leadership, and with it PD leadership, has started. */
-    record HandOverStarted(long memberId, String reason) implements PlacementEvent {
+    record TransferStarted(long memberId, String reason) implements PlacementEvent {
         @Override
         public Severity severity() {
             return Severity.INFO;
         }
 
         @Override
-        public String text() {
+        public String message() {
             return "transferring leadership to member="
                     + Long.toHexString(memberId)
                     + " reason=\""
@@ -198,14 +198,14 @@ public sealed interface PlacementEvent {
     }
 
     /** A leader transfer failed; this member campaigns again. */
-    record HandOverFailed(long memberId, String reason) implements PlacementEvent {
+    record TransferFailed(long memberId, String reason) implements PlacementEvent {
         @Override
         public Severity severity() {
             return Severity.WARN;
         }
 
         @Override
-        public String text() {
+        public String message() {
             return "failed to transfer leadership to member="
                     + Long.toHexString(memberId)
                     + " reason=\""
@@ -222,7 +222,7 @@ public sealed interface PlacementEvent {
         }
 
         @Override
-        public String text() {
+        public String message() {
             return what + " failed, retrying reason=\"" + reason + '"';
         }
     }
@@ -240,7 +240,7 @@ public sealed interface PlacementEvent {
         }
 
         @Override
-        public String text() {
+        public String message() {
             return "wall clock jumped by="
                     + jumpMillis
                     + "ms offset="
@@ -255,14 +255,14 @@ public sealed interface PlacementEvent {
      *
      * @param aheadMillis wall clock minus the cluster time
      */
-    record ClockDistrusted(long aheadMillis) implements PlacementEvent {
+    record ClockAhead(long aheadMillis) implements PlacementEvent {
         @Override
         public Severity severity() {
             return Severity.WARN;
         }
 
         @Override
-        public String text() {
+        public String message() {
             return "wall clock is ahead of the previous leader's timestamps by="
                     + aheadMillis
                     + "ms, continuing from the previous leader's time; check time synchronisation";
@@ -282,7 +282,7 @@ public sealed interface PlacementEvent {
         }
 
         @Override
-        public String text() {
+        public String message() {
             return "wall clock is behind the saved timestamp by="
                     + behindMillis
                     + "ms, continuing from the saved timestamp; check time synchronisation";
@@ -297,7 +297,7 @@ public sealed interface PlacementEvent {
         }
 
         @Override
-        public String text() {
+        public String message() {
             return "saved timestamp window end=" + endMillis;
         }
     }
@@ -310,7 +310,7 @@ public sealed interface PlacementEvent {
         }
 
         @Override
-        public String text() {
+        public String message() {
             return "failed to save the timestamp window, retrying reason=\"" + reason + '"';
         }
     }
@@ -323,20 +323,20 @@ public sealed interface PlacementEvent {
         }
 
         @Override
-        public String text() {
+        public String message() {
             return "reserved ids last=" + Long.toUnsignedString(lastId);
         }
     }
 
     /** A store or a record uses an id that this cluster has no record of allocating. */
-    record IdsOvertaken(long seenId, long lastReservedId) implements PlacementEvent {
+    record UnreservedIdSeen(long seenId, long lastReservedId) implements PlacementEvent {
         @Override
         public Severity severity() {
             return Severity.WARN;
         }
 
         @Override
-        public String text() {
+        public String message() {
             return "id "
                     + Long.toUnsignedString(seenId)
                     + " is in use, but the last reserved id is "
@@ -354,7 +354,7 @@ public sealed interface PlacementEvent {
         }
 
         @Override
-        public String text() {
+        public String message() {
             return "cluster bootstrapped store="
                     + Long.toUnsignedString(storeId)
                     + " region="
@@ -371,7 +371,7 @@ public sealed interface PlacementEvent {
         }
 
         @Override
-        public String text() {
+        public String message() {
             return "serving as local tso allocator dc="
                     + datacentre
                     + " revision="
@@ -391,7 +391,7 @@ public sealed interface PlacementEvent {
         }
 
         @Override
-        public String text() {
+        public String message() {
             return "stepped down as local tso allocator dc="
                     + datacentre
                     + " reason=\""
@@ -410,7 +410,7 @@ public sealed interface PlacementEvent {
         }
 
         @Override
-        public String text() {
+        public String message() {
             return "local tso allocator is not ready dc="
                     + datacentre
                     + " reason=\""
@@ -420,27 +420,27 @@ public sealed interface PlacementEvent {
     }
 
     /** The PD leader assigned a timestamp suffix to a datacentre. */
-    record DatacentreNumbered(String datacentre, int suffix) implements PlacementEvent {
+    record SuffixAssigned(String datacentre, int suffix) implements PlacementEvent {
         @Override
         public Severity severity() {
             return Severity.INFO;
         }
 
         @Override
-        public String text() {
+        public String message() {
             return "assigned local tso suffix dc=" + datacentre + " suffix=" + suffix;
         }
     }
 
     /** Global TSO requests timed out because a Local TSO allocator did not respond. */
-    record TimestampsNotAgreed(String reason) implements PlacementEvent {
+    record GlobalTsoTimedOut(String reason) implements PlacementEvent {
         @Override
         public Severity severity() {
             return Severity.WARN;
         }
 
         @Override
-        public String text() {
+        public String message() {
             return "global tso timed out waiting for a local tso allocator reason=\""
                     + reason
                     + '"';

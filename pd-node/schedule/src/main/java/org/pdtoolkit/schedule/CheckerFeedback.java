@@ -1,25 +1,26 @@
 package org.pdtoolkit.schedule;
 
 import org.pdtoolkit.schedule.checker.CheckerController;
-import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.MergeRegion;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.OperatorEvent;
-import org.pdtoolkit.schedule.operator.OperatorWatch;
+import org.pdtoolkit.schedule.operator.OperatorKind;
+import org.pdtoolkit.schedule.operator.OperatorListener;
 import org.pdtoolkit.schedule.operator.Step;
 import org.pdtoolkit.schedule.operator.SwitchWitnesses;
 
 /** Notifies the region checkers of operator results that affect their next decision. */
-record CheckerFeedback(CheckerController check) implements OperatorWatch {
+record CheckerFeedback(CheckerController check) implements OperatorListener {
     @Override
-    public void happened(Operator operator, OperatorEvent event) {
-        if (event == OperatorEvent.PROMOTE_TIMEOUT && operator.kinds().contains(Kind.SPLIT)) {
+    public void onEvent(Operator operator, OperatorEvent event) {
+        if (event == OperatorEvent.PROMOTE_TIMEOUT
+                && operator.kinds().contains(OperatorKind.SPLIT)) {
             check.recordSplitTimeout(operator.regionId());
         }
     }
 
     @Override
-    public void finished(Operator operator, Step step, long millis) {
+    public void onStepFinished(Operator operator, Step step, long millis) {
         if (step instanceof MergeRegion) {
             check.merged(operator.regionId());
         }

@@ -27,13 +27,13 @@ public record RegionChange(Region region, Region before, List<Region> displaced,
     }
 
     /** Returns whether the heartbeat changed the cached region. */
-    public boolean any() {
+    public boolean changed() {
         return !refused() && region != before;
     }
 
     /** Returns whether the region's metadata changed. Only such changes need to be persisted. */
-    public boolean ofMetadata() {
-        return any()
+    public boolean metadataChanged() {
+        return changed()
                 && (before == null
                         || !region.epoch().equals(before.epoch())
                         || !region.startKey().equals(before.startKey())
@@ -45,9 +45,9 @@ public record RegionChange(Region region, Region before, List<Region> displaced,
     /**
      * Returns whether routing information changed, so that the region must be synced to followers.
      */
-    public boolean ofRouting() {
-        return ofMetadata()
-                || (any()
+    public boolean routingChanged() {
+        return metadataChanged()
+                || (changed()
                         && (!Objects.equals(region.leader(), before.leader())
                                 || !region.pendingPeers().equals(before.pendingPeers())
                                 || !region.downPeers().equals(before.downPeers())));

@@ -6,17 +6,17 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.pdtoolkit.schedule.checker.Patrol;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Failures;
-import org.pdtoolkit.schedule.cluster.StoreLife;
-import org.pdtoolkit.schedule.cluster.Trail;
+import org.pdtoolkit.schedule.cluster.StoreLifecycle;
 import org.pdtoolkit.schedule.operator.CancelReason;
 import org.pdtoolkit.schedule.operator.Command;
-import org.pdtoolkit.schedule.operator.Operators;
+import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.recovery.UnsafeRecovery;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionIndex;
-import org.pdtoolkit.schedule.scheduler.Scatter;
+import org.pdtoolkit.schedule.scheduler.RegionScatterer;
 import org.pdtoolkit.schedule.scheduler.Schedulers;
 import org.pdtoolkit.schedule.scheduler.SplitScatter;
 import org.pdtoolkit.schedule.store.Store;
@@ -47,14 +47,14 @@ public final class Scheduling {
 
     private final Cluster cluster;
     private final Failures failures;
-    private final Operators operators;
+    private final OperatorController operators;
     private final Patrol patrol;
     private final Schedulers schedulers;
-    private final Scatter scatter;
+    private final RegionScatterer scatter;
     private final SplitScatter splitScatter;
-    private final StoreLife storeLife;
+    private final StoreLifecycle storeLifecycle;
     private final UnsafeRecovery recovery;
-    private Trail trail = Trail.SILENT;
+    private DiagnosisListener diagnosisListener = DiagnosisListener.SILENT;
     private long nextOperators;
 
     /**
@@ -66,14 +66,14 @@ public final class Scheduling {
     public Scheduling(Cluster cluster) {
         this.cluster = Objects.requireNonNull(cluster, "cluster");
         failures = cluster.failures();
-        operators = new Operators(cluster);
+        operators = new OperatorController(cluster);
         patrol = new Patrol(cluster, operators);
         operators.watch(new CheckerFeedback(patrol.check()));
         schedulers = new Schedulers(cluster, operators);
-        schedulers.follow(List.of(), Map.of());
-        scatter = new Scatter(cluster, operators, patrol::lookSoon);
+        schedulers.applyPersisted(List.of(), Map.of());
+        scatter = new RegionScatterer(cluster, operators, patrol::checkSoon);
         splitScatter = new SplitScatter(cluster, operators, scatter);
-        storeLife = new StoreLife(cluster);
+        storeLifecycle = new StoreLifecycle(cluster);
         recovery = new UnsafeRecovery(cluster);
     }
 
@@ -81,7 +81,7 @@ public final class Scheduling {
         return cluster;
     }
 
-    public Operators operators() {
+    public OperatorController operators() {
         return operators;
     }
 
@@ -95,7 +95,7 @@ public final class Scheduling {
         return schedulers;
     }
 
-    public Scatter scatter() {
+    public RegionScatterer scatter() {
         return scatter;
     }
 
@@ -104,8 +104,8 @@ public final class Scheduling {
     }
 
     /** Returns the tracker that decides when a store changes its node state. */
-    public StoreLife storeLife() {
-        return storeLife;
+    public StoreLifecycle storeLifecycle() {
+        return storeLifecycle;
     }
 
     /** Returns the controller that recovers regions which have lost a majority of their voters. */
@@ -117,8 +117,8 @@ public final class Scheduling {
      * Sets the listener for skipped stores and regions. The listener is called up to 100,000 times
      * a second.
      */
-    public void trail(Trail heard) {
-        trail = heard;
+    public void diagnosisListener(DiagnosisListener heard) {
+        diagnosisListener = heard;
     }
 
     /**
@@ -138,9 +138,9 @@ public final class Scheduling {
         if (failures.blocksScheduling()) {
             return;
         }
-        failures.contain("patrol", () -> patrol.tick(trail, enough));
+        failures.contain("patrol", () -> patrol.tick(diagnosisListener, enough));
         if (patrol.prepared()) {
-            schedulers.tick(trail);
+            schedulers.tick(diagnosisListener);
             failures.contain("split-scatter", splitScatter::tick);
         }
     }
@@ -151,10 +151,10 @@ public final class Scheduling {
      *
      * @param now monotonic milliseconds
      */
-    public void goOn(long now) {
+    public void resumeSchedulers(long now) {
         cluster.now(now);
         if (!failures.blocksScheduling() && patrol.prepared()) {
-            schedulers.tick(trail);
+            schedulers.tick(diagnosisListener);
         }
     }
 
@@ -173,7 +173,7 @@ public final class Scheduling {
         Region region = regions.complete(report);
         Region before = regions.get(report.id());
         RegionChange change =
-                regions.isNews(region, flowUnit())
+                regions.needsUpdate(region, flowUnit())
                         ? new RegionChange(region, before, regions.put(region), null)
                         : RegionChange.none(before);
         // The index has changed, so the change must be returned even if a later stage fails.

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
-import org.pdtoolkit.schedule.cluster.Trail;
 import org.pdtoolkit.schedule.option.Setting;
 
 /** A failure in one checker or scheduler leaves the rest of scheduling running. */
@@ -44,7 +44,7 @@ class ContainmentTest {
     }
 
     private void failOnRegionOne() {
-        scheduling.trail(
+        scheduling.diagnosisListener(
                 (by, reason, regionId, storeId) -> {
                     if (regionId == 1 && by.endsWith("-checker")) {
                         throw new ArithmeticException("/ by zero");
@@ -71,13 +71,13 @@ class ContainmentTest {
     void aSchedulerThatFailsDoesNotStopTheOthers() {
         contain();
         Set<String> ran = new TreeSet<>();
-        scheduling.trail(
-                new Trail() {
+        scheduling.diagnosisListener(
+                new DiagnosisListener() {
                     @Override
-                    public void passedOver(String by, Reason reason, long region, long store) {}
+                    public void onSkipped(String by, Reason reason, long region, long store) {}
 
                     @Override
-                    public void looked(String by, boolean found) {
+                    public void onChecked(String by, boolean found) {
                         if (by.equals("balance-leader-scheduler")) {
                             throw new StackOverflowError();
                         }

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.operator.Command;
-import org.pdtoolkit.schedule.operator.Operators;
+import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.store.Store;
@@ -21,7 +21,7 @@ public final class FakeStores {
     private static final long MIB = 1L << 20;
 
     private final Cluster cluster;
-    private final Operators operators;
+    private final OperatorController operators;
     private final Map<Long, Set<Long>> left = new HashMap<>();
     private boolean splits = true;
     private int commands;
@@ -29,7 +29,7 @@ public final class FakeStores {
     private int leadersMoved;
     private int comebacks;
 
-    public FakeStores(Cluster cluster, Operators operators) {
+    public FakeStores(Cluster cluster, OperatorController operators) {
         this.cluster = cluster;
         this.operators = operators;
     }
@@ -82,7 +82,7 @@ public final class FakeStores {
     /** Sends a heartbeat with the disk usage of every store that is up. */
     public void report(long capacityMib) {
         for (Store store : cluster.stores().all()) {
-            long used = cluster.regions().on(store.id()).sizeMib();
+            long used = cluster.regions().onStore(store.id()).sizeMib();
             store.heartbeat(
                     StoreStats.ofSpace(capacityMib * MIB, (capacityMib - used) * MIB, used * MIB),
                     cluster.now());

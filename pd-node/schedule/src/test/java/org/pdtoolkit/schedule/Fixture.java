@@ -40,7 +40,7 @@ public final class Fixture {
         Cluster cluster = new Cluster(ids::incrementAndGet, new SplittableRandom(1));
         cluster.now(3_600_000);
         cluster.settings(
-                Settings.STANDARD
+                Settings.DEFAULTS
                         .with(Setting.DEFAULT_ADD_PEER_LIMIT, 60.0)
                         .with(Setting.DEFAULT_REMOVE_PEER_LIMIT, 60.0));
         return cluster;

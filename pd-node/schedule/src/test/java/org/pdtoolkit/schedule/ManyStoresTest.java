@@ -65,7 +65,7 @@ class ManyStoresTest {
     private static Cost run(int stores, String scenario) {
         Scheduling scheduling = unevenZones(stores);
         Cluster cluster = scheduling.cluster();
-        List<Schedulers.Entry> list = new ArrayList<>(Schedulers.standard());
+        List<Schedulers.Entry> list = new ArrayList<>(Schedulers.defaultEntries());
         switch (scenario) {
             case "hot regions" -> {
                 for (int id = 1; id <= cluster.regions().size(); id++) {
@@ -74,7 +74,7 @@ class ManyStoresTest {
             }
             case "a store leaves" -> {
                 Store leaving = cluster.stores().get(1);
-                leaving.info(leaving.info().in(NodeState.REMOVING));
+                leaving.info(leaving.info().withState(NodeState.REMOVING));
             }
             case "balance-range" ->
                     list =
@@ -92,9 +92,9 @@ class ManyStoresTest {
                 List.of(),
                 scheduling
                         .schedulers()
-                        .follow(list, Map.of("balance-hot-region-scheduler", atOnce)));
+                        .applyPersisted(list, Map.of("balance-hot-region-scheduler", atOnce)));
         long[] examined = {0};
-        scheduling.trail((by, reason, region, store) -> examined[0]++);
+        scheduling.diagnosisListener((by, reason, region, store) -> examined[0]++);
         Cost most = new Cost(0, 0, 0);
         for (int tick = 0; tick < 6; tick++) {
             examined[0] = 0;

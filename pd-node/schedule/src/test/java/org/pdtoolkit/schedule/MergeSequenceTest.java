@@ -7,9 +7,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.operator.Command;
-import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operator;
-import org.pdtoolkit.schedule.operator.Orders;
+import org.pdtoolkit.schedule.operator.OperatorFactory;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Epoch;
 import org.pdtoolkit.schedule.region.Region;
@@ -33,12 +33,12 @@ class MergeSequenceTest {
         scheduling
                 .operators()
                 .add(
-                        Orders.mergePair(
+                        OperatorFactory.mergePair(
                                 cluster,
                                 regions.get(2),
                                 regions.get(3),
                                 "merge-region",
-                                Kind.MERGE));
+                                OperatorKind.MERGE));
         assertEquals(List.of("2 into 3"), mergesWithin(100));
     }
 

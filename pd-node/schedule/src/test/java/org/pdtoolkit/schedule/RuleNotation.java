@@ -41,7 +41,7 @@ public final class RuleNotation {
                     default -> {}
                 }
             }
-            rule = rule.spread(count, locationLabels, isolationLevel);
+            rule = rule.withReplicas(count, locationLabels, isolationLevel);
             rules.add(words.length > 1 && words[1].equals("witness") ? witness(rule) : rule);
         }
         return rules;

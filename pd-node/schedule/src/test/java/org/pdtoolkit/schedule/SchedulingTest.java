@@ -40,7 +40,7 @@ class SchedulingTest {
 
         RuleChange change = cluster.rules().change().deleteBundles(group -> true);
         RuleNotation.of("2; 1 witness").forEach(change::set);
-        cluster.rules(change.done(0));
+        cluster.rules(change.build(0));
         pass(scheduling, stores, HALF_MINUTES_OF_AN_HOUR - 10);
         assertFalse(witness(cluster), "it has only just got its data");
         pass(scheduling, stores, 20);

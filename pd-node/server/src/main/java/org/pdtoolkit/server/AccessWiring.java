@@ -9,11 +9,11 @@ import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.work.Retry;
 import org.pdtoolkit.pdapi.access.Audit;
 import org.pdtoolkit.pdapi.access.AuditLog;
-import org.pdtoolkit.pdapi.access.CallGuard;
-import org.pdtoolkit.pdapi.access.RequestGuard;
-import org.pdtoolkit.pdapi.http.DescriptionEndpoints;
+import org.pdtoolkit.pdapi.access.RateLimitInterceptor;
+import org.pdtoolkit.pdapi.access.RateLimiter;
+import org.pdtoolkit.pdapi.http.OpenApiEndpoints;
 import org.pdtoolkit.pdapi.http.access.AuditEndpoints;
-import org.pdtoolkit.pdapi.http.access.GuardEndpoints;
+import org.pdtoolkit.pdapi.http.access.ServiceMiddlewareEndpoints;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 
 /** Rate limits, the audit log and the description of the API. */
@@ -25,21 +25,21 @@ final class AccessWiring implements Wiring {
     private final NodeContext node;
     private final PlacementWiring placement;
     private final ClusterWiring cluster;
-    private final RequestGuard guard;
+    private final RateLimiter guard;
 
     AccessWiring(NodeContext node, PlacementWiring placement, ClusterWiring cluster) {
         this.node = node;
         this.placement = placement;
         this.cluster = cluster;
         guard =
-                new RequestGuard(
+                new RateLimiter(
                         new ServiceMiddlewareStore(placement.kv()),
                         SystemClock.INSTANCE::monotonicNanos);
     }
 
     @Override
     public List<ServerInterceptor> interceptors() {
-        return List.of(new CallGuard(guard));
+        return List.of(new RateLimitInterceptor(guard));
     }
 
     @Override
@@ -52,8 +52,8 @@ final class AccessWiring implements Wiring {
                         log, node.config().name(), SystemClock.INSTANCE::wallMillis, retry.timer());
         return List.of(
                 new AuditEndpoints(store),
-                new DescriptionEndpoints(),
-                new GuardEndpoints(
+                new OpenApiEndpoints(),
+                new ServiceMiddlewareEndpoints(
                         placement.cluster(), guard, audit, AccessWiring::isRpc, node.metrics()));
     }
 

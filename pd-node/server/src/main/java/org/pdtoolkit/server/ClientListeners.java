@@ -19,13 +19,13 @@ import org.pdtoolkit.net.port.ByteCount;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpHandler;
 import org.pdtoolkit.net.port.Keepalive;
-import org.pdtoolkit.net.port.PortContent;
 import org.pdtoolkit.net.port.PortException;
 import org.pdtoolkit.net.port.PortLimits;
-import org.pdtoolkit.net.port.Traffic;
+import org.pdtoolkit.net.port.PortServices;
+import org.pdtoolkit.net.port.ServedProtocols;
 import org.pdtoolkit.net.rest.AccessRules;
 import org.pdtoolkit.net.rest.HttpApi;
-import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.pdapi.grpc.PdServices;
 import org.pdtoolkit.pdapi.http.PdApi;
@@ -69,16 +69,17 @@ record ClientListeners(List<ClientPort> ports, LocalServices local, Optional<PdS
                         wiring.collect(Wiring::endpoints),
                         gateway(config, local),
                         wiring.placement().map(leader -> pdApi(node, leader)));
-        PortContent content =
-                PortContent.of(services, http)
+        PortServices content =
+                PortServices.of(services, http)
                         .tracedBy(calls, new ByteCount(calls::received, calls::sent))
                         .withKeepalive(keepalive(config));
-        PortContent there = split && config.etcdOnly() ? content.only(Traffic.GRPC) : content;
+        PortServices there =
+                split && config.etcdOnly() ? content.only(ServedProtocols.GRPC) : content;
         List<ClientPort> ports = new ArrayList<>();
         ports.add(port(node, config.clientUrls(), tls, there));
         if (split) {
             try {
-                PortContent alone = PortContent.of(List.of(), http).only(Traffic.HTTP);
+                PortServices alone = PortServices.of(List.of(), http).only(ServedProtocols.HTTP);
                 ports.add(port(node, config.clientHttpUrls(), httpTls, alone));
             } catch (PortException e) {
                 ports.get(0).close();
@@ -93,7 +94,7 @@ record ClientListeners(List<ClientPort> ports, LocalServices local, Optional<PdS
                 ? new JsonGateway(local.channel(), local.executor())
                 : call ->
                         CompletableFuture.completedFuture(
-                                Replies.plain(404, "404 page not found\n"));
+                                HttpResponses.plain(404, "404 page not found\n"));
     }
 
     private static Keepalive keepalive(NodeConfig config) {
@@ -118,7 +119,7 @@ record ClientListeners(List<ClientPort> ports, LocalServices local, Optional<PdS
      * the member is ready, as in etcd.
      */
     private static ClientPort port(
-            NodeContext node, List<URI> urls, Optional<TlsFiles> tls, PortContent content) {
+            NodeContext node, List<URI> urls, Optional<TlsFiles> tls, PortServices content) {
         boolean waits = node.config().etcdOnly();
         ClientPort port =
                 ClientPort.start(

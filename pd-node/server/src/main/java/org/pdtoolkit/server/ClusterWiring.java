@@ -12,13 +12,13 @@ import java.util.function.Supplier;
 import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
 import org.pdtoolkit.cluster.keyspace.KeyspaceRecords;
 import org.pdtoolkit.cluster.operator.SchedulerRecords;
+import org.pdtoolkit.cluster.record.ClusterMetaRecords;
 import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.ConfigRecords;
 import org.pdtoolkit.cluster.record.InvalidRecords;
-import org.pdtoolkit.cluster.record.KeptRecords;
 import org.pdtoolkit.cluster.record.UnreadableKeys;
-import org.pdtoolkit.cluster.region.RegionDisk;
 import org.pdtoolkit.cluster.region.RegionHistory;
+import org.pdtoolkit.cluster.region.RegionPersister;
 import org.pdtoolkit.cluster.region.RegionRecords;
 import org.pdtoolkit.cluster.replication.ReplicationMode;
 import org.pdtoolkit.cluster.replication.ReplicationRecords;
@@ -39,7 +39,7 @@ import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.work.BackgroundPool;
 import org.pdtoolkit.net.work.FailureLog;
 import org.pdtoolkit.pdapi.grpc.PdChecks;
-import org.pdtoolkit.pdapi.grpc.region.StoreStreams;
+import org.pdtoolkit.pdapi.grpc.region.HeartbeatStreams;
 import org.pdtoolkit.pdapi.grpc.region.SyncCalls;
 import org.pdtoolkit.pdapi.http.ClusterEndpoints;
 import org.pdtoolkit.pdapi.http.FailureEndpoints;
@@ -83,10 +83,10 @@ final class ClusterWiring implements Wiring {
 
     private final NodeContext node;
     private final PlacementDriver placement;
-    private final RegionDisk disk;
+    private final RegionPersister disk;
     private final RunningCluster cluster;
     private final StoreDirectory stores;
-    private final StoreStreams streams;
+    private final HeartbeatStreams streams;
     private final ClusterTimestamps timestamps;
     private final ReplicationMode replication;
 
@@ -119,7 +119,7 @@ final class ClusterWiring implements Wiring {
         this.node = node;
         this.placement = placement;
         ReplicationRecords modes = new ReplicationRecords();
-        disk = new RegionDisk(node.runtime().regionStore());
+        disk = new RegionPersister(node.runtime().regionStore());
         cluster =
                 new RunningCluster(
                         node.threads().regions()::execute,
@@ -132,7 +132,7 @@ final class ClusterWiring implements Wiring {
                         readers(modes),
                         new Listener());
         stores = new StoreDirectory(cluster);
-        streams = new StoreStreams(placement, stores);
+        streams = new HeartbeatStreams(placement, stores);
         timestamps = new ClusterTimestamps(cluster);
 
         replication =
@@ -162,7 +162,7 @@ final class ClusterWiring implements Wiring {
                             Map.of("type", type),
                             history::next);
         }
-        placement.runs(cluster);
+        placement.setClusterService(cluster);
         registerMetrics();
     }
 
@@ -175,12 +175,12 @@ final class ClusterWiring implements Wiring {
                 .gauge(
                         "pd_region_reports_waiting",
                         "Region heartbeats waiting in the queue.",
-                        cluster::reportsWaiting)
+                        cluster::queuedHeartbeats)
                 .counter(
                         "pd_region_reports_shed_total",
                         "Region heartbeats dropped under overload; they changed only"
                                 + " size and load.",
-                        cluster::reportsShed)
+                        cluster::droppedHeartbeats)
                 .counter(
                         "pd_store_messages_dropped_total",
                         "Messages dropped because the store had no heartbeat stream or"
@@ -199,7 +199,7 @@ final class ClusterWiring implements Wiring {
      */
     private List<RecordReader> readers(ReplicationRecords modes) {
         return List.of(
-                new KeptRecords(),
+                new ClusterMetaRecords(),
                 new ConfigRecords(),
                 new StoreConfigRecords(),
                 temporary,
@@ -230,7 +230,7 @@ final class ClusterWiring implements Wiring {
         return cluster;
     }
 
-    StoreStreams streams() {
+    HeartbeatStreams streams() {
         return streams;
     }
 
@@ -265,12 +265,12 @@ final class ClusterWiring implements Wiring {
     }
 
     /** Reports whether the cluster is bootstrapped and the stored regions are loaded. */
-    CompletionStage<ReadyEndpoints.Knowledge> readiness() {
+    CompletionStage<ReadyEndpoints.LoadState> readiness() {
         return placement
                 .read(Op.Range.of(placement.key(KeyPath.CLUSTER)).asSerializable())
                 .handle(
                         (found, failure) ->
-                                new ReadyEndpoints.Knowledge(
+                                new ReadyEndpoints.LoadState(
                                         failure == null && found.first() != null,
                                         disk.loaded().isDone()));
     }
@@ -303,7 +303,7 @@ final class ClusterWiring implements Wiring {
         disk.start(cluster::restore);
 
         whileRunning(ClusterMetrics.READ_MILLIS, metrics::read);
-        node.threads().every(UNREADABLE_KEYS_INTERVAL, () -> cluster.ask(this::reportUnreadable));
+        node.threads().every(UNREADABLE_KEYS_INTERVAL, () -> cluster.query(this::reportUnreadable));
         if (node.config().warmUp()) {
             every(WARM_UP_MILLIS, this::warmUp);
         }
@@ -373,9 +373,9 @@ final class ClusterWiring implements Wiring {
         private List<Runnable> stopTicks = List.of();
 
         @Override
-        public void begun(Scheduling scheduling) {
+        public void onStart(Scheduling scheduling) {
             scheduling.cluster().failures().listener(failures);
-            metrics.begun(scheduling);
+            metrics.onSchedulingStarted(scheduling);
             OwnerThread regions = node.threads().regions();
             stopTicks =
                     List.of(
@@ -384,47 +384,47 @@ final class ClusterWiring implements Wiring {
         }
 
         @Override
-        public void reported(RegionChange change) {
-            heartbeats.reported(change);
+        public void onHeartbeat(RegionChange change) {
+            heartbeats.onRegionHeartbeat(change);
             if (change.refused()) {
-                streams.refused(change.region(), change.newer());
+                streams.sendError(change.region(), change.newer());
             } else {
-                disk.follow(change);
+                disk.onChange(change);
             }
-            if (change.ofRouting()) {
+            if (change.routingChanged()) {
                 history.add(change.region());
-                followers.changed();
+                followers.onRegionsChanged();
             }
         }
 
         @Override
-        public void handled(List<Region> reports, long nanos) {
-            heartbeats.handled(reports, nanos);
+        public void onHeartbeatBatch(List<Region> reports, long nanos) {
+            heartbeats.onRegionBatch(reports, nanos);
         }
 
         @Override
-        public void followed(RegionChange change) {
-            disk.follow(change);
+        public void onRegionSynced(RegionChange change) {
+            disk.onChange(change);
         }
 
         @Override
-        public void outdated(Region region) {
+        public void onRegionRemoved(Region region) {
             disk.delete(region);
         }
 
         @Override
-        public void command(Command command) {
-            streams.command(command);
+        public void onCommand(Command command) {
+            streams.sendCommand(command);
         }
 
         @Override
-        public void ended() {
+        public void onStop() {
             stopTicks.forEach(Runnable::run);
             failures.reset();
-            stores.forget();
-            timestamps.forget();
+            stores.clearHeartbeats();
+            timestamps.clear();
             followers.stop();
-            metrics.ended();
+            metrics.onSchedulingStopped();
         }
     }
 }

@@ -36,7 +36,7 @@ final class ConfigReloader implements Runnable {
             return;
         }
         Logging.setLevel(read.config().logLevel());
-        List<String> waiting = running.fixedKeysThatDiffer(read.config());
+        List<String> waiting = running.changesRequiringRestart(read.config());
         LOG.info(
                 "configuration reloaded: log-level={}{}",
                 read.config().logLevel(),

@@ -29,7 +29,7 @@ import org.pdtoolkit.net.observe.Histogram;
 import org.pdtoolkit.net.observe.MetricRegistry;
 import org.pdtoolkit.net.port.PortLimits;
 import org.pdtoolkit.net.rest.HttpEndpoints;
-import org.pdtoolkit.pdapi.grpc.metastorage.GuardedKv;
+import org.pdtoolkit.pdapi.grpc.metastorage.AuthenticatedKv;
 import org.pdtoolkit.server.observe.NodeMetrics;
 import org.pdtoolkit.wire.Version;
 
@@ -67,8 +67,8 @@ final class EtcdWiring implements Wiring {
     }
 
     /** Returns the store with etcd's guards, for PD's APIs that expose keys directly. */
-    GuardedKv guardedKv() {
-        return new GuardedKv(etcd.clientKv(), etcd.authenticator());
+    AuthenticatedKv guardedKv() {
+        return new AuthenticatedKv(etcd.clientKv(), etcd.authenticator());
     }
 
     private static void registerMetrics(

@@ -6,7 +6,7 @@ import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.work.BackgroundPool;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
 import org.pdtoolkit.pdapi.grpc.gc.GcCalls;
-import org.pdtoolkit.pdapi.grpc.gc.OldGcCalls;
+import org.pdtoolkit.pdapi.grpc.gc.LegacyGcCalls;
 import org.pdtoolkit.pdapi.http.gc.GcEndpoints;
 
 /** GC safe points and barriers. */
@@ -33,7 +33,7 @@ final class GcWiring implements Wiring {
 
     @Override
     public List<PdCalls> calls() {
-        return List.of(new GcCalls(safePoints), new OldGcCalls(safePoints, placement.driver()));
+        return List.of(new GcCalls(safePoints), new LegacyGcCalls(safePoints, placement.driver()));
     }
 
     @Override
@@ -44,6 +44,6 @@ final class GcWiring implements Wiring {
     @Override
     public void close() {
         // An interrupt would close the file channels of the store.
-        readPool.finish();
+        readPool.shutdown();
     }
 }

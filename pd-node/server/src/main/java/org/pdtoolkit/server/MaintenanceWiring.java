@@ -3,15 +3,15 @@ package org.pdtoolkit.server;
 import java.util.List;
 import org.pdtoolkit.cluster.maintenance.AllocatorReset;
 import org.pdtoolkit.cluster.maintenance.MaintenanceTasks;
-import org.pdtoolkit.cluster.maintenance.Markers;
+import org.pdtoolkit.cluster.maintenance.RestoreMarkers;
 import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.ServerRows;
 import org.pdtoolkit.net.observe.HealthChecks;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
 import org.pdtoolkit.pdapi.grpc.maintenance.MarkerCalls;
-import org.pdtoolkit.pdapi.http.AbsentEndpoints;
-import org.pdtoolkit.pdapi.http.ServiceEndpoints;
+import org.pdtoolkit.pdapi.http.MicroserviceEndpoints;
+import org.pdtoolkit.pdapi.http.UnsupportedEndpoints;
 import org.pdtoolkit.pdapi.http.maintenance.MaintenanceEndpoints;
 import org.pdtoolkit.pdapi.http.maintenance.MarkerEndpoints;
 import org.pdtoolkit.pdapi.http.maintenance.RestoreEndpoints;
@@ -23,13 +23,13 @@ final class MaintenanceWiring implements Wiring {
     private final PlacementWiring placement;
     private final ClusterWiring cluster;
     private final HealthChecks health;
-    private final Markers markers;
+    private final RestoreMarkers markers;
 
     MaintenanceWiring(PlacementWiring placement, ClusterWiring cluster, HealthChecks health) {
         this.placement = placement;
         this.cluster = cluster;
         this.health = health;
-        markers = new Markers(placement.kv());
+        markers = new RestoreMarkers(placement.kv());
     }
 
     @Override
@@ -47,8 +47,8 @@ final class MaintenanceWiring implements Wiring {
                         placement.cluster(),
                         new AllocatorReset(placement.driver(), markers, this::maxResetTsGapMillis)),
                 new MarkerEndpoints(markers),
-                new ServiceEndpoints(placement.cluster()),
-                new AbsentEndpoints());
+                new MicroserviceEndpoints(placement.cluster()),
+                new UnsupportedEndpoints());
     }
 
     private long maxResetTsGapMillis() {

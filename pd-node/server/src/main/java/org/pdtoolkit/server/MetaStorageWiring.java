@@ -4,17 +4,17 @@ import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import java.util.List;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
+import org.pdtoolkit.pdapi.grpc.metastorage.AuthenticatedKv;
 import org.pdtoolkit.pdapi.grpc.metastorage.GlobalConfigCalls;
-import org.pdtoolkit.pdapi.grpc.metastorage.GuardedKv;
 import org.pdtoolkit.pdapi.grpc.metastorage.MetaStorageService;
 
 /** MetaStorage and global config: PD's APIs that expose the key-value store directly. */
 final class MetaStorageWiring implements Wiring {
 
     private final PlacementWiring placement;
-    private final GuardedKv clientKv;
+    private final AuthenticatedKv clientKv;
 
-    MetaStorageWiring(PlacementWiring placement, GuardedKv clientKv) {
+    MetaStorageWiring(PlacementWiring placement, AuthenticatedKv clientKv) {
         this.placement = placement;
         this.clientKv = clientKv;
     }

@@ -31,7 +31,7 @@ import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.server.observe.ProcessMetrics;
 import org.pdtoolkit.server.proxy.ProxyNode;
-import org.pdtoolkit.server.start.ColdStarts;
+import org.pdtoolkit.server.start.ConfiguredColdStart;
 import org.pdtoolkit.server.systemd.ServiceManager;
 import org.pdtoolkit.wire.Version;
 
@@ -90,10 +90,10 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
         probe(config);
         NodeOptions options = options(config);
         SSLSocketFactory peerTls = options.peerTls() == null ? null : options.peerTls().sockets();
-        ColdStarts coldStarts = new ColdStarts(config, tls, peerTls);
+        ConfiguredColdStart coldStarts = new ConfiguredColdStart(config, tls, peerTls);
         if (config.discovery().isPresent()
                 && ProxyNode.usage(config.dataDir()) == ProxyNode.Usage.NONE) {
-            coldStarts.lookAhead();
+            coldStarts.resolveEarly();
         }
         NodeRuntime runtime = NodeRuntime.open(options, coldStarts, onFatal);
         NodeThreads threads = NodeThreads.start(onFatal);
@@ -178,7 +178,7 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
         return new PeerTransport.PeerTls(
                 TlsContexts.peerPort(files),
                 TlsContexts.toPeers(files),
-                TlsContexts.calling(files).getSocketFactory());
+                TlsContexts.jdkClient(files).getSocketFactory());
     }
 
     private static CompactionPolicy compaction(AutoCompaction wanted) {

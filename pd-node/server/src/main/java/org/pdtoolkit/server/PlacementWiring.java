@@ -79,7 +79,7 @@ final class PlacementWiring implements Wiring {
         kv = new MeasuredKv(node.runtime().kv(), node.metrics());
         driver = driver(node.runtime());
         seed = new SettingsSeed(kv, driver::key, new FileSettings(node.config().clusterSettings()));
-        driver.requires(seed);
+        driver.addLeaderService(seed);
         change = new LeaderChange(driver, node.threads().timer());
         memberClient = new MemberClient(node.tls());
         node.runtime().incarnation(driver::clusterId);
@@ -227,7 +227,7 @@ final class PlacementWiring implements Wiring {
     private void onEvent(PlacementEvent event) {
         change.poll();
         metrics.count(event);
-        String text = event.text();
+        String text = event.message();
         if (event.memberId() != 0) {
             text += " name=" + node.runtime().memberName(event.memberId());
         }

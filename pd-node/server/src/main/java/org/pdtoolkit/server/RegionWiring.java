@@ -6,7 +6,7 @@ import java.util.concurrent.CompletionStage;
 import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
 import org.pdtoolkit.cluster.operator.RegionRequests;
 import org.pdtoolkit.cluster.region.BucketReports;
-import org.pdtoolkit.cluster.region.HotHistory;
+import org.pdtoolkit.cluster.region.HotRegionStorage;
 import org.pdtoolkit.cluster.region.RegionStatistics;
 import org.pdtoolkit.net.grpc.MemberChannels;
 import org.pdtoolkit.net.rest.GoTimes;
@@ -15,18 +15,18 @@ import org.pdtoolkit.net.work.BackgroundPool;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
 import org.pdtoolkit.pdapi.grpc.PdChecks;
 import org.pdtoolkit.pdapi.grpc.region.HeartbeatCalls;
-import org.pdtoolkit.pdapi.grpc.region.QueryCounters;
+import org.pdtoolkit.pdapi.grpc.region.HeartbeatStreams;
 import org.pdtoolkit.pdapi.grpc.region.RegionCalls;
-import org.pdtoolkit.pdapi.grpc.region.RegionFollower;
-import org.pdtoolkit.pdapi.grpc.region.StoreStreams;
+import org.pdtoolkit.pdapi.grpc.region.RegionQueryMetrics;
+import org.pdtoolkit.pdapi.grpc.region.RegionSyncClient;
 import org.pdtoolkit.pdapi.grpc.region.SyncCalls;
 import org.pdtoolkit.pdapi.http.region.CacheEndpoints;
 import org.pdtoolkit.pdapi.http.region.HotEndpoints;
 import org.pdtoolkit.pdapi.http.region.HotHistoryEndpoints;
 import org.pdtoolkit.pdapi.http.region.RegionCheckEndpoints;
 import org.pdtoolkit.pdapi.http.region.RegionEndpoints;
+import org.pdtoolkit.pdapi.http.region.RegionSchedulingEndpoints;
 import org.pdtoolkit.pdapi.http.region.RegionStatsEndpoints;
-import org.pdtoolkit.pdapi.http.region.RegionWorkEndpoints;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.placement.cluster.RunningCluster;
@@ -38,16 +38,16 @@ final class RegionWiring implements Wiring {
     private final NodeContext node;
     private final PlacementWiring placement;
     private final ClusterWiring cluster;
-    private final QueryCounters queries = new QueryCounters();
-    private final RegionFollower follower;
-    private final HotHistory hotHistory;
+    private final RegionQueryMetrics queries = new RegionQueryMetrics();
+    private final RegionSyncClient follower;
+    private final HotRegionStorage hotHistory;
 
     RegionWiring(NodeContext node, PlacementWiring placement, ClusterWiring cluster) {
         this.node = node;
         this.placement = placement;
         this.cluster = cluster;
         follower =
-                new RegionFollower(
+                new RegionSyncClient(
                         placement.driver(),
                         placement.driver(),
                         cluster.running(),
@@ -56,7 +56,7 @@ final class RegionWiring implements Wiring {
                         NodeAddresses.strings(node.config().advertiseClientUrls()),
                         new MemberChannels(node.tls()));
         hotHistory =
-                new HotHistory(
+                new HotRegionStorage(
                         cluster.scheduling(),
                         node.config().dataDir().resolve("hot-regions"),
                         SystemClock.INSTANCE::wallMillis,
@@ -78,7 +78,7 @@ final class RegionWiring implements Wiring {
                         cluster.streams(),
                         buckets,
                         cluster.replication()),
-                new RegionCalls(checks, running, follower::inStep, queries),
+                new RegionCalls(checks, running, follower::isInSync, queries),
                 cluster.syncCalls());
     }
 
@@ -100,7 +100,7 @@ final class RegionWiring implements Wiring {
                         readPool),
                 new RegionCheckEndpoints(bootstrap, statistics, readPool),
                 new RegionStatsEndpoints(bootstrap, scheduling, statistics, readPool),
-                new RegionWorkEndpoints(
+                new RegionSchedulingEndpoints(
                         bootstrap,
                         scheduling,
                         new RegionRequests(scheduling, node.threads().timer())),
@@ -109,22 +109,23 @@ final class RegionWiring implements Wiring {
 
     /** Returns whether this member is the leader, or a follower that has caught up with it. */
     private boolean knowsAllRegions() {
-        return placement.cluster().bootstrapped() || follower.inStep();
+        return placement.cluster().bootstrapped() || follower.isInSync();
     }
 
     /** Clears the region cache and requests all regions from the leader. */
     private CompletionStage<Void> resync() {
-        return cluster.running().forgetRegions().thenRun(follower::restart);
+        return cluster.running().removeAllRegions().thenRun(follower::restart);
     }
 
     @Override
     public void start() {
         NodeThreads threads = node.threads();
         threads.every(
-                Duration.ofMillis(StoreStreams.KEEP_ALIVE_MILLIS), cluster.streams()::keepAlive);
+                Duration.ofMillis(HeartbeatStreams.KEEP_ALIVE_MILLIS),
+                cluster.streams()::keepAlive);
         threads.every(
                 Duration.ofMillis(SyncCalls.KEEP_ALIVE_MILLIS), cluster.syncCalls()::keepAlive);
-        threads.every(Duration.ofMillis(RegionFollower.TICK_MILLIS), follower::tick);
+        threads.every(Duration.ofMillis(RegionSyncClient.TICK_MILLIS), follower::tick);
         threads.every(HOT_HISTORY_INTERVAL, hotHistory::tick);
     }
 

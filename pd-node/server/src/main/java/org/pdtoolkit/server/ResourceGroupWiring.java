@@ -28,7 +28,7 @@ final class ResourceGroupWiring implements Wiring {
                         node.runtime().kv(),
                         SystemClock.INSTANCE::wallMillis,
                         cluster.unreadableKeys());
-        placement.driver().requires(groups);
+        placement.driver().addLeaderService(groups);
     }
 
     @Override

@@ -14,7 +14,7 @@ import org.pdtoolkit.pdapi.http.settings.ConfigEndpoints;
 import org.pdtoolkit.pdapi.http.settings.LogEndpoints;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.server.observe.Logging;
-import org.pdtoolkit.server.settings.NodeView;
+import org.pdtoolkit.server.settings.NodeConfigView;
 
 /** The replicated settings and the log level. */
 final class SettingsWiring implements Wiring {
@@ -39,7 +39,7 @@ final class SettingsWiring implements Wiring {
                         placement.kv(),
                         cluster.temporarySettings(),
                         SystemClock.INSTANCE::wallMillis);
-        NodeView defaults = new NodeView(defaultConfig(), () -> "info");
+        NodeConfigView defaults = new NodeConfigView(defaultConfig(), () -> "info");
         ConfigItems items =
                 new ConfigItems(
                         config,
@@ -51,7 +51,7 @@ final class SettingsWiring implements Wiring {
                 new ConfigEndpoints(
                         bootstrap,
                         config,
-                        new NodeView(node.config(), Logging::level),
+                        new NodeConfigView(node.config(), Logging::level),
                         defaults,
                         items),
                 new LogEndpoints(bootstrap, items));
@@ -76,6 +76,6 @@ final class SettingsWiring implements Wiring {
         node.threads()
                 .every(
                         EXPIRY_INTERVAL,
-                        () -> cluster.temporarySettings().clean(cluster.scheduling()));
+                        () -> cluster.temporarySettings().removeExpired(cluster.scheduling()));
     }
 }

@@ -2,11 +2,11 @@ package org.pdtoolkit.server;
 
 import java.util.List;
 import org.pdtoolkit.cluster.store.RecoveryRequests;
+import org.pdtoolkit.cluster.store.SchedulingPersister;
 import org.pdtoolkit.cluster.store.StoreChanges;
 import org.pdtoolkit.cluster.store.StoreDirectory;
 import org.pdtoolkit.cluster.store.StoreHeartbeats;
 import org.pdtoolkit.cluster.store.StoreQueries;
-import org.pdtoolkit.cluster.store.Upkeep;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
 import org.pdtoolkit.pdapi.grpc.store.BootstrapCalls;
@@ -14,9 +14,9 @@ import org.pdtoolkit.pdapi.grpc.store.StoreCalls;
 import org.pdtoolkit.pdapi.grpc.tso.ClusterTimestampCalls;
 import org.pdtoolkit.pdapi.http.MemberClient;
 import org.pdtoolkit.pdapi.http.store.LimitEndpoints;
+import org.pdtoolkit.pdapi.http.store.MinResolvedTsEndpoints;
 import org.pdtoolkit.pdapi.http.store.ProgressEndpoints;
 import org.pdtoolkit.pdapi.http.store.RecoveryEndpoints;
-import org.pdtoolkit.pdapi.http.store.ResolvedEndpoints;
 import org.pdtoolkit.pdapi.http.store.StoreEndpoints;
 import org.pdtoolkit.pdapi.storeconfig.StoreConfigSync;
 import org.pdtoolkit.placement.PdCluster;
@@ -46,7 +46,7 @@ final class StoreWiring implements Wiring {
         StoreDirectory stores = cluster.stores();
         StoreHeartbeats heartbeats =
                 new StoreHeartbeats(cluster.scheduling(), stores, SystemClock.INSTANCE::wallNanos);
-        heartbeats.listener(cluster.heartbeatMetrics()::answered);
+        heartbeats.listener(cluster.heartbeatMetrics()::onStoreHeartbeat);
         StoreChanges changes = new StoreChanges(cluster.scheduling(), stores);
         return List.of(
                 new BootstrapCalls(driver, placement::initialMaxReplicas, changes::markFirstStore),
@@ -72,15 +72,16 @@ final class StoreWiring implements Wiring {
                         new RecoveryRequests(scheduling, stores, clock::wallNanos),
                         clock::wallMillis,
                         clock::monotonicMillis),
-                new ResolvedEndpoints(bootstrap, cluster.timestamps()));
+                new MinResolvedTsEndpoints(bootstrap, cluster.timestamps()));
     }
 
     @Override
     public void start() {
         cluster.whileRunning(RESOLVED_TS_MILLIS, cluster.timestamps()::save);
-        Upkeep upkeep = new Upkeep(cluster.scheduling(), cluster.stores());
+        SchedulingPersister upkeep =
+                new SchedulingPersister(cluster.scheduling(), cluster.stores());
         cluster.whileRunning(UPKEEP_MILLIS, upkeep::stores);
-        cluster.whileRunning(UPKEEP_MILLIS, upkeep::findings);
+        cluster.whileRunning(UPKEEP_MILLIS, upkeep::persistChanges);
         if (node.config().syncStoreConfig()) {
             // An unreachable store is not an internal error, and the sync logs its own failures.
             cluster.whileRunning(

@@ -82,7 +82,7 @@ class ConfigurationFileTest {
 
     /** Waits for status 200 and checks the body, ignoring whitespace. */
     private void assertShows(String target, String expected) throws IOException {
-        RawHttp.Answer response = RawHttp.get(client, target);
+        RawHttp.Response response = RawHttp.get(client, target);
         while (response.status() != 200 && !Thread.interrupted()) {
             LockSupport.parkNanos(PAUSE_NANOS);
             response = RawHttp.get(client, target);

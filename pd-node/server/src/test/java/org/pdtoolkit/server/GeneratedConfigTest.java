@@ -149,7 +149,7 @@ class GeneratedConfigTest {
         Map<String, String> environment = new HashMap<>();
         boolean addresses = false;
         for (int keys = 1 + random.nextInt(3); keys > 0; keys--) {
-            ConfigKey<?> row = any(ConfigSchema.rows(), random);
+            ConfigKey<?> row = any(ConfigSchema.options(), random);
             int source = random.nextInt(6);
             String key =
                     source == 2

@@ -222,7 +222,7 @@ final class GuardedNode implements AutoCloseable {
                     target,
                     token.isEmpty() ? Map.of() : Map.of("Authorization", token),
                     body);
-            RawHttp.Answer answer = http.answer();
+            RawHttp.Response answer = http.answer();
             String text =
                     answer.fields().containsKey("transfer-encoding")
                             ? shortChunk(http)

@@ -134,7 +134,7 @@ class ReleasedDataTest {
         Map<Bytes, String> expected = keysIn(archive.resolveSibling(backend + "-expected.json"));
         Path cluster = archive.resolveSibling(backend + "-cluster.json");
 
-        String digest = Tool.done("verify", data).digest();
+        String digest = Tool.runOk("verify", data).digest();
         assertEquals(expected, keys(backend, data));
         Map<Long, Bytes> regions = Tool.regions(backend, data);
         assertEquals(
@@ -150,7 +150,7 @@ class ReleasedDataTest {
         try (Storage storage = StorageChoice.of(backend).open(data)) {
             storage.regions().write(List.of(new RegionStore.Write(unusedId, null)));
         }
-        assertEquals(digest, Tool.done("verify", data).digest());
+        assertEquals(digest, Tool.runOk("verify", data).digest());
     }
 
     @ParameterizedTest
@@ -167,9 +167,9 @@ class ReleasedDataTest {
     void anExportIsImportedIntoTheOtherBackendAndServed(Path export) throws IOException {
         assumePresent(export);
         Path data = folder.resolve("data");
-        Tool.done("import", export, "--data-dir", data, "--to", "h2");
+        Tool.runOk("import", export, "--data-dir", data, "--to", "h2");
         assertArrayEquals(
-                Files.readAllBytes(export), Tool.done("export", data, "--output", "-").data());
+                Files.readAllBytes(export), Tool.runOk("export", data, "--output", "-").data());
         assertEquals(keysIn(export.resolveSibling("file-expected.json")), keys("h2", data));
         new ReleasedCluster(export, "file").assertServed(data, "h2");
     }
@@ -207,12 +207,12 @@ class ReleasedDataTest {
     void forceNewClusterSkipsIdsThatALostLeaderMayHaveAllocated(Path export) throws IOException {
         assumePresent(export);
         Path data = folder.resolve("data");
-        Tool.done("import", export, "--data-dir", data, "--to", "file");
+        Tool.runOk("import", export, "--data-dir", data, "--to", "file");
         try (SingleNode node = new SingleNode(data, "file", "--force-new-cluster")) {
             new ReleasedCluster(export, "file").assertAllocatesAbove(node, 1_000_000_000, 0);
         }
         Path converted = folder.resolve("converted");
-        Tool.done("convert", data, "--to", "h2", "--output", converted);
+        Tool.runOk("convert", data, "--to", "h2", "--output", converted);
         assertTrue(Files.exists(converted.resolve(ForcedCluster.MARKER)));
     }
 
@@ -253,11 +253,11 @@ class ReleasedDataTest {
         Path file = Files.write(folder.resolve("export"), export);
         Path data = folder.resolve("new");
 
-        Tool.Result result = Tool.done("import", file, "--data-dir", data, "--to", "h2");
+        Tool.Result result = Tool.runOk("import", file, "--data-dir", data, "--to", "h2");
 
         String digest = "37606f25e665116581d20e7d1fc2e06010a66d403de65501ff674a5a4b4d14d8";
         assertEquals(digest, result.digest());
-        byte[] again = Tool.done("export", data, "--output", "-").data();
+        byte[] again = Tool.runOk("export", data, "--output", "-").data();
         assertTrue(Bytes.wrap(export).equals(Bytes.wrap(again)), "the bytes differ");
     }
 }

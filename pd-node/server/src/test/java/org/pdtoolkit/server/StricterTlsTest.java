@@ -223,7 +223,7 @@ class StricterTlsTest {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         try (SSLServerSocket server =
                 (SSLServerSocket)
-                        TlsContexts.calling(to)
+                        TlsContexts.jdkClient(to)
                                 .getServerSocketFactory()
                                 .createServerSocket(0, 1, loopback)) {
             server.setNeedClientAuth(true);
@@ -238,7 +238,7 @@ class StricterTlsTest {
                             });
             try (Socket plain = new Socket(loopback, server.getLocalPort());
                     Socket socket =
-                            TlsContexts.calling(from)
+                            TlsContexts.jdkClient(from)
                                     .getSocketFactory()
                                     .createSocket(
                                             plain, "127.0.0.1", server.getLocalPort(), true)) {

@@ -202,10 +202,10 @@ public enum ClusterErrors implements ErrorRow {
             "TiKV cluster not bootstrapped, please start TiKV first",
             "start a TiKV: the first one bootstraps the cluster");
 
-    private final ErrorCells cells;
+    private final ErrorDefinition definition;
 
     ClusterErrors(String code, ErrorForm form, String pattern, String hint) {
-        cells = new ErrorCells(code, form, pattern, hint);
+        definition = new ErrorDefinition(code, form, pattern, hint);
     }
 
     private static ErrorForm unavailable() {
@@ -230,8 +230,8 @@ public enum ClusterErrors implements ErrorRow {
     }
 
     @Override
-    public ErrorCells cells() {
-        return cells;
+    public ErrorDefinition definition() {
+        return definition;
     }
 
     private static final class Hints {

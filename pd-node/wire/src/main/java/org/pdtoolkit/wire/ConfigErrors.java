@@ -139,10 +139,10 @@ public enum ConfigErrors implements ErrorRow {
     URL_FORM("PD-1844", refused(500), "parse \"%s\": %s", Hints.URL),
     URL_SCHEME("PD-1845", refused(500), "%s has no scheme", Hints.URL);
 
-    private final ErrorCells cells;
+    private final ErrorDefinition definition;
 
     ConfigErrors(String code, ErrorForm form, String pattern, String hint) {
-        cells = new ErrorCells(code, form, pattern, hint);
+        definition = new ErrorDefinition(code, form, pattern, hint);
     }
 
     private static ErrorForm refused(int http) {
@@ -150,8 +150,8 @@ public enum ConfigErrors implements ErrorRow {
     }
 
     @Override
-    public ErrorCells cells() {
-        return cells;
+    public ErrorDefinition definition() {
+        return definition;
     }
 
     private static final class Hints {

@@ -263,10 +263,10 @@ public enum DataErrors implements ErrorRow {
             "strconv.%s: parsing \"%s\": invalid syntax",
             "send an integer");
 
-    private final ErrorCells cells;
+    private final ErrorDefinition definition;
 
     DataErrors(String code, ErrorForm form, String pattern, String hint) {
-        cells = new ErrorCells(code, form, pattern, hint);
+        definition = new ErrorDefinition(code, form, pattern, hint);
     }
 
     private static ErrorForm refused(String name) {
@@ -279,8 +279,8 @@ public enum DataErrors implements ErrorRow {
     }
 
     @Override
-    public ErrorCells cells() {
-        return cells;
+    public ErrorDefinition definition() {
+        return definition;
     }
 
     private static final class Hints {

@@ -553,15 +553,15 @@ public enum ErrorCatalogue implements ErrorRow {
                     + " fewer keys at a time",
             "paginate with a limit, or use RangeStream");
 
-    private final ErrorCells cells;
+    private final ErrorDefinition definition;
 
     ErrorCatalogue(String code, ErrorForm form, String pattern, String hint) {
-        cells = new ErrorCells(code, form, pattern, hint);
+        definition = new ErrorDefinition(code, form, pattern, hint);
     }
 
     @Override
-    public ErrorCells cells() {
-        return cells;
+    public ErrorDefinition definition() {
+        return definition;
     }
 
     private static ErrorForm grpc(Status.Code code, int http) {

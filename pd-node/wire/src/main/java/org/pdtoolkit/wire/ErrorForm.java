@@ -8,9 +8,9 @@ import org.pdtoolkit.wire.pdpb.ErrorType;
  *
  * @param header error type in the response header; {@code OK} if the error is sent as a gRPC status
  * @param name PD's name for the error, such as {@code cluster:ErrNotBootstrapped}; may be empty
- * @param lead prefix of every message with this form
+ * @param prefix prefix of every message with this form
  */
-public record ErrorForm(Status.Code grpc, ErrorType header, int http, String name, String lead) {
+public record ErrorForm(Status.Code grpc, ErrorType header, int http, String name, String prefix) {
     static ErrorForm grpc(Status.Code code, int http) {
         return new ErrorForm(code, ErrorType.OK, http, "", "");
     }
@@ -20,6 +20,6 @@ public record ErrorForm(Status.Code grpc, ErrorType header, int http, String nam
     }
 
     ErrorForm named(String newName) {
-        return new ErrorForm(grpc, header, http, newName, lead);
+        return new ErrorForm(grpc, header, http, newName, prefix);
     }
 }

@@ -6,25 +6,25 @@ import org.pdtoolkit.wire.pdpb.ErrorType;
 /** An entry of an error catalogue, such as {@link ErrorCatalogue}. */
 public interface ErrorRow {
     /** Returns the definition of this entry. */
-    ErrorCells cells();
+    ErrorDefinition definition();
 
     /** Returns the stable identifier, {@code PD-nnnn}, which is never reused for another error. */
     default String code() {
-        return cells().code();
+        return definition().code();
     }
 
     default ErrorForm form() {
-        return cells().form();
+        return definition().form();
     }
 
     /** Returns the message as a {@link java.util.Formatter} pattern. */
     default String pattern() {
-        return cells().pattern();
+        return definition().pattern();
     }
 
     /** Returns advice on how to resolve the error. */
     default String hint() {
-        return cells().hint();
+        return definition().hint();
     }
 
     /** Returns the code to use if the error is sent as a gRPC status. */
@@ -46,7 +46,7 @@ public interface ErrorRow {
 
     /** Formats the message without PD's error name. */
     default String text(Object... arguments) {
-        String text = form().lead() + pattern();
+        String text = form().prefix() + pattern();
         return text.indexOf('%') < 0 ? text : String.format(text, arguments);
     }
 

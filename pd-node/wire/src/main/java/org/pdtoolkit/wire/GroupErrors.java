@@ -57,10 +57,10 @@ public enum GroupErrors implements ErrorRow {
             "assign the keyspaces another meta_service_group_id first"),
     META_INVALID("PD-2015", refused("", 400), "%s", "send group ids with their addresses");
 
-    private final ErrorCells cells;
+    private final ErrorDefinition definition;
 
     GroupErrors(String code, ErrorForm form, String pattern, String hint) {
-        cells = new ErrorCells(code, form, pattern, hint);
+        definition = new ErrorDefinition(code, form, pattern, hint);
     }
 
     private static ErrorForm refused(String name, int http) {
@@ -68,8 +68,8 @@ public enum GroupErrors implements ErrorRow {
     }
 
     @Override
-    public ErrorCells cells() {
-        return cells;
+    public ErrorDefinition definition() {
+        return definition;
     }
 
     private static final class Hints {

@@ -351,10 +351,10 @@ public enum RequestErrors implements ErrorRow {
     REGIONS_EMPTY(
             "PD-1968", refused(500).named("scatter:ErrEmptyRegion"), "empty region", Hints.REGIONS);
 
-    private final ErrorCells cells;
+    private final ErrorDefinition definition;
 
     RequestErrors(String code, ErrorForm form, String pattern, String hint) {
-        cells = new ErrorCells(code, form, pattern, hint);
+        definition = new ErrorDefinition(code, form, pattern, hint);
     }
 
     private static ErrorForm refused(int http) {
@@ -362,8 +362,8 @@ public enum RequestErrors implements ErrorRow {
     }
 
     @Override
-    public ErrorCells cells() {
-        return cells;
+    public ErrorDefinition definition() {
+        return definition;
     }
 
     private static final class Hints {

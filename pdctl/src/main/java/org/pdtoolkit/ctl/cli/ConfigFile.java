@@ -16,10 +16,10 @@ import org.pdtoolkit.ctl.render.Console;
  * system-wide file.
  */
 public final class ConfigFile {
-    private static final Path OF_THE_MACHINE = Path.of("/etc/pdctl/config.toml");
+    private static final Path SYSTEM_FILE = Path.of("/etc/pdctl/config.toml");
     private static final String CONTEXTS = "contexts.";
     private static final String ALIASES = "aliases.";
-    private static final Set<String> OF_A_CONTEXT =
+    private static final Set<String> CONTEXT_KEYS =
             Set.of("pd", "cacert", "cert", "key", "timeout", "output", "production");
 
     private final Console console;
@@ -32,7 +32,7 @@ public final class ConfigFile {
 
     public static ConfigFile read(Console console) {
         List<Path> files = new ArrayList<>();
-        for (Path file : new Path[] {ofTheUser(console), OF_THE_MACHINE}) {
+        for (Path file : new Path[] {userFile(console), SYSTEM_FILE}) {
             if (file != null && Files.exists(file)) {
                 files.add(file);
             }
@@ -47,11 +47,11 @@ public final class ConfigFile {
      * Returns the path of the user's configuration file, or {@code null} if there is no home
      * directory.
      */
-    public static Path ofTheUser(Console console) {
-        return place(console, "XDG_CONFIG_HOME", ".config", "config.toml");
+    public static Path userFile(Console console) {
+        return xdgPath(console, "XDG_CONFIG_HOME", ".config", "config.toml");
     }
 
-    private static Path place(Console console, String variable, String usual, String name) {
+    private static Path xdgPath(Console console, String variable, String usual, String name) {
         String base = console.env(variable);
         if (!base.isEmpty()) {
             return Path.of(base, "pdctl", name);
@@ -62,10 +62,10 @@ public final class ConfigFile {
 
     private void check(List<Path> files) {
         for (String key : texts.keySet()) {
-            boolean top = OF_A_CONTEXT.contains(key) || key.equals("context");
+            boolean top = CONTEXT_KEYS.contains(key) || key.equals("context");
             boolean inContext =
                     key.startsWith(CONTEXTS)
-                            && OF_A_CONTEXT.contains(key.substring(key.lastIndexOf('.') + 1));
+                            && CONTEXT_KEYS.contains(key.substring(key.lastIndexOf('.') + 1));
             if (!top && !inContext && !key.startsWith(ALIASES)) {
                 throw CtlException.usage(
                         "unknown key '" + key + "' in " + files.get(0),
@@ -128,7 +128,7 @@ public final class ConfigFile {
         if (!told.isEmpty()) {
             return told;
         }
-        Path chosen = chosen();
+        Path chosen = currentContextFile();
         try {
             if (chosen != null && Files.exists(chosen)) {
                 String name = Files.readString(chosen).strip();
@@ -142,8 +142,8 @@ public final class ConfigFile {
     }
 
     /** Saves the given context as the default for later runs. */
-    public void choose(String name) {
-        Path chosen = chosen();
+    public void saveCurrent(String name) {
+        Path chosen = currentContextFile();
         try {
             if (chosen == null) {
                 throw new IOException("HOME is not set");
@@ -157,8 +157,8 @@ public final class ConfigFile {
         }
     }
 
-    private Path chosen() {
-        return place(console, "XDG_STATE_HOME", ".local/state", "context");
+    private Path currentContextFile() {
+        return xdgPath(console, "XDG_STATE_HOME", ".local/state", "context");
     }
 
     /**
@@ -169,7 +169,7 @@ public final class ConfigFile {
     public void require(String context) {
         List<String> known = contexts();
         if (!known.contains(context)) {
-            String nearest = Nearest.to(context, known);
+            String nearest = ClosestMatch.to(context, known);
             throw CtlException.usage(
                     "unknown context '" + context + "'",
                     !nearest.isEmpty()

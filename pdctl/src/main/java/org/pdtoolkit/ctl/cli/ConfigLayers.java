@@ -44,7 +44,7 @@ final class ConfigLayers {
     private static BaseConfiguration layer(Path file) {
         BaseConfiguration layer = new BaseConfiguration();
         try {
-            add(layer, "", Json.read(MarkedText.read(file), new TomlFactory()));
+            add(layer, "", Json.read(BomText.read(file), new TomlFactory()));
         } catch (IOException e) {
             throw new CtlException(
                     ExitCode.USAGE,

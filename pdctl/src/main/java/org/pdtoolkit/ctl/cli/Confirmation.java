@@ -11,11 +11,11 @@ import org.pdtoolkit.ctl.render.Console;
 public final class Confirmation {
     private Confirmation() {}
 
-    public static Node flag(Node node) {
+    public static CommandNode flag(CommandNode node) {
         return node.flag("--yes", "skip the confirmation prompt");
     }
 
-    public static boolean asks(Invocation call) {
+    public static boolean isRequired(Invocation call) {
         return !call.flag("--yes") && !call.flag(GlobalOptions.DRY_RUN) && atPrompt(call.session());
     }
 
@@ -25,12 +25,12 @@ public final class Confirmation {
      */
     private static boolean atPrompt(Session session) {
         Console console = session.console();
-        return session.place().isEmpty() && console.canAsk() && console.tty().out();
+        return session.location().isEmpty() && console.canAsk() && console.tty().out();
     }
 
-    /** Calls {@link #require} if {@link #asks} says that confirmation is needed. */
+    /** Calls {@link #require} if {@link #isRequired} says that confirmation is needed. */
     public static void ask(Invocation call, String warning, String expected) {
-        if (asks(call)) {
+        if (isRequired(call)) {
             require(call, warning, expected);
         }
     }

@@ -23,21 +23,21 @@ public final class GlobalOptions {
 
     private GlobalOptions() {}
 
-    public static void addTo(Node root) {
+    public static void addTo(CommandNode root) {
         value(root, "ADDR[,ADDR...]", "PD client URLs, tried in order", "-u", "--pd");
         root.add(
-                new Node.Flag(
+                new CommandNode.Flag(
                         List.of("--context"),
                         "NAME",
                         "use a cluster listed by 'pdctl context'",
-                        Live.CONTEXTS,
+                        CompletionSource.CONTEXTS,
                         true));
         value(root, "FILE", "PEM file of trusted CA certificates", "--cacert");
         value(root, "FILE", "PEM file of the client certificate", "--cert");
         value(root, "FILE", "PEM file of the client private key", "--key");
         value(root, "DURATION", "timeout for each request, default 10s", "--timeout");
         root.add(
-                new Node.Flag(
+                new CommandNode.Flag(
                         List.of("-o", "--output"),
                         "FORMAT",
                         "table, json, jsonl, yaml, csv, tsv or raw (the output of pd-ctl)",
@@ -49,12 +49,12 @@ public final class GlobalOptions {
         value(root, null, "show help", "-h", HELP);
     }
 
-    private static void value(Node root, String label, String summary, String... names) {
-        root.add(new Node.Flag(List.of(names), label, summary, null, true));
+    private static void value(CommandNode root, String label, String summary, String... names) {
+        root.add(new CommandNode.Flag(List.of(names), label, summary, null, true));
     }
 
     /** Returns the settings for one command: its flags override the settings of the session. */
-    public static Settings resolve(Line line, Session session) {
+    public static Settings resolve(ParsedCommand line, Session session) {
         Settings base = session.settings();
         String context = line.last("--context");
         if (context != null) {

@@ -14,12 +14,12 @@ import org.pdtoolkit.ctl.render.View;
 public final class Invocation {
     private final Session session;
     private final Settings settings;
-    private final Line line;
+    private final ParsedCommand line;
     private final Output output;
     private PdClient client;
     private int changesBefore;
 
-    public Invocation(Session session, Settings settings, Line line) {
+    public Invocation(Session session, Settings settings, ParsedCommand line) {
         this.session = session;
         this.settings = settings;
         this.line = line;
@@ -45,7 +45,7 @@ public final class Invocation {
     public PdClient client(Duration least) {
         Connection usual = settings.connection();
         boolean patient = option("--timeout") == null && usual.timeout().compareTo(least) < 0;
-        return client(patient ? usual.within(least) : usual);
+        return client(patient ? usual.withTimeout(least) : usual);
     }
 
     /**
@@ -62,9 +62,9 @@ public final class Invocation {
         PdClient asked = session.client(connection);
         if (asked != client) {
             client = asked;
-            changesBefore = asked.changes();
+            changesBefore = asked.writeCount();
         }
-        return asked.rehearsing(rehearsed ? request -> show(new Rehearsal(request)) : null);
+        return asked.dryRun(rehearsed ? request -> show(new DryRunView(request)) : null);
     }
 
     /** Returns the positional argument at the index. The parser has checked that it exists. */
@@ -100,7 +100,7 @@ public final class Invocation {
         try {
             output.show(view);
         } catch (CtlException e) {
-            boolean changed = client != null && client.changes() > changesBefore;
+            boolean changed = client != null && client.writeCount() > changesBefore;
             if (!changed || e.exit() == ExitCode.BROKEN_PIPE) {
                 throw e;
             }

@@ -43,11 +43,11 @@ public final class Script {
      * @param name the prefix of line numbers in error messages; empty for standard input
      */
     public ExitCode run(InputStream in, String name) throws IOException {
-        BufferedReader lines = MarkedText.reader(in);
+        BufferedReader lines = BomText.reader(in);
         int number = 0;
         for (String line = next(lines); line != null; line = next(lines)) {
             number++;
-            session.setPlace(name.isEmpty() ? "line " + number : name + number);
+            session.setLocation(name.isEmpty() ? "line " + number : name + number);
             ExitCode exit = session.run(line);
             if (exit == ExitCode.OK) {
                 succeeded++;

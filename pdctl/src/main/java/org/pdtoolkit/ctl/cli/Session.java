@@ -27,7 +27,7 @@ public final class Session {
     private PdClient client;
     private Map<String, String> aliases = Map.of();
     private boolean interactive;
-    private String place = "";
+    private String location = "";
     private boolean ended;
     private boolean timing;
     private int files;
@@ -96,12 +96,12 @@ public final class Session {
     /**
      * Sets the script location shown in error messages, such as "line 3"; empty outside a script.
      */
-    public void setPlace(String place) {
-        this.place = place;
+    public void setLocation(String place) {
+        this.location = place;
     }
 
-    public String place() {
-        return place;
+    public String location() {
+        return location;
     }
 
     /** Ends the session after the current command. */

@@ -14,7 +14,7 @@ public final class UserFiles {
     private UserFiles() {}
 
     /** Expands a leading {@code ~/} in a file name, which is needed in pdctl's own shell. */
-    public static String named(Invocation call, String name) {
+    public static String expandHome(Invocation call, String name) {
         return name.startsWith("~/")
                 ? call.session().console().env("HOME") + name.substring(1)
                 : name;
@@ -23,7 +23,7 @@ public final class UserFiles {
     /** Reads a file and checks that it contains valid JSON. */
     public static String json(String name) {
         try {
-            String text = MarkedText.read(Path.of(name));
+            String text = BomText.read(Path.of(name));
             Json.parse(text);
             return text;
         } catch (CtlException e) {
@@ -58,7 +58,7 @@ public final class UserFiles {
                     e);
         }
         String said = what + " saved to file " + name;
-        call.show(Deeds.said(said, said + "\n"));
+        call.show(WriteResults.withMessage(said, said + "\n"));
     }
 
     private static String reason(Exception e) {

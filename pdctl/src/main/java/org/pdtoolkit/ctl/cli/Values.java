@@ -30,11 +30,11 @@ public final class Values {
      * Returns a Boolean if Go's {@code ParseBool} accepts the text (including {@code 1} and {@code
      * t}), otherwise the result of {@link #numberOrText}.
      */
-    public static Object truthOrOther(String text) {
-        return isTruth(text) ? (Object) TRUE.contains(text) : numberOrText(text);
+    public static Object booleanOrOther(String text) {
+        return isBoolean(text) ? (Object) TRUE.contains(text) : numberOrText(text);
     }
 
-    static boolean isTruth(String text) {
+    static boolean isBoolean(String text) {
         return TRUE.contains(text) || FALSE.contains(text);
     }
 
@@ -43,8 +43,8 @@ public final class Values {
      *
      * @param example a valid command line, shown as the hint
      */
-    public static boolean truth(String text, String example) {
-        if (!isTruth(text)) {
+    public static boolean parseBoolean(String text, String example) {
+        if (!isBoolean(text)) {
             throw CtlException.usage(
                     "'" + text + "' is not a boolean; expected true or false",
                     "for example: " + example);

@@ -8,14 +8,14 @@ import java.util.Map;
 /**
  * A snapshot of the cluster for the monitoring commands.
  *
- * @param ill the names of unhealthy members
+ * @param unhealthy the names of unhealthy members
  * @param regions the number of regions
  * @param hot the hot regions, hottest first
  * @param operators PD's descriptions of the running operators
  */
 public record ClusterState(
         Members members,
-        List<String> ill,
+        List<String> unhealthy,
         List<Store> stores,
         long regions,
         List<Hot> hot,

@@ -19,12 +19,12 @@ public record Connection(
     }
 
     /** Returns a copy with different endpoints. */
-    public Connection to(List<Endpoint> others) {
+    public Connection withEndpoints(List<Endpoint> others) {
         return new Connection(others, cacert, cert, key, timeout);
     }
 
     /** Returns a copy with a different timeout. */
-    public Connection within(Duration limit) {
+    public Connection withTimeout(Duration limit) {
         return new Connection(endpoints, cacert, cert, key, limit);
     }
 }

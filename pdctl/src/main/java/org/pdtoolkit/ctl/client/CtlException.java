@@ -31,7 +31,7 @@ public final class CtlException extends RuntimeException {
     /**
      * Returns an exception that only carries an exit code, for an outcome that was already printed.
      */
-    public static CtlException told(ExitCode exit) {
+    public static CtlException alreadyReported(ExitCode exit) {
         return new CtlException(exit, "", "");
     }
 

@@ -100,7 +100,7 @@ final class Failures {
     }
 
     /** Describes a request that was sent but got no complete response. */
-    static Failure unanswered(Request request, Endpoint endpoint, IOException cause) {
+    static Failure noResponse(Request request, Endpoint endpoint, IOException cause) {
         boolean timeout = cause instanceof SocketTimeoutException;
         String why = timeout ? "timed out" : "did not return a complete response: " + reason(cause);
         if (!request.isRead()) {
@@ -124,7 +124,7 @@ final class Failures {
     }
 
     /** Describes an HTTP error response. */
-    static Failure status(Answer answer) {
+    static Failure status(Response answer) {
         String said = answer.message();
         String why = "returned [" + answer.status() + "]";
         if (!said.isEmpty()) {
@@ -173,7 +173,7 @@ final class Failures {
         return switch (status) {
             case 401, 403 -> ExitCode.PERMISSION;
             // "404 page not found" means that the endpoint is missing, not the requested object.
-            case 404, 410 -> isMissingPage(said) ? ExitCode.FAILED : ExitCode.NOT_FOUND;
+            case 404, 410 -> isMissingEndpoint(said) ? ExitCode.FAILED : ExitCode.NOT_FOUND;
             case 408, 504 -> ExitCode.UNKNOWN_OUTCOME;
             case 409, 412 -> ExitCode.REFUSED;
             default -> ExitCode.FAILED;
@@ -184,7 +184,7 @@ final class Failures {
         if (isPlainToTls(said)) {
             return "the server requires TLS: use https:// and pass --cacert";
         }
-        if (isMissingPage(said)) {
+        if (isMissingEndpoint(said)) {
             return "check that this is a PD client URL, not a peer URL";
         }
         if (isUnsafeChange(said)) {
@@ -208,8 +208,8 @@ final class Failures {
             case FAILED ->
                     status >= 500
                             ? "see the log of that PD member for details"
-                            : Listings.hint(said);
-            default -> Listings.hint(said);
+                            : ListCommandHints.hint(said);
+            default -> ListCommandHints.hint(said);
         };
     }
 
@@ -224,7 +224,7 @@ final class Failures {
         return said.contains("HTTP request to an HTTPS server");
     }
 
-    private static boolean isMissingPage(String said) {
+    private static boolean isMissingEndpoint(String said) {
         return said.startsWith("404 page not found");
     }
 

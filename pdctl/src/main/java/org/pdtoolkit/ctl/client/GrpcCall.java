@@ -72,12 +72,12 @@ public final class GrpcCall {
                 return new ProtoMessage(response.message());
             }
             failure = Failures.grpcStatus(endpoint, method, status, response.statusMessage());
-        } catch (Dial.NotSentException e) {
+        } catch (Dialer.NotSentException e) {
             Cancellation.check();
             failure = Failures.notSent(endpoint, e.getCause());
         } catch (IOException e) {
             Cancellation.check();
-            failure = Failures.unanswered(request, endpoint, e);
+            failure = Failures.noResponse(request, endpoint, e);
         }
         throw Failures.report(request, List.of(failure));
     }
@@ -85,7 +85,7 @@ public final class GrpcCall {
     private GrpcResponse exchange(Endpoint endpoint, String method, byte[] message)
             throws IOException {
         long deadline = System.nanoTime() + connection.timeout().toNanos();
-        try (Socket socket = new Dial(connection).open(endpoint, deadline, "h2")) {
+        try (Socket socket = new Dialer(connection).open(endpoint, deadline, "h2")) {
             socket.getOutputStream().write(request(endpoint, method, message));
             return readResponse(socket, deadline);
         } catch (EOFException e) {
@@ -162,7 +162,7 @@ public final class GrpcCall {
         // END_STREAM is set on a HEADERS frame even if CONTINUATION frames follow.
         boolean headersEnded = true;
         while (!streamEnded || !headersEnded) {
-            socket.setSoTimeout(Dial.millisTo(deadline));
+            socket.setSoTimeout(Dialer.millisTo(deadline));
             Frame frame = Frame.read(in);
             switch (frame.type()) {
                 case DATA -> {

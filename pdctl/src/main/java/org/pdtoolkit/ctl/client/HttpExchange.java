@@ -17,10 +17,10 @@ import java.nio.charset.StandardCharsets;
 final class HttpExchange {
     private static final int BODY_BYTES_MAX = 256 << 20;
 
-    private final Dial dial;
+    private final Dialer dial;
 
     HttpExchange(Connection connection) {
-        this.dial = new Dial(connection);
+        this.dial = new Dialer(connection);
     }
 
     /**
@@ -30,19 +30,19 @@ final class HttpExchange {
      *     string
      * @param nanosMax the timeout in nanoseconds
      */
-    Answer run(Endpoint endpoint, Request request, BodyReader reader, long nanosMax)
+    Response run(Endpoint endpoint, Request request, BodyReader reader, long nanosMax)
             throws IOException {
         byte[] message = message(endpoint, request);
         long deadline = System.nanoTime() + nanosMax;
         try (Socket socket = dial.open(endpoint, deadline)) {
             socket.getOutputStream().write(message);
-            HttpAnswer answer = new HttpAnswer(socket, deadline);
+            HttpResponseStream answer = new HttpResponseStream(socket, deadline);
             int status = answer.status();
             if (reader != null && status < 300) {
                 reader.read(answer);
-                return new Answer(endpoint, status, "");
+                return new Response(endpoint, status, "");
             }
-            return new Answer(endpoint, status, text(answer));
+            return new Response(endpoint, status, text(answer));
         }
     }
 

@@ -19,7 +19,8 @@ final class ParallelReads implements Closeable {
      * @param deeds maps each path to its action for error messages, as in {@link PdClient#get}
      */
     ParallelReads(PdClient client, Map<String, String> deeds) {
-        deeds.forEach((path, what) -> reads.put(path, new Read(client.beside(), what, path)));
+        deeds.forEach(
+                (path, what) -> reads.put(path, new Read(client.copyForThread(), what, path)));
         reads.values().forEach(read -> read.thread.start());
     }
 

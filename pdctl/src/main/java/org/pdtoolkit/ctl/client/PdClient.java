@@ -23,9 +23,9 @@ public final class PdClient {
     // The index of the member that responded last. It is tried first, so a dead member delays only
     // one request.
     private int first;
-    private int changes;
+    private int writeCount;
     private Runnable onWait;
-    private Consumer<Request> rehearsal;
+    private Consumer<Request> dryRunListener;
 
     public PdClient(Connection connection) {
         this(connection, new HttpExchange(connection));
@@ -40,7 +40,7 @@ public final class PdClient {
      * Returns a copy for another thread. The copy also waits for a leader, but prints no note about
      * it.
      */
-    PdClient beside() {
+    PdClient copyForThread() {
         PdClient other = new PdClient(connection, exchange);
         other.first = first;
         other.onWait = onWait == null ? null : () -> {};
@@ -57,14 +57,14 @@ public final class PdClient {
      * @param what the action for error messages, such as "get the members"
      * @throws CtlException if the request fails
      */
-    public Answer get(String what, String path) {
+    public Response get(String what, String path) {
         return call(new Request(what, "GET", path, null));
     }
 
     /**
      * Sends a GET request that a follower handles itself instead of forwarding it to the leader.
      */
-    public Answer getLocal(String what, String path) {
+    public Response getLocal(String what, String path) {
         return call(new Request(what, "GET", path, null).local());
     }
 
@@ -75,17 +75,17 @@ public final class PdClient {
      * @throws CtlException with {@link ExitCode#UNKNOWN_OUTCOME} if the request was sent but got no
      *     response
      */
-    public Answer post(String what, String path, String json) {
+    public Response post(String what, String path, String json) {
         return call(new Request(what, "POST", path, json));
     }
 
     /** Sends a DELETE request, at most once like {@link #post}. */
-    public Answer delete(String what, String path) {
+    public Response delete(String what, String path) {
         return delete(what, path, null);
     }
 
     /** Sends a DELETE request with a JSON body, at most once. */
-    public Answer delete(String what, String path, String json) {
+    public Response delete(String what, String path, String json) {
         return call(new Request(what, "DELETE", path, json));
     }
 
@@ -108,7 +108,7 @@ public final class PdClient {
      *
      * @throws CtlException if the request fails
      */
-    public Answer call(Request request) {
+    public Response call(Request request) {
         return call(request, null);
     }
 
@@ -116,16 +116,16 @@ public final class PdClient {
      * Enables dry-run mode: the first write is passed to the consumer instead of being sent. Null
      * disables it.
      */
-    public PdClient rehearsing(Consumer<Request> instead) {
-        this.rehearsal = instead;
+    public PdClient dryRun(Consumer<Request> instead) {
+        this.dryRunListener = instead;
         return this;
     }
 
-    private Answer call(Request request, BodyReader reader) {
-        if (rehearsal != null && !request.isRead()) {
-            rehearsal.accept(request);
+    private Response call(Request request, BodyReader reader) {
+        if (dryRunListener != null && !request.isRead()) {
+            dryRunListener.accept(request);
             // Dry run: stop here, because later requests need this response.
-            throw CtlException.told(ExitCode.OK);
+            throw CtlException.alreadyReported(ExitCode.OK);
         }
         long start = System.nanoTime();
         long limit = connection.timeout().toNanos();
@@ -134,7 +134,7 @@ public final class PdClient {
         long left = limit;
         for (long pause = FIRST_PAUSE_MILLIS; ; pause = Math.min(2 * pause, PAUSE_MILLIS_MAX)) {
             List<Failures.Failure> failures = new ArrayList<>();
-            Answer answer = round(request, reader, left, failures);
+            Response answer = tryEachMember(request, reader, left, failures);
             if (answer != null) {
                 return answer;
             }
@@ -158,7 +158,7 @@ public final class PdClient {
     }
 
     /** Tries each member once. Returns {@code null} and fills {@code failures} if none succeeds. */
-    private Answer round(
+    private Response tryEachMember(
             Request request, BodyReader reader, long nanosMax, List<Failures.Failure> failures) {
         int count = connection.endpoints().size();
         int start = first;
@@ -169,16 +169,16 @@ public final class PdClient {
             boolean next;
             try {
                 Cancellation.check();
-                Answer answer = exchange.run(endpoint, request, reader, nanosMax);
+                Response answer = exchange.run(endpoint, request, reader, nanosMax);
                 first = index;
                 if (answer.ok()) {
-                    changes += request.isRead() ? 0 : 1;
+                    writeCount += request.isRead() ? 0 : 1;
                     return answer;
                 }
                 failure = Failures.status(answer);
                 boolean known = failure.exit() != ExitCode.NOT_FOUND;
                 next = request.isRead() && answer.status() >= 500 && known;
-            } catch (Dial.NotSentException e) {
+            } catch (Dialer.NotSentException e) {
                 Cancellation.check();
                 failure = Failures.notSent(endpoint, e.getCause());
                 next = true;
@@ -189,7 +189,7 @@ public final class PdClient {
                 if (e instanceof RuntimeException unexpected) {
                     throw unexpected;
                 }
-                failure = Failures.unanswered(request, endpoint, (IOException) e);
+                failure = Failures.noResponse(request, endpoint, (IOException) e);
                 next = request.isRead();
             }
             failures.add(failure);
@@ -201,8 +201,8 @@ public final class PdClient {
     }
 
     /** Returns the number of successful writes so far. */
-    public int changes() {
-        return changes;
+    public int writeCount() {
+        return writeCount;
     }
 
     /**

@@ -14,10 +14,10 @@ import javax.net.ssl.HttpsURLConnection;
  *
  * @param skewMillis how far the member's clock is ahead of the local clock, accurate to about 500
  *     ms
- * @param certifiedUntil the earliest expiry in the member's certificate chain; {@code null} without
- *     TLS
+ * @param certificateExpiry the earliest expiry in the member's certificate chain; {@code null}
+ *     without TLS
  */
-public record Probe(long skewMillis, Instant certifiedUntil) {
+public record Probe(long skewMillis, Instant certificateExpiry) {
     private static final int MILLIS_MAX = 3_000;
     // Compensates for the HTTP Date header, which is rounded down to whole seconds.
     private static final long HALF_SECOND = 500;

@@ -22,7 +22,7 @@ public record Request(
     }
 
     /** Returns a copy with one more header. */
-    public Request with(String name, String value) {
+    public Request withHeader(String name, String value) {
         Map<String, String> all = new TreeMap<>(headers);
         all.put(name, value);
         return new Request(what, method, path, body, all);
@@ -30,7 +30,7 @@ public record Request(
 
     /** Returns a copy that a follower handles itself instead of forwarding it to the leader. */
     public Request local() {
-        return with("PD-Allow-follower-handle", "true");
+        return withHeader("PD-Allow-follower-handle", "true");
     }
 
     boolean isRead() {

@@ -78,7 +78,7 @@ final class TlsFiles {
             throws GeneralSecurityException, IOException {
         PrivateKey key = privateKey(keyFile);
         Certificate[] chain = certificates("--cert", certFile).toArray(new Certificate[0]);
-        if (!belongTogether(chain[0].getPublicKey(), key)) {
+        if (!isKeyPair(chain[0].getPublicKey(), key)) {
             throw bad(
                     "--key",
                     keyFile,
@@ -94,7 +94,7 @@ final class TlsFiles {
         return factory.getKeyManagers();
     }
 
-    private static boolean belongTogether(PublicKey open, PrivateKey secret)
+    private static boolean isKeyPair(PublicKey open, PrivateKey secret)
             throws GeneralSecurityException {
         if (!open.getAlgorithm().equals(secret.getAlgorithm())) {
             return false;
@@ -130,7 +130,7 @@ final class TlsFiles {
 
     private static PrivateKey privateKey(Path file) throws GeneralSecurityException {
         PemText pem = new PemText(read("--key", file));
-        refuseOpenKey(file);
+        rejectWorldReadableKey(file);
         if (pem.isEncrypted()) {
             throw bad(
                     "--key",
@@ -150,7 +150,7 @@ final class TlsFiles {
         return key;
     }
 
-    private static void refuseOpenKey(Path file) {
+    private static void rejectWorldReadableKey(Path file) {
         try {
             if (Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ)) {
                 throw new CtlException(

@@ -28,7 +28,7 @@ public final class TsoMeter {
     public double rate(List<String> leaderUrls) {
         List<Endpoint> leader = Endpoint.parseList(String.join(",", leaderUrls));
         if (client == null || !client.connection().endpoints().equals(leader)) {
-            client = new PdClient(connection.to(leader));
+            client = new PdClient(connection.withEndpoints(leader));
             count = -1;
         }
         double before = count;

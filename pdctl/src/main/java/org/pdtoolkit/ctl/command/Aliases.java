@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import org.pdtoolkit.ctl.cli.Words;
+import org.pdtoolkit.ctl.cli.ShellWords;
 
 /** Expands user-defined aliases. An alias never overrides a built-in command. */
 final class Aliases {
@@ -13,16 +13,17 @@ final class Aliases {
     /** Replaces an alias in the command position with its expansion. Expansion is not recursive. */
     static String[] expanded(String[] words, Map<String, String> aliases) {
         int first = CommandTree.firstWord(words);
-        if (first < 0 || CommandTree.NOUNS.contains(words[first])) {
+        if (first < 0 || CommandTree.TOP_LEVEL_NAMES.contains(words[first])) {
             return words;
         }
-        String line = aliases.getOrDefault(words[first], Habits.WORDS.get(words[first]));
+        String line =
+                aliases.getOrDefault(words[first], ShellSyntaxHints.ALIASES.get(words[first]));
         if (line == null) {
             return words;
         }
         List<String> all = new ArrayList<>(Arrays.asList(words));
         all.remove(first);
-        all.addAll(first, Arrays.asList(Words.split(line)));
+        all.addAll(first, Arrays.asList(ShellWords.split(line)));
         return all.toArray(new String[0]);
     }
 }

@@ -3,10 +3,10 @@ package org.pdtoolkit.ctl.command;
 import org.pdtoolkit.ctl.cli.ConfigFile;
 import org.pdtoolkit.ctl.cli.GlobalOptions;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Line;
+import org.pdtoolkit.ctl.cli.ParsedCommand;
 import org.pdtoolkit.ctl.cli.Session;
 import org.pdtoolkit.ctl.cli.Settings;
-import org.pdtoolkit.ctl.cli.Words;
+import org.pdtoolkit.ctl.cli.ShellWords;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.render.Console;
@@ -36,7 +36,7 @@ public final class CommandRunner implements Session.Runner {
                     new Session(
                             new CommandRunner(), console, GlobalOptions.defaults(console, config));
             session.setAliases(config.aliases());
-            Line line = parse(Aliases.expanded(words, session.aliases()));
+            ParsedCommand line = parse(Aliases.expanded(words, session.aliases()));
             Start start =
                     new Start(
                             GlobalOptions.resolve(line, session),
@@ -56,9 +56,9 @@ public final class CommandRunner implements Session.Runner {
             line.action().run(new Invocation(session, start.settings(), line));
             return ExitCode.OK;
         } catch (CtlException e) {
-            return ErrorReport.tell(session, words, e);
+            return ErrorReport.print(session, words, e);
         } catch (RuntimeException | StackOverflowError e) {
-            return ErrorReport.tell(session, words, defect(e));
+            return ErrorReport.print(session, words, internalError(e));
         }
     }
 
@@ -71,10 +71,10 @@ public final class CommandRunner implements Session.Runner {
     @Override
     public ExitCode run(Session session, String line) {
         try {
-            String[] words = Words.split(line);
+            String[] words = ShellWords.split(line);
             return words.length == 0 ? ExitCode.OK : run(session, words);
         } catch (CtlException e) {
-            return ErrorReport.tell(session, new String[0], e);
+            return ErrorReport.print(session, new String[0], e);
         }
     }
 
@@ -82,7 +82,7 @@ public final class CommandRunner implements Session.Runner {
     @Override
     public ExitCode run(Session session, String[] words) {
         try {
-            Line line = parse(Aliases.expanded(words, session.aliases()));
+            ParsedCommand line = parse(Aliases.expanded(words, session.aliases()));
             for (String name : new String[] {"--file", "--interact", "--continue-on-error"}) {
                 if (line.has(name)) {
                     throw CtlException.usage(
@@ -98,18 +98,18 @@ public final class CommandRunner implements Session.Runner {
             line.action().run(new Invocation(session, settings, line));
             return ExitCode.OK;
         } catch (CtlException e) {
-            return ErrorReport.tell(session, words, e);
+            return ErrorReport.print(session, words, e);
         } catch (RuntimeException | StackOverflowError e) {
-            return ErrorReport.tell(session, words, defect(e));
+            return ErrorReport.print(session, words, internalError(e));
         }
     }
 
-    private static Line parse(String[] words) {
-        Line line = PlainParser.parse(words);
+    private static ParsedCommand parse(String[] words) {
+        ParsedCommand line = PlainParser.parse(words);
         return line == null ? FullParser.parse(words) : line;
     }
 
-    private static CtlException defect(Throwable e) {
+    private static CtlException internalError(Throwable e) {
         return new CtlException(
                 ExitCode.FAILED,
                 "internal error in pdctl: " + e,

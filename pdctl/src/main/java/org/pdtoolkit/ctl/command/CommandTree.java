@@ -2,8 +2,8 @@ package org.pdtoolkit.ctl.command;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.GlobalOptions;
-import org.pdtoolkit.ctl.cli.Node;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
@@ -12,21 +12,21 @@ import picocli.CommandLine.Model.CommandSpec;
  */
 public final class CommandTree {
     /** The names of the top-level commands, in help order. */
-    static final List<String> NOUNS = nouns();
+    static final List<String> TOP_LEVEL_NAMES = topLevelNames();
 
     /** The flag that prints version information. */
     static final String VERSION = "--version";
 
     /** The root command with the global flags, without subcommands. */
-    static final Node ROOT = root();
+    static final CommandNode ROOT = root();
 
     private CommandTree() {}
 
     /** Builds the whole tree, for help, completion and the man pages. */
     public static CommandSpec all() {
-        CommandSpec root = Model.of(ROOT);
-        for (String noun : NOUNS) {
-            root.addSubcommand(noun, Model.of(noun(noun)));
+        CommandSpec root = PicocliModel.of(ROOT);
+        for (String noun : TOP_LEVEL_NAMES) {
+            root.addSubcommand(noun, PicocliModel.of(topLevel(noun)));
         }
         return root;
     }
@@ -38,11 +38,11 @@ public final class CommandTree {
     static CommandSpec forWords(String[] words) {
         int index = firstWord(words);
         String first = index < 0 ? "help" : words[index];
-        if (first.equals("help") || !NOUNS.contains(first)) {
+        if (first.equals("help") || !TOP_LEVEL_NAMES.contains(first)) {
             return all();
         }
-        CommandSpec root = Model.of(ROOT);
-        root.addSubcommand(first, Model.of(noun(first)));
+        CommandSpec root = PicocliModel.of(ROOT);
+        root.addSubcommand(first, PicocliModel.of(topLevel(first)));
         return root;
     }
 
@@ -53,7 +53,7 @@ public final class CommandTree {
             if (!word.startsWith("-")) {
                 return i;
             }
-            Node.Flag flag = ROOT.flag(word);
+            CommandNode.Flag flag = ROOT.flag(word);
             if (flag != null && flag.label() != null) {
                 i++;
             }
@@ -61,8 +61,8 @@ public final class CommandTree {
         return -1;
     }
 
-    private static Node root() {
-        Node root = Node.group("pdctl", "Manages a PD cluster.");
+    private static CommandNode root() {
+        CommandNode root = CommandNode.group("pdctl", "Manages a PD cluster.");
         GlobalOptions.addTo(root);
         return root.option(
                         "-f",
@@ -74,19 +74,19 @@ public final class CommandTree {
                 .flag("-V", VERSION, "show version information");
     }
 
-    private static List<String> nouns() {
-        List<String> nouns = new ArrayList<>(PdCtlNouns.NAMES);
-        nouns.addAll(OwnNouns.NAMES);
+    private static List<String> topLevelNames() {
+        List<String> nouns = new ArrayList<>(PdCtlCommands.NAMES);
+        nouns.addAll(ExtraCommands.NAMES);
         return List.copyOf(nouns);
     }
 
     /**
      * Builds the top-level command with the given name, or returns {@code null} if there is none.
      */
-    static Node noun(String name) {
-        if (PdCtlNouns.NAMES.contains(name)) {
-            return PdCtlNouns.of(name);
+    static CommandNode topLevel(String name) {
+        if (PdCtlCommands.NAMES.contains(name)) {
+            return PdCtlCommands.of(name);
         }
-        return OwnNouns.NAMES.contains(name) ? OwnNouns.of(name) : null;
+        return ExtraCommands.NAMES.contains(name) ? ExtraCommands.of(name) : null;
     }
 }

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import org.pdtoolkit.ctl.cli.Live;
+import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.client.CtlException;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -19,7 +19,7 @@ public final class Completion {
      *
      * @param summary its description, or {@code null}
      */
-    public record Word(String text, String summary) {}
+    public record Suggestion(String text, String summary) {}
 
     private Completion() {}
 
@@ -31,8 +31,8 @@ public final class Completion {
      *     filter
      * @param names looks up dynamic candidates; called only when they are needed
      */
-    public static List<Word> of(
-            List<String> before, String begun, Function<Live, List<String>> names) {
+    public static List<Suggestion> of(
+            List<String> before, String begun, Function<CompletionSource, List<String>> names) {
         return of(Map.of(), before, begun, names);
     }
 
@@ -41,11 +41,11 @@ public final class Completion {
      *
      * @param aliases maps each alias to its expansion
      */
-    public static List<Word> of(
+    public static List<Suggestion> of(
             Map<String, String> aliases,
             List<String> typed,
             String begun,
-            Function<Live, List<String>> names) {
+            Function<CompletionSource, List<String>> names) {
         List<String> before = expanded(aliases, typed);
         CommandSpec spec = TREE;
         OptionSpec open = null;
@@ -54,9 +54,10 @@ public final class Completion {
             if (open == null && holdsCommand(spec, arguments)) {
                 boolean help = HelpPage.path(spec).equals("help");
                 List<String> rest = before.subList(i, before.size());
-                List<Word> inner = of(help ? Map.of() : aliases, rest, begun, names);
+                List<Suggestion> inner = of(help ? Map.of() : aliases, rest, begun, names);
                 if (i == before.size() && help) {
-                    HelpTopics.names().forEach(topic -> inner.add(new Word(topic, "Help topic")));
+                    HelpTopics.names()
+                            .forEach(topic -> inner.add(new Suggestion(topic, "Help topic")));
                 }
                 return inner;
             }
@@ -72,17 +73,18 @@ public final class Completion {
                 arguments++;
             }
         }
-        List<Word> words = new ArrayList<>();
+        List<Suggestion> words = new ArrayList<>();
         if (open != null) {
-            addValues(words, Slots.values(spec, open), names);
+            addValues(words, CompletionValues.values(spec, open), names);
         } else if (begun.startsWith("-")) {
             for (OptionSpec option : spec.options()) {
-                words.add(new Word(option.longestName(), option.description()[0]));
+                words.add(new Suggestion(option.longestName(), option.description()[0]));
             }
         } else {
             addWords(words, spec, arguments, names);
             if (spec == TREE && arguments == 0) {
-                aliases.forEach((own, line) -> words.add(new Word(own, "Alias for: " + line)));
+                aliases.forEach(
+                        (own, line) -> words.add(new Suggestion(own, "Alias for: " + line)));
             }
         }
         return words;
@@ -136,10 +138,13 @@ public final class Completion {
     }
 
     private static void addWords(
-            List<Word> words, CommandSpec spec, int arguments, Function<Live, List<String>> names) {
+            List<Suggestion> words,
+            CommandSpec spec,
+            int arguments,
+            Function<CompletionSource, List<String>> names) {
         if (arguments == 0) {
             for (CommandSpec child : HelpPage.children(spec)) {
-                words.add(new Word(child.name(), child.usageMessage().description()[0]));
+                words.add(new Suggestion(child.name(), child.usageMessage().description()[0]));
             }
         }
         for (PositionalParamSpec positional : spec.positionalParameters()) {
@@ -148,17 +153,19 @@ public final class Completion {
             boolean begins = positional.paramLabel().contains(" | ");
             boolean here = !begins || positional.index().min() == arguments;
             if (here && positional.index().contains(arguments)) {
-                addValues(words, Slots.values(spec, positional), names);
+                addValues(words, CompletionValues.values(spec, positional), names);
             }
         }
     }
 
     private static void addValues(
-            List<Word> words, List<String> values, Function<Live, List<String>> names) {
+            List<Suggestion> words,
+            List<String> values,
+            Function<CompletionSource, List<String>> names) {
         for (String value : values) {
-            Live live = Slots.live(value);
+            CompletionSource live = CompletionValues.live(value);
             for (String known : live == null ? List.of(value) : names.apply(live)) {
-                words.add(new Word(known, null));
+                words.add(new Suggestion(known, null));
             }
         }
     }

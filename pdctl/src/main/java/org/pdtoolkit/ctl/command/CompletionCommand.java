@@ -6,8 +6,8 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Node;
 import org.pdtoolkit.ctl.client.CtlException;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -26,8 +26,8 @@ final class CompletionCommand {
 
     private CompletionCommand() {}
 
-    static Node node() {
-        return Node.command(
+    static CommandNode node() {
+        return CommandNode.command(
                         "completion", "Prints a shell completion script.", CompletionCommand::run)
                 .argument("SHELL", "bash, zsh or fish", SHELLS)
                 .example("source <(pdctl completion bash)");
@@ -54,7 +54,7 @@ final class CompletionCommand {
         StringBuilder cases = new StringBuilder();
         addCases(root, cases);
         StringBuilder globals = new StringBuilder();
-        addOptions(globals, root, HelpPage.global(root), "    ");
+        addOptions(globals, root, HelpPage.globalFlags(root), "    ");
         return template.replace("@GLOBALS@\n", globals)
                 .replace("@VALUED@", String.join(" | ", valued(root)))
                 .replace("@PATHS@", String.join(" | ", paths))
@@ -83,7 +83,7 @@ final class CompletionCommand {
         text.append("            flags='").append(String.join(" ", flags)).append("'\n");
         int index = 0;
         for (PositionalParamSpec positional : spec.positionalParameters()) {
-            List<String> values = Slots.values(spec, positional);
+            List<String> values = CompletionValues.values(spec, positional);
             if (!values.isEmpty()) {
                 boolean several = positional.index().max() == Integer.MAX_VALUE;
                 text.append("            ((args ").append(several ? ">=" : "==").append(' ');
@@ -91,7 +91,7 @@ final class CompletionCommand {
             }
             index++;
         }
-        addOptions(text, spec, HelpPage.own(spec), "            ");
+        addOptions(text, spec, HelpPage.ownFlags(spec), "            ");
         text.append("            ;;\n");
         for (CommandSpec child : HelpPage.children(spec)) {
             addCases(child, text);
@@ -106,7 +106,7 @@ final class CompletionCommand {
             StringBuilder text, CommandSpec spec, List<OptionSpec> options, String indent) {
         StringBuilder cases = new StringBuilder();
         for (OptionSpec option : options) {
-            List<String> values = Slots.values(spec, option);
+            List<String> values = CompletionValues.values(spec, option);
             if (option.arity().max() > 0 && !values.isEmpty()) {
                 cases.append(indent).append("    ").append(String.join(" | ", option.names()));
                 cases.append(") values=").append(quoted(values)).append(" ;;\n");

@@ -3,8 +3,8 @@ package org.pdtoolkit.ctl.command;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.pdtoolkit.ctl.cli.Nearest;
-import org.pdtoolkit.ctl.cli.Node;
+import org.pdtoolkit.ctl.cli.ClosestMatch;
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Session;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
@@ -18,12 +18,12 @@ import org.pdtoolkit.ctl.render.SafeText;
 final class ErrorReport {
     private ErrorReport() {}
 
-    static ExitCode tell(Session session, String[] words, CtlException failure) {
+    static ExitCode print(Session session, String[] words, CtlException failure) {
         if (failure.getMessage().isEmpty() || failure.exit() == ExitCode.BROKEN_PIPE) {
             return failure.exit();
         }
         String hint = hint(words, failure);
-        String place = session.place().isEmpty() ? "" : session.place() + ": ";
+        String place = session.location().isEmpty() ? "" : session.location() + ": ";
         if (wantsJson(session, words)) {
             Map<String, Object> error = new LinkedHashMap<>();
             error.put("code", failure.exit().word());
@@ -49,7 +49,7 @@ final class ErrorReport {
     /** Returns the failure's hint, or a better one derived from the command line. */
     private static String hint(String[] words, CtlException failure) {
         int index = CommandTree.firstWord(words);
-        Node node = index < 0 ? null : CommandTree.noun(words[index]);
+        CommandNode node = index < 0 ? null : CommandTree.topLevel(words[index]);
         if (node == null) {
             return failure.hint();
         }
@@ -64,7 +64,7 @@ final class ErrorReport {
                 && (said.startsWith("'" + next + "' ") || said.startsWith("unexpected '"))) {
             // If a command takes both arguments and subcommands, a mistyped subcommand is parsed as
             // an argument.
-            String meant = Nearest.to(next, node.children().keySet());
+            String meant = ClosestMatch.to(next, node.children().keySet());
             return meant.isEmpty() ? failure.hint() : "did you mean '" + path + " " + meant + "'?";
         }
         boolean refused =

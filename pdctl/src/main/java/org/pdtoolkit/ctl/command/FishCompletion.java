@@ -17,7 +17,7 @@ final class FishCompletion {
         StringBuilder cases = new StringBuilder();
         addCases(root, cases);
         StringBuilder globals = new StringBuilder();
-        addOptions(globals, root, HelpPage.global(root), "    ");
+        addOptions(globals, root, HelpPage.globalFlags(root), "    ");
         return template.replace("@GLOBALS@\n", globals)
                 .replace("@VALUED@", String.join(" ", CompletionCommand.valued(root)))
                 .replace("@PATHS@", quoted(CompletionCommand.paths(root)))
@@ -39,7 +39,7 @@ final class FishCompletion {
         text.append('\n').append(indent).append("set flags ").append(quoted(flags)).append('\n');
         int index = 0;
         for (PositionalParamSpec positional : spec.positionalParameters()) {
-            List<String> values = Slots.values(spec, positional);
+            List<String> values = CompletionValues.values(spec, positional);
             if (!values.isEmpty()) {
                 boolean several = positional.index().max() == Integer.MAX_VALUE;
                 text.append(indent).append("test $args ").append(several ? "-ge " : "-eq ");
@@ -47,7 +47,7 @@ final class FishCompletion {
             }
             index++;
         }
-        addOptions(text, spec, HelpPage.own(spec), indent);
+        addOptions(text, spec, HelpPage.ownFlags(spec), indent);
         HelpPage.children(spec).forEach(child -> addCases(child, text));
     }
 
@@ -55,7 +55,7 @@ final class FishCompletion {
             StringBuilder text, CommandSpec spec, List<OptionSpec> options, String indent) {
         StringBuilder cases = new StringBuilder();
         for (OptionSpec option : options) {
-            List<String> values = Slots.values(spec, option);
+            List<String> values = CompletionValues.values(spec, option);
             if (option.arity().max() > 0 && !values.isEmpty()) {
                 cases.append(indent).append("    case ").append(String.join(" ", option.names()));
                 cases.append('\n').append(indent).append("        set values ");

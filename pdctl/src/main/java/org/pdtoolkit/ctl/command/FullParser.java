@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.ctl.cli.Action;
 import org.pdtoolkit.ctl.cli.GlobalOptions;
-import org.pdtoolkit.ctl.cli.Line;
+import org.pdtoolkit.ctl.cli.ParsedCommand;
 import org.pdtoolkit.ctl.client.CtlException;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -24,7 +24,7 @@ final class FullParser {
      *
      * @throws CtlException if it is invalid
      */
-    static Line parse(String[] words) {
+    static ParsedCommand parse(String[] words) {
         CommandLine parser = new CommandLine(CommandTree.forWords(words));
         parser.setExpandAtFiles(false);
         parser.setInterpolateVariables(false);
@@ -33,12 +33,12 @@ final class FullParser {
             return line(parser.parseArgs(words));
         } catch (ParameterException e) {
             CtlException wrong = UsageErrors.explain(e);
-            String hint = Habits.hint(words);
+            String hint = ShellSyntaxHints.hint(words);
             throw hint == null ? wrong : CtlException.usage(wrong.getMessage(), hint);
         }
     }
 
-    private static Line line(ParseResult root) {
+    private static ParsedCommand line(ParseResult root) {
         List<String> path = new ArrayList<>();
         Map<String, List<String>> flags = new LinkedHashMap<>();
         List<String> arguments = new ArrayList<>();
@@ -57,7 +57,7 @@ final class FullParser {
             arguments.addAll(positional.stringValues());
         }
         Action action = action(leaf.commandSpec(), flags);
-        return new Line(path, action, flags, arguments);
+        return new ParsedCommand(path, action, flags, arguments);
     }
 
     private static Action action(CommandSpec spec, Map<String, List<String>> flags) {

@@ -2,8 +2,8 @@ package org.pdtoolkit.ctl.command;
 
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Node;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -11,9 +11,9 @@ import picocli.CommandLine.Model.CommandSpec;
 final class HelpCommand {
     private HelpCommand() {}
 
-    static Node node() {
-        return Node.command("help", "Shows help for a command or a topic.", HelpCommand::run)
-                .words("COMMAND", "a command with its subcommands, or a help topic")
+    static CommandNode node() {
+        return CommandNode.command("help", "Shows help for a command or a topic.", HelpCommand::run)
+                .varargs("COMMAND", "a command with its subcommands, or a help topic")
                 .about("Topics: " + String.join(", ", HelpTopics.names()) + ".")
                 .example("pdctl help member leader", "pdctl help flags");
     }

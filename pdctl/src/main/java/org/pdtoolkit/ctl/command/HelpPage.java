@@ -26,7 +26,7 @@ public final class HelpPage {
     public static String synopsis(CommandSpec spec) {
         StringBuilder text = new StringBuilder(withoutFlags(spec));
         String path = path(spec);
-        for (OptionSpec option : own(spec)) {
+        for (OptionSpec option : ownFlags(spec)) {
             if (!path.isEmpty()) {
                 text.append(" [").append(option.longestName());
                 text.append(option.arity().max() == 0 ? "" : " " + option.paramLabel());
@@ -51,7 +51,7 @@ public final class HelpPage {
     }
 
     /** Returns the command's own flags, without the global ones. */
-    public static List<OptionSpec> own(CommandSpec spec) {
+    public static List<OptionSpec> ownFlags(CommandSpec spec) {
         List<OptionSpec> options = new ArrayList<>();
         for (OptionSpec option : spec.options()) {
             boolean inherited = option.inherited();
@@ -64,14 +64,14 @@ public final class HelpPage {
     }
 
     /** Returns the global flags. */
-    public static List<OptionSpec> global(CommandSpec root) {
+    public static List<OptionSpec> globalFlags(CommandSpec root) {
         List<OptionSpec> options = new ArrayList<>(root.options());
-        options.removeAll(own(root));
+        options.removeAll(ownFlags(root));
         return options;
     }
 
     /** Returns whether the command is runnable, rather than only a group of subcommands. */
-    public static boolean acts(CommandSpec spec) {
+    public static boolean isRunnable(CommandSpec spec) {
         return spec.userObject() instanceof Action;
     }
 
@@ -93,7 +93,7 @@ public final class HelpPage {
     }
 
     /** The layouts of a help page, from the most spacious to the most compact. */
-    private enum Setting {
+    private enum Density {
         /** Keeps all paragraphs and lists one subcommand per line. */
         LOOSE,
         /** Joins all paragraphs after the summary into one. */
@@ -104,10 +104,10 @@ public final class HelpPage {
 
     static String of(CommandSpec spec) {
         if (path(spec).isEmpty()) {
-            return HelpTopics.first(spec);
+            return HelpTopics.rootPage(spec);
         }
         String page = "";
-        for (Setting setting : Setting.values()) {
+        for (Density setting : Density.values()) {
             page = page(spec, setting);
             if (page.lines().count() <= SCREEN_ROWS) {
                 break;
@@ -116,13 +116,13 @@ public final class HelpPage {
         return page;
     }
 
-    private static String page(CommandSpec spec, Setting setting) {
-        boolean tight = setting == Setting.TIGHT;
+    private static String page(CommandSpec spec, Density setting) {
+        boolean tight = setting == Density.TIGHT;
         StringBuilder text = new StringBuilder();
         List<String> thoughts = List.of(spec.usageMessage().description());
         wrap(text, "", thoughts.get(0));
         List<String> more = thoughts.subList(1, thoughts.size());
-        if (!more.isEmpty() && setting != Setting.LOOSE) {
+        if (!more.isEmpty() && setting != Density.LOOSE) {
             more = List.of(String.join(" ", more));
         }
         more.forEach(paragraph -> wrap(text, "", paragraph));
@@ -137,7 +137,7 @@ public final class HelpPage {
         for (PositionalParamSpec positional : spec.positionalParameters()) {
             words.add(new String[] {positional.paramLabel(), positional.description()[0]});
         }
-        List<String[]> flags = rows(own(spec));
+        List<String[]> flags = rows(ownFlags(spec));
         String title = words.isEmpty() ? "Flags" : "Arguments" + (flags.isEmpty() ? "" : ", flags");
         words.addAll(flags);
         section(text, title, words);
@@ -153,7 +153,7 @@ public final class HelpPage {
     private static void usage(StringBuilder text, CommandSpec spec, boolean tight) {
         String path = path(spec);
         String head = "Usage: ";
-        if (acts(spec)) {
+        if (isRunnable(spec)) {
             // A long synopsis can omit the flags, because they are listed below.
             String all = synopsis(spec);
             boolean fits = head.length() + all.length() <= SCREEN_COLUMNS;

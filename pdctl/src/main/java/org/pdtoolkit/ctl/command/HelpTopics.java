@@ -71,7 +71,7 @@ final class HelpTopics {
     }
 
     /** Returns the top-level help page. */
-    static String first(CommandSpec root) {
+    static String rootPage(CommandSpec root) {
         StringBuilder text = new StringBuilder(PAGE);
         List<String[]> rows = new ArrayList<>();
         GROUPS.forEach((name, words) -> rows.add(new String[] {name, String.join(", ", words)}));
@@ -92,8 +92,8 @@ final class HelpTopics {
     static String page(CommandSpec root, String topic) {
         StringBuilder text = new StringBuilder();
         if (topic.equals(FLAGS)) {
-            HelpPage.section(text, "Global flags", HelpPage.rows(HelpPage.global(root)));
-            HelpPage.section(text, "Startup flags", HelpPage.rows(HelpPage.own(root)));
+            HelpPage.section(text, "Global flags", HelpPage.rows(HelpPage.globalFlags(root)));
+            HelpPage.section(text, "Startup flags", HelpPage.rows(HelpPage.ownFlags(root)));
         } else {
             GROUPS.forEach(
                     (name, words) -> {

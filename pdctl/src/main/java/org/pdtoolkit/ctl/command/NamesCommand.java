@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.ConfigFile;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Live;
-import org.pdtoolkit.ctl.cli.Node;
-import org.pdtoolkit.ctl.client.LiveNames;
+import org.pdtoolkit.ctl.client.ClusterNames;
 import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.render.Console;
@@ -25,19 +25,19 @@ public final class NamesCommand {
 
     private NamesCommand() {}
 
-    static Node node() {
+    static CommandNode node() {
         List<String> kinds = new ArrayList<>();
-        for (Live live : Live.values()) {
+        for (CompletionSource live : CompletionSource.values()) {
             kinds.add(live.word());
         }
-        return Node.command(NAME, "Lists completion candidates.", NamesCommand::run)
+        return CommandNode.command(NAME, "Lists completion candidates.", NamesCommand::run)
                 .argument("WHAT", "the kind of candidate, such as members or stores", kinds)
                 .hidden();
     }
 
     private static void run(Invocation call) {
         StringBuilder text = new StringBuilder();
-        for (Live live : Live.values()) {
+        for (CompletionSource live : CompletionSource.values()) {
             if (live.word().equals(call.argument(0))) {
                 read(live, call.session().console(), call.client())
                         .forEach(name -> text.append(name).append('\n'));
@@ -47,7 +47,7 @@ public final class NamesCommand {
     }
 
     /** Returns the candidates of a source, from PD or from local state. */
-    public static List<String> read(Live live, Console console, PdClient client) {
+    public static List<String> read(CompletionSource live, Console console, PdClient client) {
         return switch (live) {
             case CONTEXTS -> ConfigFile.read(console).contexts();
             // The shell completes file names itself.
@@ -57,7 +57,7 @@ public final class NamesCommand {
             case AN_HOUR_AGO -> List.of(Long.toString(Instant.now().minus(HOUR).getEpochSecond()));
             case MEMBERS ->
                     Members.parse(client.get("get the members", Members.PATH).body()).names();
-            default -> LiveNames.read(live.word(), client);
+            default -> ClusterNames.read(live.word(), client);
         };
     }
 }

@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.GlobalOptions;
-import org.pdtoolkit.ctl.cli.Line;
-import org.pdtoolkit.ctl.cli.Node;
+import org.pdtoolkit.ctl.cli.ParsedCommand;
 
 /**
  * A fast parser for common, unambiguous command lines. Other lines go to {@link FullParser}, which
@@ -16,20 +16,20 @@ final class PlainParser {
     private final List<String> path = new ArrayList<>();
     private final Map<String, List<String>> flags = new LinkedHashMap<>();
     private final List<String> arguments = new ArrayList<>();
-    private Node node = CommandTree.ROOT;
+    private CommandNode node = CommandTree.ROOT;
 
     private PlainParser() {}
 
     /** Parses a command line, or returns {@code null} if it needs the full parser. */
-    static Line parse(String[] words) {
+    static ParsedCommand parse(String[] words) {
         return new PlainParser().line(words);
     }
 
-    private Line line(String[] words) {
+    private ParsedCommand line(String[] words) {
         for (int i = 0; i < words.length; i++) {
             String word = words[i];
             if (word.startsWith("-")) {
-                Node.Flag flag = flag(word);
+                CommandNode.Flag flag = flag(word);
                 if (flag == null || flag.name().equals(GlobalOptions.HELP)) {
                     return null;
                 }
@@ -48,11 +48,13 @@ final class PlainParser {
         }
         boolean group = node.action() == null && node != CommandTree.ROOT;
         boolean version = flags.containsKey(CommandTree.VERSION);
-        return group || version || !fits() ? null : new Line(path, node.action(), flags, arguments);
+        return group || version || !fits()
+                ? null
+                : new ParsedCommand(path, node.action(), flags, arguments);
     }
 
     private boolean take(String word) {
-        Node child = child(word);
+        CommandNode child = child(word);
         if (child != null) {
             node = child;
             path.add(word);
@@ -61,22 +63,22 @@ final class PlainParser {
         return !word.isEmpty() && arguments.add(word);
     }
 
-    private Node child(String word) {
-        return node == CommandTree.ROOT ? CommandTree.noun(word) : node.children().get(word);
+    private CommandNode child(String word) {
+        return node == CommandTree.ROOT ? CommandTree.topLevel(word) : node.children().get(word);
     }
 
-    private Node.Flag flag(String word) {
-        Node.Flag own = node.flag(word);
-        Node.Flag global = CommandTree.ROOT.flag(word);
+    private CommandNode.Flag flag(String word) {
+        CommandNode.Flag own = node.flag(word);
+        CommandNode.Flag global = CommandTree.ROOT.flag(word);
         return own == null && global != null && global.inherited() ? global : own;
     }
 
     private boolean fits() {
         int least = 0;
         long most = 0;
-        for (Node.Argument argument : node.arguments()) {
-            least += argument.least();
-            most += argument.most();
+        for (CommandNode.Argument argument : node.arguments()) {
+            least += argument.minCount();
+            most += argument.maxCount();
         }
         return least <= arguments.size() && arguments.size() <= most;
     }

@@ -6,8 +6,8 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Node;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
@@ -19,10 +19,10 @@ final class SchemaCommand {
 
     private SchemaCommand() {}
 
-    static Node node() {
-        return Node.command(
+    static CommandNode node() {
+        return CommandNode.command(
                         "schema", "Shows the JSON schema of pdctl's output.", SchemaCommand::run)
-                .words("COMMAND", "a command, or success, error or dry-run; default: all")
+                .varargs("COMMAND", "a command, or success, error or dry-run; default: all")
                 .about(
                         "The schema describes -o json. Later versions may add fields but"
                                 + " never remove them. Other commands print PD's JSON unchanged,"

@@ -1,8 +1,8 @@
 package org.pdtoolkit.ctl.command;
 
+import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Live;
-import org.pdtoolkit.ctl.cli.Node;
 import org.pdtoolkit.ctl.cli.Script;
 import org.pdtoolkit.ctl.cli.Session;
 import org.pdtoolkit.ctl.cli.UserFiles;
@@ -15,16 +15,16 @@ final class SourceCommand {
 
     private SourceCommand() {}
 
-    static Node node() {
-        return Node.command("source", "Runs the commands in a file.", SourceCommand::run)
-                .argument("FILE", "a file with one command per line", Live.FILES)
+    static CommandNode node() {
+        return CommandNode.command("source", "Runs the commands in a file.", SourceCommand::run)
+                .argument("FILE", "a file with one command per line", CompletionSource.FILES)
                 .about("Stops at the first error.")
                 .example("pdctl source upgrade.pdctl");
     }
 
     private static void run(Invocation call) {
         Session session = call.session();
-        String place = session.place();
+        String place = session.location();
         if (!session.enterFile(DEPTH_MAX)) {
             throw CtlException.usage(
                     "'source' is nested more than " + DEPTH_MAX + " levels deep",
@@ -32,13 +32,13 @@ final class SourceCommand {
         }
         ExitCode exit;
         try {
-            exit = Script.file(session, UserFiles.named(call, call.argument(0)), false);
+            exit = Script.file(session, UserFiles.expandHome(call, call.argument(0)), false);
         } finally {
-            session.setPlace(place);
+            session.setLocation(place);
             session.leaveFile();
         }
         if (exit != ExitCode.OK) {
-            throw CtlException.told(exit);
+            throw CtlException.alreadyReported(exit);
         }
     }
 }

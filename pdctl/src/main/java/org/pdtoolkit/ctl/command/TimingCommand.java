@@ -1,8 +1,8 @@
 package org.pdtoolkit.ctl.command;
 
 import java.util.List;
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Node;
 import org.pdtoolkit.ctl.cli.Session;
 import org.pdtoolkit.ctl.client.CtlException;
 
@@ -12,8 +12,9 @@ final class TimingCommand {
 
     private TimingCommand() {}
 
-    static Node node() {
-        return Node.command("timing", "Shows how long each command takes.", TimingCommand::run)
+    static CommandNode node() {
+        return CommandNode.command(
+                        "timing", "Shows how long each command takes.", TimingCommand::run)
                 .optional("STATE", "on or off; default: toggle", STATES)
                 .about("Applies to the shell and scripts. The time is printed to standard error.")
                 .example("timing on");

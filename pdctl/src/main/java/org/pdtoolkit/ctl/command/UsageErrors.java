@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import org.pdtoolkit.ctl.cli.Nearest;
+import org.pdtoolkit.ctl.cli.ClosestMatch;
 import org.pdtoolkit.ctl.client.CtlException;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
@@ -72,7 +72,7 @@ final class UsageErrors {
                     "unexpected '" + word + "'; expected " + HelpPage.synopsis(spec),
                     example(spec, "'pdctl " + path + " --help' shows the usage"));
         }
-        String nearest = Nearest.to(word, children.keySet());
+        String nearest = ClosestMatch.to(word, children.keySet());
         String hint =
                 nearest.isEmpty()
                         ? elsewhere(word, path)
@@ -121,7 +121,7 @@ final class UsageErrors {
         for (OptionSpec option : spec.options()) {
             known.addAll(List.of(option.names()));
         }
-        String nearest = name.startsWith("--") ? Nearest.to(name, known) : "";
+        String nearest = name.startsWith("--") ? ClosestMatch.to(name, known) : "";
         String path = path(spec);
         return CtlException.usage(
                 "unknown flag '" + name + "'" + (path.isEmpty() ? "" : " for '" + path + "'"),

@@ -6,16 +6,16 @@ import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Properties;
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Node;
 import org.pdtoolkit.ctl.render.View;
 
 /** {@code version} and {@code -V}: prints the version and build information. */
 final class VersionCommand {
     private VersionCommand() {}
 
-    static Node node() {
-        return Node.command("version", "Shows the version of pdctl.", VersionCommand::show)
+    static CommandNode node() {
+        return CommandNode.command("version", "Shows the version of pdctl.", VersionCommand::show)
                 .example("pdctl version");
     }
 

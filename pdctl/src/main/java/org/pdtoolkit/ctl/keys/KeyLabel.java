@@ -22,7 +22,7 @@ public final class KeyLabel {
         } catch (IllegalArgumentException e) {
             return hex;
         }
-        byte[] inner = OrderedBytes.decode(stored);
+        byte[] inner = Memcomparable.decode(stored);
         byte[] key = inner == null ? stored : inner;
         String name = KeyText.named(key);
         if (name != null) {

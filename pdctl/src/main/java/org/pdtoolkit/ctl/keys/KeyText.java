@@ -28,14 +28,14 @@ public final class KeyText {
 
     /** Formats an encoded region key. */
     public static String of(byte[] key) {
-        byte[] inner = OrderedBytes.decode(key);
+        byte[] inner = Memcomparable.decode(key);
         String text = inner == null ? null : named(inner);
         // Use the notation only if it round-trips; a truncated key or one with a suffix does not.
         return text != null && Arrays.equals(key, parse(text)) ? text : plain(key);
     }
 
     /**
-     * Returns the notation of a key that is already decoded by {@link OrderedBytes}, or {@code
+     * Returns the notation of a key that is already decoded by {@link Memcomparable}, or {@code
      * null} if it is not a table or keyspace key.
      */
     static String named(byte[] key) {
@@ -52,7 +52,7 @@ public final class KeyText {
         Matcher space = SPACE.matcher(text);
         if (!space.matches() || Integer.parseInt(space.group(2)) > KeyspaceKeys.ID_MAX) {
             byte[] table = table(text);
-            return table == null ? Keys.parse(text, "encode") : OrderedBytes.encode(table);
+            return table == null ? Keys.parse(text, "encode") : Memcomparable.encode(table);
         }
         ByteArrayOutputStream key = new ByteArrayOutputStream();
         int prefix = text.charAt(0) << 24 | Integer.parseInt(space.group(2));
@@ -60,7 +60,7 @@ public final class KeyText {
         String rest = space.group(3) == null ? "" : space.group(3);
         byte[] table = table(rest);
         key.writeBytes(table == null ? Keys.parse(rest, "encode") : table);
-        return OrderedBytes.encode(key.toByteArray());
+        return Memcomparable.encode(key.toByteArray());
     }
 
     /** Escapes a key so that it cannot be mistaken for table or keyspace notation. */

@@ -47,11 +47,11 @@ final class KeyValues {
         }
         if (kind == BYTES) {
             byte[] rest = Arrays.copyOfRange(bytes.array(), bytes.position(), bytes.limit());
-            byte[] text = OrderedBytes.decode(rest);
+            byte[] text = Memcomparable.decode(rest);
             if (text == null) {
                 return null;
             }
-            byte[] encoded = OrderedBytes.encode(text);
+            byte[] encoded = Memcomparable.encode(text);
             bytes.position(bytes.position() + encoded.length);
             boolean clean = Arrays.equals(encoded, Arrays.copyOf(rest, encoded.length));
             return clean ? "'" + Keys.escape(text).replace("'", "\\'") + "'" : null;
@@ -111,7 +111,7 @@ final class KeyValues {
             } else if (value.length() > 1 && value.startsWith("'") && value.endsWith("'")) {
                 key.write(BYTES);
                 String inner = value.substring(1, value.length() - 1);
-                key.writeBytes(OrderedBytes.encode(Keys.parse(inner, "encode")));
+                key.writeBytes(Memcomparable.encode(Keys.parse(inner, "encode")));
             } else if (value.endsWith("u")) {
                 String digits = value.substring(0, value.length() - 1);
                 write(key, UINT, Long.parseUnsignedLong(digits));

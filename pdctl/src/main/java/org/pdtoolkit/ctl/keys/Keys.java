@@ -116,7 +116,7 @@ public final class Keys {
     }
 
     /** Percent-encodes a key for a URL path or query. */
-    public static String segment(byte[] key) {
+    public static String urlEncode(byte[] key) {
         StringBuilder text = new StringBuilder();
         for (byte b : key) {
             char c = (char) Byte.toUnsignedInt(b);

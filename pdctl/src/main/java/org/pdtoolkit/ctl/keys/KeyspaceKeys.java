@@ -44,7 +44,7 @@ public record KeyspaceKeys(String start, String end) {
     }
 
     private static String hex(ByteBuffer key) {
-        return HexFormat.of().formatHex(OrderedBytes.encode(key.array()));
+        return HexFormat.of().formatHex(Memcomparable.encode(key.array()));
     }
 
     /** Parses a keyspace id or throws a usage error. */

@@ -48,10 +48,10 @@ public final class Console {
     private Runnable measuring = () -> {};
     private boolean capturing;
     private Predicate<String> pager = text -> false;
-    private Asking asking = this::typedLine;
+    private Prompter asking = this::typedLine;
 
     /** Prompts the user for input. */
-    public interface Asking {
+    public interface Prompter {
         /**
          * Prints the question and waits for a line.
          *
@@ -82,13 +82,13 @@ public final class Console {
         tty = new Tty(tty.in(), tty.out(), tty.err(), columns, rows, tty.unicode());
     }
 
-    /** Sets the action that {@link #measure} runs to query the terminal size. */
-    public void measureThrough(Runnable action) {
+    /** Sets the action that {@link #refreshSize} runs to query the terminal size. */
+    public void setSizeProbe(Runnable action) {
         measuring = action;
     }
 
     /** Refreshes the terminal size. Long-running commands call this before each redraw. */
-    public void measure() {
+    public void refreshSize() {
         measuring.run();
     }
 
@@ -98,8 +98,8 @@ public final class Console {
     }
 
     /** Returns the colour support of standard output. */
-    public Paint paint() {
-        return capturing ? Paint.NONE : Paint.of(env, tty.out(), tty.unicode());
+    public Colors paint() {
+        return capturing ? Colors.NONE : Colors.of(env, tty.out(), tty.unicode());
     }
 
     /**
@@ -134,7 +134,7 @@ public final class Console {
      * @throws CtlException with {@link ExitCode#BROKEN_PIPE} if the pipe is closed
      */
     public void data(String text) {
-        painted(tty.out() ? shown(text) : text);
+        writeStyled(tty.out() ? shown(text) : text);
     }
 
     private String shown(String text) {
@@ -146,7 +146,7 @@ public final class Console {
      * Writes text with its colour codes intact. Any untrusted part must already have passed through
      * {@link SafeText}.
      */
-    public void painted(String text) {
+    public void writeStyled(String text) {
         boolean high = tty.rows() > 0 && text.lines().count() >= tty.rows();
         if (capturing || !high || !pager.test(text)) {
             write(text);
@@ -157,7 +157,7 @@ public final class Console {
      * Sets the pager for output that is taller than the screen. The pager returns false if it
      * cannot run.
      */
-    public void pageThrough(Predicate<String> other) {
+    public void setPager(Predicate<String> other) {
         pager = other;
     }
 
@@ -180,10 +180,10 @@ public final class Console {
     }
 
     /**
-     * Redraws the screen with text that is safe as for {@link #painted}. Lines are overwritten in
-     * place to avoid flicker, and long lines are clipped.
+     * Redraws the screen with text that is safe as for {@link #writeStyled}. Lines are overwritten
+     * in place to avoid flicker, and long lines are clipped.
      */
-    public void page(String text, boolean first) {
+    public void redraw(String text, boolean first) {
         if (!tty.out() || env("TERM").equals("dumb") || env("TERM").isEmpty()) {
             write(text + "\n");
             return;
@@ -203,7 +203,7 @@ public final class Console {
     }
 
     /** Replaces the way in which the user is prompted. */
-    public void askThrough(Asking other) {
+    public void setPrompter(Prompter other) {
         asking = other;
     }
 
@@ -224,10 +224,10 @@ public final class Console {
     /** Writes a line to standard error, keeping it out of the data on standard output. */
     public void note(String text) {
         String safe = (tty.err() ? shown(text) : SafeText.lines(text)) + "\n";
-        Paint paint = capturing ? Paint.NONE : Paint.of(env, tty.err(), tty.unicode());
+        Colors paint = capturing ? Colors.NONE : Colors.of(env, tty.err(), tty.unicode());
         for (String head : paint.on() ? HEADS : List.<String>of()) {
             // Colour only pdctl's own prefixes at the start of a line.
-            Paint.Style style = head.equals("pdctl:") ? Paint.Style.BAD : Paint.Style.WARNING;
+            Colors.Style style = head.equals("pdctl:") ? Colors.Style.BAD : Colors.Style.WARNING;
             safe = ("\n" + safe).replace("\n" + head, "\n" + paint.as(style, head)).substring(1);
         }
         try {

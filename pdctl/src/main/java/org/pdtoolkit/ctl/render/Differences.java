@@ -8,7 +8,7 @@ public final class Differences {
      * Returns the new text with each word highlighted that differs from the old text at the same
      * position.
      */
-    public static String marked(String before, String now, Paint paint) {
+    public static String marked(String before, String now, Colors paint) {
         String[] old = before.split("\n", -1);
         String[] lines = now.split("\n", -1);
         StringBuilder text = new StringBuilder();
@@ -19,7 +19,7 @@ public final class Differences {
         return text.toString();
     }
 
-    private static void mark(StringBuilder text, String before, String line, Paint paint) {
+    private static void mark(StringBuilder text, String before, String line, Colors paint) {
         int from = 0;
         while (from < line.length()) {
             boolean blank = line.charAt(from) == ' ';
@@ -32,7 +32,7 @@ public final class Differences {
             boolean same =
                     before.startsWith(word, from)
                             && (until >= before.length() || before.charAt(until) == ' ' || blank);
-            text.append(blank || same ? word : paint.as(Paint.Style.CHANGED, word));
+            text.append(blank || same ? word : paint.as(Colors.Style.CHANGED, word));
             from = until;
         }
     }

@@ -11,7 +11,7 @@ public final class Output {
     private final Console console;
     private final Format format;
     private final Jq jq;
-    private Sheet sheet;
+    private CsvWriter sheet;
     private boolean first = true;
 
     /**
@@ -29,9 +29,9 @@ public final class Output {
 
     /** Prints a result. */
     public void show(View view) {
-        boolean human = format == null && jq == null && view.humanOnTerminal();
+        boolean human = format == null && jq == null && view.defaultsToTable();
         if (format == Format.TABLE || human && console.tty().out()) {
-            console.painted(picture(view));
+            console.writeStyled(picture(view));
         } else {
             console.data(jq == null ? text(view) : filtered(jq.apply(view.tree())));
         }
@@ -39,11 +39,11 @@ public final class Output {
     }
 
     private String picture(View view) {
-        Paint paint = console.paint();
+        Colors paint = console.paint();
         if (jq != null) {
             return Table.of(whole(jq.apply(view.tree()))).text(console.tty().columns(), paint);
         }
-        return view.drawn(Screen.of(console.tty()), paint);
+        return view.render(Screen.of(console.tty()), paint);
     }
 
     private String text(View view) {
@@ -103,7 +103,7 @@ public final class Output {
     }
 
     private String cells(List<?> items, boolean tabs) {
-        sheet = sheet == null ? new Sheet(tabs) : sheet;
+        sheet = sheet == null ? new CsvWriter(tabs) : sheet;
         return sheet.text(items);
     }
 }

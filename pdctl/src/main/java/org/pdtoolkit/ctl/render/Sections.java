@@ -10,22 +10,22 @@ public final class Sections {
     private record Part(String title, List<String> lines, int weight) {}
 
     private final Screen screen;
-    private final Paint paint;
+    private final Colors paint;
     private final List<String> head = new ArrayList<>();
     private final List<Part> parts = new ArrayList<>();
 
-    public Sections(Screen screen, Paint paint) {
+    public Sections(Screen screen, Colors paint) {
         this.screen = screen;
         this.paint = paint;
     }
 
     /** Adds a header line above the sections. */
     public void head(String text) {
-        head.add(paint.as(Paint.Style.HEADING, cut(text)));
+        head.add(paint.as(Colors.Style.HEADING, cut(text)));
     }
 
     public void alarm(String text) {
-        head.add(paint.as(Paint.Style.BAD, cut(paint.plain(text))));
+        head.add(paint.as(Colors.Style.BAD, cut(paint.sanitize(text))));
     }
 
     /**
@@ -47,12 +47,12 @@ public final class Sections {
         for (int i = 0; i < shown.length; i++) {
             Part part = parts.get(i);
             page.add("");
-            page.add(paint.as(Paint.Style.HEADING, cut(part.title())));
+            page.add(paint.as(Colors.Style.HEADING, cut(part.title())));
             boolean all = shown[i] == part.lines().size();
             page.addAll(part.lines().subList(0, all ? shown[i] : shown[i] - 1));
             if (!all) {
                 int left = part.lines().size() - shown[i] + 1;
-                page.add(paint.as(Paint.Style.FAINT, "and " + left + " more"));
+                page.add(paint.as(Colors.Style.FAINT, "and " + left + " more"));
             }
         }
         return String.join("\n", page) + "\n";

@@ -55,7 +55,7 @@ public record Table(List<String> headings, List<List<String>> rows) {
      *
      * @param columns the screen width; 0 if unknown or unlimited
      */
-    public String text(int columns, Paint paint) {
+    public String text(int columns, Colors paint) {
         List<List<String>> lines = new ArrayList<>();
         if (!headings.isEmpty()) {
             lines.add(headings);
@@ -63,15 +63,15 @@ public record Table(List<String> headings, List<List<String>> rows) {
         for (List<String> row : rows) {
             List<String> line = new ArrayList<>();
             for (String value : row) {
-                line.add(paint.plain(value));
+                line.add(paint.sanitize(value));
             }
             lines.add(line);
         }
         List<Integer> widths = widths(lines);
-        if (columns <= 0 || headings.isEmpty() || Folding.total(widths) <= columns) {
+        if (columns <= 0 || headings.isEmpty() || CellWrapping.total(widths) <= columns) {
             return aligned(lines, widths, paint);
         }
-        List<Integer> narrower = Folding.fitted(lines, widths, columns);
+        List<Integer> narrower = CellWrapping.fitted(lines, widths, columns);
         return narrower == null ? blocks(lines, paint) : aligned(lines, narrower, paint);
     }
 
@@ -91,23 +91,23 @@ public record Table(List<String> headings, List<List<String>> rows) {
     }
 
     /** Renders aligned columns, wrapping cells that are wider than their column. */
-    private String aligned(List<List<String>> lines, List<Integer> widths, Paint paint) {
+    private String aligned(List<List<String>> lines, List<Integer> widths, Colors paint) {
         StringBuilder text = new StringBuilder();
         boolean heading = !headings.isEmpty();
         for (List<String> line : lines) {
             List<List<String>> cells = new ArrayList<>();
             int height = 1;
             for (int i = 0; i < line.size(); i++) {
-                cells.add(Folding.folded(line.get(i), widths.get(i)));
+                cells.add(CellWrapping.folded(line.get(i), widths.get(i)));
                 height = Math.max(height, cells.get(i).size());
             }
             for (int level = 0; level < height; level++) {
-                append(text, cells, level, widths, heading ? Paint.NONE : paint);
+                append(text, cells, level, widths, heading ? Colors.NONE : paint);
                 if (heading) {
                     int from = text.lastIndexOf("\n", text.length() - 2) + 1;
                     String plain = text.substring(from, text.length() - 1);
                     text.setLength(from);
-                    text.append(paint.as(Paint.Style.HEADING, plain)).append('\n');
+                    text.append(paint.as(Colors.Style.HEADING, plain)).append('\n');
                 }
             }
             heading = false;
@@ -120,7 +120,7 @@ public record Table(List<String> headings, List<List<String>> rows) {
             List<List<String>> cells,
             int level,
             List<Integer> widths,
-            Paint paint) {
+            Colors paint) {
         int blanks = 0;
         for (int i = 0; i < cells.size(); i++) {
             List<String> parts = cells.get(i);
@@ -134,7 +134,7 @@ public record Table(List<String> headings, List<List<String>> rows) {
         text.append('\n');
     }
 
-    private static String blocks(List<List<String>> lines, Paint paint) {
+    private static String blocks(List<List<String>> lines, Colors paint) {
         List<String> headings = lines.get(0);
         int widest = 0;
         for (String heading : headings) {
@@ -146,7 +146,7 @@ public record Table(List<String> headings, List<List<String>> rows) {
             for (int j = 0; j < headings.size(); j++) {
                 String heading = headings.get(j);
                 String value = lines.get(i).get(j);
-                text.append(paint.as(Paint.Style.HEADING, heading));
+                text.append(paint.as(Colors.Style.HEADING, heading));
                 if (!value.isEmpty()) {
                     text.append(" ".repeat(widest - SafeText.width(heading))).append(GAP);
                     text.append(paint.cell(value));

@@ -18,12 +18,12 @@ public interface View {
     }
 
     /** Renders the result for the screen, by default as its table. */
-    default String drawn(Screen screen, Paint paint) {
+    default String render(Screen screen, Colors paint) {
         return table().text(screen.columns(), paint);
     }
 
     /** Returns whether the table is the default format on a terminal. */
-    default boolean humanOnTerminal() {
+    default boolean defaultsToTable() {
         return false;
     }
 

@@ -23,16 +23,16 @@ final class ClusterCache {
      * @param members the last member list that was read; {@code null} before the first
      * @param reachable whether the last refresh succeeded
      */
-    record Look(Members members, boolean reachable) {}
+    record Snapshot(Members members, boolean reachable) {}
 
     private final PdClient client;
     private final Duration budget;
-    private Look look = new Look(null, false);
+    private Snapshot current = new Snapshot(null, false);
     private boolean looked;
     private boolean asking;
     private long lookedAtNanos;
 
-    private Runnable onLateAnswer = () -> {};
+    private Runnable onLateRefresh = () -> {};
     private boolean leftWithoutAnswer;
 
     ClusterCache(Connection connection) {
@@ -57,30 +57,30 @@ final class ClusterCache {
      * Sets a callback that runs on the refresh thread if a refresh finishes after a caller stopped
      * waiting.
      */
-    synchronized void onLateAnswer(Runnable action) {
-        onLateAnswer = action;
+    synchronized void onLateRefresh(Runnable action) {
+        onLateRefresh = action;
     }
 
     /** Starts a background refresh unless one is running. */
     synchronized void prefetch() {
         if (!asking) {
             asking = true;
-            Thread thread = new Thread(this::ask, "pdctl-cluster-look");
+            Thread thread = new Thread(this::refresh, "pdctl-cluster-look");
             thread.setDaemon(true);
             thread.start();
         }
     }
 
     /** Returns the cached state without refreshing it. */
-    synchronized Look last() {
-        return look;
+    synchronized Snapshot last() {
+        return current;
     }
 
     /** Returns the cluster state, refreshed if it has expired and PD responds within the budget. */
-    synchronized Look look() {
+    synchronized Snapshot current() {
         long end = System.nanoTime() + budget.toNanos();
         if (looked && System.nanoTime() - lookedAtNanos < FRESH_NANOS) {
-            return look;
+            return current;
         }
         prefetch();
         try {
@@ -93,7 +93,7 @@ final class ClusterCache {
             Thread.currentThread().interrupt();
         }
         leftWithoutAnswer |= asking;
-        return look;
+        return current;
     }
 
     /** Expires the cached state, because a command may have changed the cluster. */
@@ -101,7 +101,7 @@ final class ClusterCache {
         looked = false;
     }
 
-    private void ask() {
+    private void refresh() {
         Members members = null;
         try {
             members = Members.parse(client.get("get the members", Members.PATH).body());
@@ -110,9 +110,9 @@ final class ClusterCache {
         }
         Runnable late;
         synchronized (this) {
-            late = leftWithoutAnswer ? onLateAnswer : () -> {};
+            late = leftWithoutAnswer ? onLateRefresh : () -> {};
             leftWithoutAnswer = false;
-            look = new Look(members == null ? look.members() : members, members != null);
+            current = new Snapshot(members == null ? current.members() : members, members != null);
             looked = true;
             lookedAtNanos = System.nanoTime();
             asking = false;

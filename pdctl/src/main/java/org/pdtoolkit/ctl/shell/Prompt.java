@@ -3,7 +3,7 @@ package org.pdtoolkit.ctl.shell;
 import org.pdtoolkit.ctl.cli.Context;
 import org.pdtoolkit.ctl.cli.Settings;
 import org.pdtoolkit.ctl.client.Members;
-import org.pdtoolkit.ctl.render.Paint;
+import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.SafeText;
 
 /** Builds the shell prompt from the context name or address and the current leader. */
@@ -16,20 +16,20 @@ final class Prompt {
      * Returns a prompt such as {@code 10.0.1.5:2379 (pd1)> } or, with a context, {@code prod (pd1)>
      * }.
      */
-    static String of(Settings settings, ClusterCache.Look look, Paint paint) {
+    static String of(Settings settings, ClusterCache.Snapshot look, Colors paint) {
         Context context = settings.context();
         String name = context.name().isEmpty() ? address(settings) : context.name();
         String state = state(look);
         boolean alarm = state.startsWith("no ");
         return paint.as(
-                        context.production() ? Paint.Style.PRODUCTION : Paint.Style.HEADING,
+                        context.production() ? Colors.Style.PRODUCTION : Colors.Style.HEADING,
                         shown(name, paint))
                 + " ("
-                + paint.as(alarm ? Paint.Style.BAD : Paint.Style.GOOD, shown(state, paint))
+                + paint.as(alarm ? Colors.Style.BAD : Colors.Style.GOOD, shown(state, paint))
                 + ")> ";
     }
 
-    private static String state(ClusterCache.Look look) {
+    private static String state(ClusterCache.Snapshot look) {
         Members members = look.members();
         if (!look.reachable()) {
             return "no response";
@@ -42,8 +42,8 @@ final class Prompt {
         return address.substring(address.indexOf("://") + 3);
     }
 
-    private static String shown(String text, Paint paint) {
-        String line = paint.plain(text);
+    private static String shown(String text, Colors paint) {
+        String line = paint.sanitize(text);
         String cut = SafeText.cut(line, NAME_COLUMNS_MAX);
         return cut.equals(line) ? line : cut + (paint.unicode() ? "…" : "~");
     }

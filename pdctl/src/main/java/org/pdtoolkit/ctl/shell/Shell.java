@@ -13,9 +13,9 @@ import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 import org.jline.terminal.impl.DumbTerminal;
 import org.jline.utils.Signals;
-import org.pdtoolkit.ctl.cli.Live;
+import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Session;
-import org.pdtoolkit.ctl.cli.Words;
+import org.pdtoolkit.ctl.cli.ShellWords;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
@@ -70,7 +70,7 @@ public final class Shell {
         builder.option(LineReader.Option.AUTO_MENU, false)
                 .option(LineReader.Option.COMPLETE_MATCHER_TYPO, false);
         this.reader = builder.build();
-        cluster.onLateAnswer(this::showNewPrompt);
+        cluster.onLateRefresh(this::showNewPrompt);
     }
 
     /** Runs the shell on the process's terminal. */
@@ -83,7 +83,7 @@ public final class Shell {
         try (Terminal terminal = terminal()) {
             Shell shell =
                     new Shell(session, terminal, cluster, HistoryFile.prepare(session.console()));
-            Runtime.getRuntime().addShutdownHook(new Thread(shell::leaveLine, "pdctl-leave"));
+            Runtime.getRuntime().addShutdownHook(new Thread(shell::resetTerminal, "pdctl-leave"));
             if (terminal instanceof DumbTerminal) {
                 // A dumb terminal does not install a SIGINT handler, so Ctrl-C would end the
                 // process.
@@ -107,16 +107,16 @@ public final class Shell {
 
     ExitCode loop() {
         session.setInteractive();
-        session.console().askThrough(this::ask);
-        session.console().measureThrough(this::measure);
-        session.console().pageThrough(new Pager(session.console())::show);
-        terminal.handle(Terminal.Signal.INT, signal -> breakOff());
+        session.console().setPrompter(this::ask);
+        session.console().setSizeProbe(this::measure);
+        session.console().setPager(new Pager(session.console())::show);
+        terminal.handle(Terminal.Signal.INT, signal -> cancelCommand());
         terminal.handle(Terminal.Signal.WINCH, signal -> measure());
         while (!session.ended()) {
             String text;
             try {
                 reading = true;
-                text = reader.readLine(prompt(cluster.look()));
+                text = reader.readLine(prompt(cluster.current()));
             } catch (UserInterruptException e) {
                 continue;
             } catch (EndOfFileException e) {
@@ -126,12 +126,12 @@ public final class Shell {
             }
             // The window may have changed while the line was typed.
             measure();
-            run(Words.lines(text));
+            run(ShellWords.lines(text));
             if (cluster.connection().equals(session.settings().connection())) {
                 cluster.expire();
             } else {
                 cluster = new ClusterCache(session.settings().connection());
-                cluster.onLateAnswer(this::showNewPrompt);
+                cluster.onLateRefresh(this::showNewPrompt);
             }
         }
         return ExitCode.OK;
@@ -141,9 +141,9 @@ public final class Shell {
      * Shutdown hook that resets the terminal if the shell is killed while reading a line. Otherwise
      * application cursor keys and bracketed paste would stay enabled.
      */
-    private void leaveLine() {
+    private void resetTerminal() {
         if (reading && !terminal.getType().startsWith(Terminal.TYPE_DUMB)) {
-            session.console().painted("\033[?1l\033>\033[?2004l\n");
+            session.console().writeStyled("\033[?1l\033>\033[?2004l\n");
         }
     }
 
@@ -163,7 +163,7 @@ public final class Shell {
     }
 
     /** Cancels the running command and starts a new line after the echoed ^C. */
-    private void breakOff() {
+    private void cancelCommand() {
         terminal.writer().println();
         terminal.flush();
         session.cancel();
@@ -173,7 +173,7 @@ public final class Shell {
         session.console().resize(terminal.getSize().getColumns(), terminal.getSize().getRows());
     }
 
-    private String prompt(ClusterCache.Look look) {
+    private String prompt(ClusterCache.Snapshot look) {
         return Prompt.of(session.settings(), look, session.console().paint());
     }
 
@@ -219,12 +219,12 @@ public final class Shell {
     }
 
     /** Returns completion candidates from the cluster, or none if PD does not respond quickly. */
-    private List<String> names(Live live) {
-        if (live == Live.MEMBERS) {
-            Members members = cluster.look().members();
+    private List<String> names(CompletionSource live) {
+        if (live == CompletionSource.MEMBERS) {
+            Members members = cluster.current().members();
             return members == null ? List.of() : members.names();
         }
-        Connection quick = session.settings().connection().within(NAMES_TIMEOUT);
+        Connection quick = session.settings().connection().withTimeout(NAMES_TIMEOUT);
         try {
             return NamesCommand.read(live, session.console(), new PdClient(quick));
         } catch (CtlException e) {

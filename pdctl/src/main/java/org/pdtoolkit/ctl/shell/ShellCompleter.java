@@ -7,7 +7,7 @@ import org.jline.reader.Candidate;
 import org.jline.reader.Completer;
 import org.jline.reader.LineReader;
 import org.jline.reader.ParsedLine;
-import org.pdtoolkit.ctl.cli.Live;
+import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.command.Completion;
 
 /** Supplies JLine with completion candidates from the command tree and the cluster. */
@@ -16,7 +16,7 @@ final class ShellCompleter implements Completer {
     static final String SHOWN_FOR = "pdctl-completions-shown-for";
 
     private final Map<String, String> aliases;
-    private final Function<Live, List<String>> names;
+    private final Function<CompletionSource, List<String>> names;
     private final String home;
 
     /**
@@ -24,7 +24,10 @@ final class ShellCompleter implements Completer {
      *
      * @param home the user's home directory, for completing file names
      */
-    ShellCompleter(Map<String, String> aliases, Function<Live, List<String>> names, String home) {
+    ShellCompleter(
+            Map<String, String> aliases,
+            Function<CompletionSource, List<String>> names,
+            String home) {
         this.home = home;
         this.aliases = aliases;
         this.names = names;
@@ -35,11 +38,14 @@ final class ShellCompleter implements Completer {
         reader.setVariable(SHOWN_FOR, line.line());
         List<String> before = line.words().subList(0, line.wordIndex());
         String begun = line.word().substring(0, line.wordCursor());
-        Function<Live, List<String>> known =
-                live -> live == Live.FILES ? FileNames.of(begun, home) : names.apply(live);
+        Function<CompletionSource, List<String>> known =
+                live ->
+                        live == CompletionSource.FILES
+                                ? FileNames.of(begun, home)
+                                : names.apply(live);
         // List file names without their common directory.
         int folder = begun.lastIndexOf('/') + 1;
-        for (Completion.Word word : Completion.of(aliases, before, begun, known)) {
+        for (Completion.Suggestion word : Completion.of(aliases, before, begun, known)) {
             boolean complete = !word.text().endsWith("/");
             boolean inside = word.text().startsWith(begun.substring(0, folder));
             String shown = inside ? word.text().substring(folder) : word.text();

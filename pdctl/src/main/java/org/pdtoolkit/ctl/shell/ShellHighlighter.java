@@ -70,7 +70,7 @@ final class ShellHighlighter extends DefaultHighlighter {
     }
 
     private boolean isCommand(List<String> before, String word) {
-        for (Completion.Word known : Completion.of(aliases, before, "", live -> List.of())) {
+        for (Completion.Suggestion known : Completion.of(aliases, before, "", live -> List.of())) {
             if (known.summary() != null && known.text().equals(word)) {
                 return true;
             }

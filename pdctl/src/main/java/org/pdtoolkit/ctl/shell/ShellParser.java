@@ -4,17 +4,17 @@ import java.util.List;
 import org.jline.reader.EOFError;
 import org.jline.reader.ParsedLine;
 import org.jline.reader.impl.DefaultParser;
-import org.pdtoolkit.ctl.cli.Words;
+import org.pdtoolkit.ctl.cli.ShellWords;
 import org.pdtoolkit.ctl.client.CtlException;
 
-/** Makes JLine use the quoting rules of {@link Words} to decide whether a line is complete. */
+/** Makes JLine use the quoting rules of {@link ShellWords} to decide whether a line is complete. */
 final class ShellParser extends DefaultParser {
     @Override
     public ParsedLine parse(String text, int cursor, ParseContext context) {
         if (context == ParseContext.ACCEPT_LINE) {
-            List<String> lines = Words.lines(text);
+            List<String> lines = ShellWords.lines(text);
             try {
-                Words.split(lines.get(lines.size() - 1));
+                ShellWords.split(lines.get(lines.size() - 1));
             } catch (CtlException e) {
                 // The line has an open quote or ends in a backslash, so read a continuation line.
                 throw new EOFError(-1, -1, e.getMessage());

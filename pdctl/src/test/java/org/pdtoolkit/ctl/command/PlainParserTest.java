@@ -10,31 +10,31 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.pdtoolkit.ctl.cli.Line;
-import org.pdtoolkit.ctl.cli.Node;
+import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.ParsedCommand;
 
 /** Checks that the fast parser handles the usual form of every command exactly as picocli does. */
 class PlainParserTest {
     static Stream<String> usualLines() {
         List<String> lines = new ArrayList<>();
-        for (String noun : CommandTree.NOUNS) {
+        for (String noun : CommandTree.TOP_LEVEL_NAMES) {
             // Skip watch, which parses its nested command line itself.
             if (!noun.equals("watch")) {
-                add(CommandTree.noun(noun), noun, lines);
+                add(CommandTree.topLevel(noun), noun, lines);
             }
         }
         return lines.stream();
     }
 
-    private static void add(Node node, String path, List<String> lines) {
+    private static void add(CommandNode node, String path, List<String> lines) {
         if (node.action() != null) {
             StringBuilder least = new StringBuilder(path);
             StringBuilder most = new StringBuilder(path);
-            for (Node.Argument argument : node.arguments()) {
-                least.append(" x".repeat(argument.least()));
-                most.append(argument.most() > 1 ? " x y z" : " x");
+            for (CommandNode.Argument argument : node.arguments()) {
+                least.append(" x".repeat(argument.minCount()));
+                most.append(argument.maxCount() > 1 ? " x y z" : " x");
             }
-            for (Node.Flag flag : node.flags()) {
+            for (CommandNode.Flag flag : node.flags()) {
                 most.append(' ').append(flag.names().get(0));
                 most.append(flag.label() == null ? "" : " v");
             }
@@ -49,10 +49,10 @@ class PlainParserTest {
     void readsTheUsualFormOfACommandAsPicocliDoes(String line) {
         String[] words = line.split(" ");
 
-        Line plain = PlainParser.parse(words);
+        ParsedCommand plain = PlainParser.parse(words);
 
         assertNotNull(plain);
-        Line full = FullParser.parse(words);
+        ParsedCommand full = FullParser.parse(words);
         assertEquals(full.path(), plain.path());
         assertEquals(full.flags(), plain.flags());
         assertEquals(full.arguments(), plain.arguments());
@@ -85,8 +85,8 @@ class PlainParserTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"-u a", "--debug --file x --continue-on-error", "-i"})
-    void flagsAloneAreNoDeed(String line) {
-        Line plain = PlainParser.parse(line.split(" "));
+    void flagsAloneHaveNoAction(String line) {
+        ParsedCommand plain = PlainParser.parse(line.split(" "));
 
         assertNull(plain.action());
         assertEquals(FullParser.parse(line.split(" ")), plain);

@@ -94,7 +94,7 @@ class KeyTextTest {
         } else {
             table(key, kind);
         }
-        byte[] encoded = OrderedBytes.encode(key.toByteArray());
+        byte[] encoded = Memcomparable.encode(key.toByteArray());
         if (random.nextInt(20) == 0) {
             // Truncate the key, as when a region is split in the middle of a key.
             return java.util.Arrays.copyOf(encoded, random.nextInt(encoded.length));
@@ -126,7 +126,7 @@ class KeyTextTest {
         key.write(flag);
         if (flag == 1) {
             byte[] text = random.nextBoolean() ? bytes(random.nextInt(20)) : text();
-            key.writeBytes(OrderedBytes.encode(text));
+            key.writeBytes(Memcomparable.encode(text));
         } else if (flag >= 3 && flag <= 7 && flag != 6) {
             number(key);
         } else if (flag != 0 && flag != 250) {

@@ -24,7 +24,7 @@ class DifferencesTest {
                     x~y        | x~z~n      | x~[z]~[n]
                     """)
     void aWordThatDidNotStandThereIsMarked(String before, String now, String marked) {
-        Paint paint = Paint.of(Map.of("TERM", "xterm"), true, true);
+        Colors paint = Colors.of(Map.of("TERM", "xterm"), true, true);
 
         String text = Differences.marked(before.replace('~', '\n'), now.replace('~', '\n'), paint);
 

@@ -24,7 +24,7 @@ class SectionsTest {
                     5    | 5     | A
                     """)
     void itIsNoHigherThanTheScreenAndItsHeadStays(int rows, int lines, String last) {
-        Sections page = new Sections(new Screen(80, rows), Paint.NONE);
+        Sections page = new Sections(new Screen(80, rows), Colors.NONE);
         page.head("head");
         for (String part : new String[] {"A", "B", "C"}) {
             page.section("part " + part, 1, Collections.nCopies(10, "line"));

@@ -42,7 +42,7 @@ class WideTextTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void columnsOfATableStayAligned(boolean unicode) {
-        Paint paint = Paint.of(Map.of("TERM", "xterm", "NO_COLOR", "1"), true, unicode);
+        Colors paint = Colors.of(Map.of("TERM", "xterm", "NO_COLOR", "1"), true, unicode);
         List<List<String>> rows = NAMES.stream().map(name -> List.of(name, "|")).toList();
 
         String text = new Table(List.of("NAME", "|"), rows).text(80, paint);
@@ -55,8 +55,8 @@ class WideTextTest {
 
     @Test
     void withoutUnicodeOtherLettersAreEscapes() {
-        Paint paint = Paint.of(Map.of(), true, false);
+        Colors paint = Colors.of(Map.of(), true, false);
 
-        assertEquals("pd \\u6771\\u4eac", paint.plain("pd 東京"));
+        assertEquals("pd \\u6771\\u4eac", paint.sanitize("pd 東京"));
     }
 }

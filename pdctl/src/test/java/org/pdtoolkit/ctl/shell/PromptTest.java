@@ -14,13 +14,13 @@ import org.pdtoolkit.ctl.cli.Settings;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.Members;
+import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Console;
-import org.pdtoolkit.ctl.render.Paint;
 
 /** Tests that the prompt identifies the cluster. */
 class PromptTest {
-    private static final ClusterCache.Look LED =
-            new ClusterCache.Look(Members.parse(Bodies.members("pd2")), true);
+    private static final ClusterCache.Snapshot LED =
+            new ClusterCache.Snapshot(Members.parse(Bodies.members("pd2")), true);
 
     private static Settings settings(Context context) {
         Connection connection =
@@ -34,7 +34,7 @@ class PromptTest {
         return new Settings(plain.connection(), plain.format(), plain.jq(), plain.debug(), context);
     }
 
-    private static Paint colours() {
+    private static Colors colours() {
         Console.Tty tty = new Console.Tty(true, true, true, 80);
         return new Console(
                         InputStream.nullInputStream(),
@@ -47,12 +47,16 @@ class PromptTest {
 
     @Test
     void anAddressOrTheNameOfTheContextComesFirst() {
-        assertEquals("10.0.1.5:2379 (pd2)> ", Prompt.of(settings(Context.NONE), LED, Paint.NONE));
+        assertEquals("10.0.1.5:2379 (pd2)> ", Prompt.of(settings(Context.NONE), LED, Colors.NONE));
         assertEquals(
-                "tokyo (pd2)> ", Prompt.of(settings(new Context("tokyo", false)), LED, Paint.NONE));
+                "tokyo (pd2)> ",
+                Prompt.of(settings(new Context("tokyo", false)), LED, Colors.NONE));
         assertEquals(
                 "10.0.1.5:2379 (no response)> ",
-                Prompt.of(settings(Context.NONE), new ClusterCache.Look(null, false), Paint.NONE));
+                Prompt.of(
+                        settings(Context.NONE),
+                        new ClusterCache.Snapshot(null, false),
+                        Colors.NONE));
     }
 
     @Test

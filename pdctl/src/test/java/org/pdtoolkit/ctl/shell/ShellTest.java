@@ -143,7 +143,7 @@ class ShellTest {
     void pastedLinesAreOneCommandEach() throws Exception {
         String lines = "tso 262144\ntso '1\n2'\r\ntso 3 # it's 3\n\ntso 4";
 
-        type(PdServer.nobody(), PASTE + lines + PASTE_END + "\n" + CTRL_D);
+        type(PdServer.unusedUrl(), PASTE + lines + PASTE_END + "\n" + CTRL_D);
 
         assertTrue(out().startsWith("system:  1970-01-01 "), out());
         assertEquals(1, out().split("system:", -1).length - 1, out());
@@ -179,7 +179,7 @@ class ShellTest {
         Path read = home.resolve("read");
         pager = "sed -n w" + read;
 
-        type(PdServer.nobody(), "tso 1\nhelp all\n" + CTRL_D);
+        type(PdServer.unusedUrl(), "tso 1\nhelp all\n" + CTRL_D);
 
         assertTrue(out().startsWith("system:"), out());
         assertFalse(out().contains("Balance:"), out());
@@ -190,21 +190,21 @@ class ShellTest {
     void aMissingPagerHidesNothing() throws Exception {
         pager = "nosuchpager -x";
 
-        type(PdServer.nobody(), "help all\n" + CTRL_D);
+        type(PdServer.unusedUrl(), "help all\n" + CTRL_D);
 
         assertTrue(out().contains("Balance:"), out());
     }
 
     /** With typo matching on, JLine would list similar words under extra headings. */
     @Test
-    void tabOffersNothingThatDoesNotBeginSo() throws Exception {
-        type(PdServer.nobody(), "wh\t\t" + CTRL_C + CTRL_D);
+    void tabOffersOnlyPrefixMatches() throws Exception {
+        type(PdServer.unusedUrl(), "wh\t\t" + CTRL_C + CTRL_D);
 
         assertFalse(screen().contains("watch"), screen());
     }
 
     @Test
-    void onesOwnWordsAreCompletedAndSoIsWhatFollowsThem() throws Exception {
+    void aliasesAndTheirArgumentsAreCompleted() throws Exception {
         pd.on("GET /pd/api/v1/members", 200, Bodies.members("pd1", 0, "north", "south"))
                 .on("POST /pd/api/v1/members/name/south", 200, "\"success\"");
         aliases = Map.of("rank", "member leader_priority", "broken", "member 'x");
@@ -219,13 +219,13 @@ class ShellTest {
         Files.writeString(Files.createDirectories(home.resolve("jobs")).resolve("steps"), "tso 1");
         Files.createFile(home.resolve("job.old"));
 
-        type(PdServer.nobody(), "source " + home + "/jobs\tst\t\nsource ~/jobs/s\t\n" + CTRL_D);
+        type(PdServer.unusedUrl(), "source " + home + "/jobs\tst\t\nsource ~/jobs/s\t\n" + CTRL_D);
 
         assertEquals(2, out().split("system:", -1).length - 1, screen() + err);
     }
 
     @Test
-    void whatBeginsADeedIsNotOfferedInTheMiddle() {
+    void actionKeywordIsOfferedOnlyFirst() {
         List<String> line = List.of("scheduler", "config", "x");
 
         assertEquals(2, Completion.of(line, "", live -> List.of()).size());
@@ -237,7 +237,7 @@ class ShellTest {
     @ParameterizedTest
     @ValueSource(strings = {"exit", "quit", "\\q"})
     void exitLeavesAtOnce(String word) throws Exception {
-        assertEquals(ExitCode.OK, type(PdServer.nobody(), word + "\ntso 1\n"));
+        assertEquals(ExitCode.OK, type(PdServer.unusedUrl(), word + "\ntso 1\n"));
 
         assertEquals("", out());
     }
@@ -258,7 +258,7 @@ class ShellTest {
 
     @Test
     void completionOfWordsWorksOffline() throws Exception {
-        type(PdServer.nobody(), "ts\t1\n" + "member leader tran\t\t" + CTRL_C + CTRL_D);
+        type(PdServer.unusedUrl(), "ts\t1\n" + "member leader tran\t\t" + CTRL_C + CTRL_D);
 
         assertTrue(out().startsWith("system:"), out() + err);
         assertTrue(screen().contains(" (no response)> "), screen());
@@ -279,7 +279,7 @@ class ShellTest {
 
     @Test
     void ctrlCDropsTheLineAndKeepsTheShell() throws Exception {
-        type(PdServer.nobody(), "tso x" + CTRL_C + "tso 1\n" + CTRL_D);
+        type(PdServer.unusedUrl(), "tso x" + CTRL_C + "tso 1\n" + CTRL_D);
 
         assertTrue(out().startsWith("system:"), out());
         assertEquals("", err.toString());
@@ -287,7 +287,7 @@ class ShellTest {
 
     @Test
     void aQuoteThatStaysOpenAsksForMore() throws Exception {
-        type(PdServer.nobody(), "tso '1\n'\n" + CTRL_D);
+        type(PdServer.unusedUrl(), "tso '1\n'\n" + CTRL_D);
 
         assertTrue(screen().contains("> '"), screen());
         assertTrue(err.toString().contains("is not a valid timestamp"), err.toString());
@@ -295,7 +295,7 @@ class ShellTest {
 
     @Test
     void exclamationMarksAreNotReplaced() throws Exception {
-        type(PdServer.nobody(), "tso 1\ntso !!\n" + CTRL_D);
+        type(PdServer.unusedUrl(), "tso 1\ntso !!\n" + CTRL_D);
 
         assertTrue(err.toString().contains("'!!' is not a valid timestamp"), err.toString());
     }
@@ -420,7 +420,7 @@ class ShellTest {
 
     @Test
     void historyIsPrivateAndLeavesOutLinesWithALeadingBlank() throws Exception {
-        type(PdServer.nobody(), "tso 1\n tso 2\n" + CTRL_D);
+        type(PdServer.unusedUrl(), "tso 1\n tso 2\n" + CTRL_D);
 
         Path file = home.resolve("pdctl").resolve("history");
         assertEquals(

@@ -137,7 +137,7 @@ class TerminalTest {
     }
 
     @Test
-    void whoIsKilledLeavesTheTerminalAsItWas() throws Exception {
+    void killedShellRestoresTheTerminal() throws Exception {
         Path record = home.resolve("record");
         tmux("pipe-pane", "cat >" + record);
         type("tso 1", "Enter");
@@ -160,7 +160,7 @@ class TerminalTest {
     }
 
     @Test
-    void whatIsStillToComeStandsBehindTheCursorUntilItIsTyped() throws Exception {
+    void remainingArgumentsAreHinted() throws Exception {
         type("-l", "region keys ");
         await("region keys START [END] [LIMIT]");
 
@@ -238,7 +238,7 @@ class TerminalTest {
 
     /** A late reply from a remote terminal would appear in the first input line. */
     @Test
-    void theTerminalIsAskedNothing() throws Exception {
+    void sendsNoTerminalQueries() throws Exception {
         Path record = home.resolve("record");
         tmux("pipe-pane", "cat >" + record);
         run(List.of("respawn-pane", "-k"));

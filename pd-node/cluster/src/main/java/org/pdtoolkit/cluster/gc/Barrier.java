@@ -23,7 +23,7 @@ public record Barrier(Bytes id, long ts, long expirySeconds) {
      *
      * @param ttlSeconds must be positive
      */
-    static Barrier lasting(Bytes id, long ts, long ttlSeconds, long nowMillis) {
+    static Barrier withTtl(Bytes id, long ts, long ttlSeconds, long nowMillis) {
         return ttlSeconds > TTL_SECONDS_MAX
                 ? new Barrier(id, ts, NEVER)
                 : new Barrier(id, ts, roundedUpSeconds(nowMillis) + ttlSeconds);

@@ -1,8 +1,8 @@
 package org.pdtoolkit.cluster.gc;
 
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.DataErrors;
-import org.pdtoolkit.wire.Refusal;
 
 /** Validates and formats barrier and service ids, which are arbitrary bytes. */
 public final class BarrierIds {
@@ -21,7 +21,7 @@ public final class BarrierIds {
 
     static void checkLength(Bytes id) {
         if (id.size() > BYTES_MAX) {
-            throw new Refusal(DataErrors.GC_BARRIER_ID_TOO_LONG, id.size(), BYTES_MAX);
+            throw new ApiException(DataErrors.GC_BARRIER_ID_TOO_LONG, id.size(), BYTES_MAX);
         }
     }
 }

@@ -6,11 +6,11 @@ import java.util.Objects;
  * The result of a {@link GcRules} operation.
  *
  * @param next the state to persist
- * @param answer the value to return to the caller after the state is persisted
+ * @param result the value to return to the caller after the state is persisted
  */
-public record GcChange<T>(GcState next, T answer) {
+public record GcChange<T>(GcState next, T result) {
     public GcChange {
         Objects.requireNonNull(next, "next");
-        Objects.requireNonNull(answer, "answer");
+        Objects.requireNonNull(result, "answer");
     }
 }

@@ -18,10 +18,10 @@ import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.StoreSnapshot;
 import org.pdtoolkit.placement.PdKv;
 import org.pdtoolkit.placement.keys.KeyPath;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.DataErrors;
 import org.pdtoolkit.wire.GoQuote;
 import org.pdtoolkit.wire.JsonTree;
-import org.pdtoolkit.wire.Refusal;
 
 /**
  * Reads and encodes the stored GC state. The txn safe point is stored outside PD's key prefix,
@@ -102,7 +102,7 @@ final class GcRecords {
                     ? number(pair, HEXADECIMAL)
                     : timestamp(fields(pair), "safe_point");
         } catch (IllegalArgumentException e) {
-            throw new Refusal(DataErrors.GC_SAFE_POINT_UNREADABLE, pair.key(), e.getMessage());
+            throw new ApiException(DataErrors.GC_SAFE_POINT_UNREADABLE, pair.key(), e.getMessage());
         }
     }
 
@@ -173,7 +173,7 @@ final class GcRecords {
             return Long.parseUnsignedLong(text, radix);
         } catch (NumberFormatException e) {
             boolean digits = !text.isEmpty() && text.chars().allMatch(c -> isDigit(c, radix));
-            throw new Refusal(
+            throw new ApiException(
                     DataErrors.GC_NUMBER_STORED,
                     GoQuote.of(text),
                     digits ? "value out of range" : "invalid syntax");

@@ -1,12 +1,12 @@
 package org.pdtoolkit.cluster.gc;
 
-import static org.pdtoolkit.cluster.gc.GcRefused.Reason.ARGUMENT;
-import static org.pdtoolkit.cluster.gc.GcRefused.Reason.BARRIER_ID_RESERVED;
-import static org.pdtoolkit.cluster.gc.GcRefused.Reason.BARRIER_TOO_LATE;
-import static org.pdtoolkit.cluster.gc.GcRefused.Reason.GC_SAFE_POINT_BEYOND_TXN;
-import static org.pdtoolkit.cluster.gc.GcRefused.Reason.GC_SAFE_POINT_DECREASES;
-import static org.pdtoolkit.cluster.gc.GcRefused.Reason.GLOBAL_BARRIER_TOO_LATE;
-import static org.pdtoolkit.cluster.gc.GcRefused.Reason.TXN_SAFE_POINT_DECREASES;
+import static org.pdtoolkit.cluster.gc.GcRuleException.Reason.ARGUMENT;
+import static org.pdtoolkit.cluster.gc.GcRuleException.Reason.BARRIER_ID_RESERVED;
+import static org.pdtoolkit.cluster.gc.GcRuleException.Reason.BARRIER_TOO_LATE;
+import static org.pdtoolkit.cluster.gc.GcRuleException.Reason.GC_SAFE_POINT_BEYOND_TXN;
+import static org.pdtoolkit.cluster.gc.GcRuleException.Reason.GC_SAFE_POINT_DECREASES;
+import static org.pdtoolkit.cluster.gc.GcRuleException.Reason.GLOBAL_BARRIER_TOO_LATE;
+import static org.pdtoolkit.cluster.gc.GcRuleException.Reason.TXN_SAFE_POINT_DECREASES;
 
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +32,7 @@ public final class GcRules {
      * Id of the service safe point that older PD servers kept for TiDB's GC worker. It blocks
      * nothing, but is kept equal to the txn safe point so that an older server could take over.
      */
-    public static final Bytes COLLECTOR = Bytes.utf8("gc_worker");
+    public static final Bytes GC_WORKER = Bytes.utf8("gc_worker");
 
     private GcRules() {}
 
@@ -61,15 +61,15 @@ public final class GcRules {
             GcState state, long target, long nowMillis) {
         long before = state.txnSafePoint();
         if (less(target, before)) {
-            throw new GcRefused(TXN_SAFE_POINT_DECREASES, text(before), text(target));
+            throw new GcRuleException(TXN_SAFE_POINT_DECREASES, text(before), text(target));
         }
-        Map<Bytes, Barrier> barriers = living(state.barriers(), nowMillis);
-        Map<Bytes, Barrier> globalBarriers = living(state.globalBarriers(), nowMillis);
+        Map<Bytes, Barrier> barriers = unexpired(state.barriers(), nowMillis);
+        Map<Bytes, Barrier> globalBarriers = unexpired(state.globalBarriers(), nowMillis);
         Optional<Blocker> blocker = blocker(barriers, state, globalBarriers, target);
         long limit = blocker.map(Blocker::ts).orElse(target);
         long reached = less(limit, before) ? before : limit;
-        if (barriers.containsKey(COLLECTOR)) {
-            barriers.put(COLLECTOR, new Barrier(COLLECTOR, reached, Barrier.NEVER));
+        if (barriers.containsKey(GC_WORKER)) {
+            barriers.put(GC_WORKER, new Barrier(GC_WORKER, reached, Barrier.NEVER));
         }
         GcState next =
                 state.withTxnSafePoint(reached)
@@ -78,10 +78,10 @@ public final class GcRules {
         return new GcChange<>(next, new TxnAdvance(before, reached, blocker));
     }
 
-    private static Map<Bytes, Barrier> living(Map<Bytes, Barrier> barriers, long nowMillis) {
+    private static Map<Bytes, Barrier> unexpired(Map<Bytes, Barrier> barriers, long nowMillis) {
         Map<Bytes, Barrier> living = new TreeMap<>(barriers);
         living.values()
-                .removeIf(barrier -> !barrier.id().equals(COLLECTOR) && barrier.expired(nowMillis));
+                .removeIf(barrier -> !barrier.id().equals(GC_WORKER) && barrier.expired(nowMillis));
         return living;
     }
 
@@ -94,7 +94,7 @@ public final class GcRules {
         Blocker oldest = null;
         long limit = target;
         for (Barrier barrier : barriers.values()) {
-            if (!barrier.id().equals(COLLECTOR) && less(barrier.ts(), limit)) {
+            if (!barrier.id().equals(GC_WORKER) && less(barrier.ts(), limit)) {
                 oldest = Blocker.of(Blocker.Kind.BARRIER, barrier);
                 limit = barrier.ts();
             }
@@ -117,10 +117,10 @@ public final class GcRules {
     public static GcChange<Advance> advanceGcSafePoint(GcState state, long target) {
         long before = state.gcSafePoint();
         if (less(target, before)) {
-            throw new GcRefused(GC_SAFE_POINT_DECREASES, text(before), text(target));
+            throw new GcRuleException(GC_SAFE_POINT_DECREASES, text(before), text(target));
         }
         if (less(state.txnSafePoint(), target)) {
-            throw new GcRefused(
+            throw new GcRuleException(
                     GC_SAFE_POINT_BEYOND_TXN,
                     text(before),
                     text(target),
@@ -140,12 +140,12 @@ public final class GcRules {
     /** Sets a barrier, replacing any barrier with the same id, even one with a later timestamp. */
     public static GcChange<Barrier> setBarrier(
             GcState state, Bytes id, long ts, long ttlSeconds, long nowMillis) {
-        requireLifetime(ttlSeconds);
+        requirePositiveTtl(ttlSeconds);
         requireId(id);
         if (less(ts, state.txnSafePoint())) {
-            throw new GcRefused(BARRIER_TOO_LATE, text(ts), text(state.txnSafePoint()));
+            throw new GcRuleException(BARRIER_TOO_LATE, text(ts), text(state.txnSafePoint()));
         }
-        Barrier barrier = Barrier.lasting(id, ts, ttlSeconds, nowMillis);
+        Barrier barrier = Barrier.withTtl(id, ts, ttlSeconds, nowMillis);
         return new GcChange<>(state.withBarriers(with(state.barriers(), barrier)), barrier);
     }
 
@@ -156,7 +156,7 @@ public final class GcRules {
     }
 
     /**
-     * Like {@link #deleteBarrier}, but also accepts {@link #COLLECTOR}, whose barrier blocks
+     * Like {@link #deleteBarrier}, but also accepts {@link #GC_WORKER}, whose barrier blocks
      * nothing.
      */
     public static GcChange<Optional<Barrier>> removeService(GcState state, Bytes id) {
@@ -176,13 +176,13 @@ public final class GcRules {
             long ttlSeconds,
             long nowMillis,
             OwnedTxnSafePoint newest) {
-        requireLifetime(ttlSeconds);
+        requirePositiveTtl(ttlSeconds);
         requireNotEmpty(id);
         if (less(ts, newest.ts())) {
-            throw new GcRefused(
+            throw new GcRuleException(
                     GLOBAL_BARRIER_TOO_LATE, text(ts), text(newest.ts()), newest.owner());
         }
-        Barrier barrier = Barrier.lasting(id, ts, ttlSeconds, nowMillis);
+        Barrier barrier = Barrier.withTtl(id, ts, ttlSeconds, nowMillis);
         return new GcChange<>(
                 state.withGlobalBarriers(with(state.globalBarriers(), barrier)), barrier);
     }
@@ -196,22 +196,22 @@ public final class GcRules {
     }
 
     /** Checks that a TTL is positive. */
-    public static void requireLifetime(long ttlSeconds) {
+    public static void requirePositiveTtl(long ttlSeconds) {
         if (ttlSeconds <= 0) {
-            throw new GcRefused(ARGUMENT, "ttl", "0s");
+            throw new GcRuleException(ARGUMENT, "ttl", "0s");
         }
     }
 
     private static void requireId(Bytes id) {
-        if (id.equals(COLLECTOR)) {
-            throw new GcRefused(BARRIER_ID_RESERVED, id.toUtf8());
+        if (id.equals(GC_WORKER)) {
+            throw new GcRuleException(BARRIER_ID_RESERVED, id.toUtf8());
         }
         requireNotEmpty(id);
     }
 
     private static void requireNotEmpty(Bytes id) {
         if (id.isEmpty()) {
-            throw new GcRefused(ARGUMENT, "barrierID", "");
+            throw new GcRuleException(ARGUMENT, "barrierID", "");
         }
     }
 

@@ -87,7 +87,7 @@ final class GcStore {
                     GcChange<T> change = decision.apply(before, view);
                     KeyValue revision = view.store().get(records.revision());
                     return write(revision, records.writes(scope, before, change.next()))
-                            .thenApply(written -> change.answer());
+                            .thenApply(written -> change.result());
                 };
         return changes.submit(() -> read(apply).thenCompose(written -> written));
     }

@@ -12,9 +12,9 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
 import org.pdtoolkit.cluster.record.UnreadableKeys;
 import org.pdtoolkit.placement.PdKv;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.DataErrors;
 import org.pdtoolkit.wire.GoQuote;
-import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
 
@@ -24,8 +24,8 @@ import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
  * <p>Methods take a keyspace id. {@link GcScope#NO_KEYSPACE}, or any number outside the id range,
  * selects the shared scope of unified GC. Timestamps are unsigned.
  *
- * <p>Thread: any; never blocks. A {@link Refusal} is thrown or fails the future. Futures may also
- * fail with {@code PlacementException}.
+ * <p>Thread: any; never blocks. A {@link ApiException} is thrown or fails the future. Futures may
+ * also fail with {@code PlacementException}.
  */
 public final class SafePoints {
     private final GcStore store;
@@ -37,7 +37,7 @@ public final class SafePoints {
      *
      * @param ownGc whether the keyspace uses keyspace-level GC
      */
-    public record Scoped(long keyspaceId, boolean ownGc, GcState state) {}
+    public record KeyspaceGcState(long keyspaceId, boolean ownGc, GcState state) {}
 
     /** Creates an instance that reads on the thread that completes the store's calls. */
     public SafePoints(PdKv kv, KeyspaceDirectory keyspaces, LongSupplier wallMillis) {
@@ -68,7 +68,7 @@ public final class SafePoints {
     /**
      * Returns the scope that protects a keyspace's data: its own scope or the shared scope.
      *
-     * @throws Refusal if the keyspace does not exist
+     * @throws ApiException if the keyspace does not exist
      */
     GcScope scope(long keyspaceId) {
         if (keyspaceId < 0 || keyspaceId > KeyspaceDirectory.ID_MAX) {
@@ -81,12 +81,12 @@ public final class SafePoints {
     /**
      * Returns the scope whose safe points a request for this keyspace may advance.
      *
-     * @throws Refusal if the keyspace does not exist or uses unified GC
+     * @throws ApiException if the keyspace does not exist or uses unified GC
      */
-    private GcScope drivenScope(long keyspaceId) {
+    private GcScope advanceableScope(long keyspaceId) {
         GcScope scope = scope(keyspaceId);
         if (scope.shared() && keyspaceId >= 0 && keyspaceId <= KeyspaceDirectory.ID_MAX) {
-            throw new Refusal(
+            throw new ApiException(
                     DataErrors.GC_OF_KEYSPACE_UNIFIED,
                     keyspace(keyspaceId).getName(),
                     Long.toString(keyspaceId));
@@ -95,7 +95,7 @@ public final class SafePoints {
     }
 
     private KeyspaceMeta keyspace(long id) {
-        return keyspaces.get(id).orElseThrow(() -> new Refusal(DataErrors.KEYSPACE_NOT_FOUND));
+        return keyspaces.get(id).orElseThrow(() -> new ApiException(DataErrors.KEYSPACE_NOT_FOUND));
     }
 
     private static GcScope scope(KeyspaceMeta keyspace) {
@@ -105,7 +105,7 @@ public final class SafePoints {
     }
 
     public CompletableFuture<GcRules.TxnAdvance> advanceTxnSafePoint(long keyspaceId, long target) {
-        return advanceTxnSafePoint(drivenScope(keyspaceId), target);
+        return advanceTxnSafePoint(advanceableScope(keyspaceId), target);
     }
 
     CompletableFuture<GcRules.TxnAdvance> advanceTxnSafePoint(GcScope scope, long target) {
@@ -117,7 +117,7 @@ public final class SafePoints {
 
     public CompletableFuture<GcRules.Advance> advanceGcSafePoint(long keyspaceId, long target) {
         return change(
-                drivenScope(keyspaceId),
+                advanceableScope(keyspaceId),
                 BarrierSelection.NONE,
                 s -> GcRules.advanceGcSafePoint(s, target));
     }
@@ -125,23 +125,23 @@ public final class SafePoints {
     /** Advances the GC safe point for a legacy client; see {@link GcRules#raiseGcSafePoint}. */
     public CompletableFuture<GcRules.Advance> raiseGcSafePoint(long keyspaceId, long target) {
         return change(
-                drivenScope(keyspaceId),
+                advanceableScope(keyspaceId),
                 BarrierSelection.NONE,
                 s -> GcRules.raiseGcSafePoint(s, target));
     }
 
     /** Returns the GC safe point. Rejects a keyspace that uses unified GC. */
     public CompletableFuture<Long> gcSafePoint(long keyspaceId) {
-        GcScope scope = drivenScope(keyspaceId);
+        GcScope scope = advanceableScope(keyspaceId);
         return store.read(view -> view.state(scope, BarrierSelection.NONE).gcSafePoint());
     }
 
     public CompletableFuture<Barrier> setBarrier(
             long keyspaceId, Bytes id, long ts, long ttlSeconds) {
         // PD validates the TTL before the keyspace.
-        decided(
+        mapRuleException(
                 () -> {
-                    GcRules.requireLifetime(ttlSeconds);
+                    GcRules.requirePositiveTtl(ttlSeconds);
                     return null;
                 });
         return change(
@@ -183,7 +183,7 @@ public final class SafePoints {
                 BarrierSelection.global(id),
                 (s, view) -> {
                     GcRules.OwnedTxnSafePoint newest = newestTxnSafePoint(view);
-                    return decided(
+                    return mapRuleException(
                             () ->
                                     GcRules.setGlobalBarrier(
                                             s, id, ts, ttlSeconds, nowMillis(), newest));
@@ -238,36 +238,38 @@ public final class SafePoints {
      *
      * @param barriers whether to read the barriers too, which costs more
      */
-    public CompletableFuture<Scoped> state(long keyspaceId, boolean barriers) {
+    public CompletableFuture<KeyspaceGcState> state(long keyspaceId, boolean barriers) {
         GcScope scope = scope(keyspaceId);
         return store.read(view -> state(view, scope, barriers));
     }
 
-    private static Scoped state(GcStore.View view, GcScope scope, boolean barriers) {
+    private static KeyspaceGcState state(GcStore.View view, GcScope scope, boolean barriers) {
         return scoped(
                 view, scope, barriers ? BarrierSelection.SCOPED_AND_GLOBAL : BarrierSelection.NONE);
     }
 
-    private static Scoped scoped(GcStore.View view, GcScope scope, BarrierSelection selection) {
-        return new Scoped(scope.keyspaceId(), !scope.shared(), view.state(scope, selection));
+    private static KeyspaceGcState scoped(
+            GcStore.View view, GcScope scope, BarrierSelection selection) {
+        return new KeyspaceGcState(
+                scope.keyspaceId(), !scope.shared(), view.state(scope, selection));
     }
 
     /**
      * Returns the state of the shared scope, followed by the states of all enabled keyspaces. Only
      * the first entry has the global barriers. Keyspaces that use unified GC have an empty state.
      */
-    public CompletableFuture<List<Scoped>> states(boolean barriers) {
+    public CompletableFuture<List<KeyspaceGcState>> states(boolean barriers) {
         BarrierSelection own = barriers ? BarrierSelection.SCOPED : BarrierSelection.NONE;
         GcState empty = GcState.ofSafePoints(0, 0);
         return store.read(
                 view -> {
-                    List<Scoped> states = new ArrayList<>();
+                    List<KeyspaceGcState> states = new ArrayList<>();
                     states.add(state(view, GcScope.SHARED, barriers));
                     for (KeyspaceMeta keyspace : enabled()) {
                         states.add(
                                 KeyspaceDirectory.managesOwnGc(keyspace)
                                         ? scoped(view, scope(keyspace), own)
-                                        : new Scoped(keyspace.getId(), false, empty));
+                                        : new KeyspaceGcState(keyspace.getId(), false, empty));
                     }
                     return states;
                 });
@@ -276,18 +278,18 @@ public final class SafePoints {
     private <T> CompletableFuture<T> change(
             GcScope scope, BarrierSelection selection, Function<GcState, GcChange<T>> decision) {
         return store.change(
-                scope, selection, (state, view) -> decided(() -> decision.apply(state)));
+                scope, selection, (state, view) -> mapRuleException(() -> decision.apply(state)));
     }
 
-    private static <T> T decided(Supplier<T> decision) {
+    private static <T> T mapRuleException(Supplier<T> decision) {
         try {
             return decision.get();
-        } catch (GcRefused refused) {
-            throw new Refusal(row(refused.reason()), refused.arguments().toArray());
+        } catch (GcRuleException refused) {
+            throw new ApiException(row(refused.reason()), refused.arguments().toArray());
         }
     }
 
-    private static DataErrors row(GcRefused.Reason reason) {
+    private static DataErrors row(GcRuleException.Reason reason) {
         return switch (reason) {
             case TXN_SAFE_POINT_DECREASES -> DataErrors.TXN_SAFE_POINT_DECREASES;
             case GC_SAFE_POINT_DECREASES -> DataErrors.GC_SAFE_POINT_DECREASES;

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.DataErrors;
-import org.pdtoolkit.wire.Refusal;
 
 /**
  * Implements the legacy service safe point API, in which every service keeps a safe point and GC
@@ -32,7 +32,7 @@ public final class ServiceSafePoints {
      *
      * @param service the id of the service that holds it
      */
-    public record Smallest(Bytes service, long ts) {}
+    public record MinSafePoint(Bytes service, long ts) {}
 
     /**
      * The service safe points of the shared scope.
@@ -55,8 +55,8 @@ public final class ServiceSafePoints {
 
     private Listing listing(GcState state) {
         List<Barrier> services = new ArrayList<>(state.barriers().values());
-        services.removeIf(barrier -> barrier.id().equals(GcRules.COLLECTOR));
-        services.add(new Barrier(GcRules.COLLECTOR, state.txnSafePoint(), Barrier.NEVER));
+        services.removeIf(barrier -> barrier.id().equals(GcRules.GC_WORKER));
+        services.add(new Barrier(GcRules.GC_WORKER, state.txnSafePoint(), Barrier.NEVER));
         long now = safePoints.nowMillis();
         long minTs = state.txnSafePoint();
         for (Barrier service : services) {
@@ -71,39 +71,39 @@ public final class ServiceSafePoints {
      * Sets a service's safe point, or deletes it if {@code ttlSeconds} is not positive. A timestamp
      * below the txn safe point is ignored; the caller detects this from the returned minimum.
      */
-    public CompletableFuture<Smallest> update(
+    public CompletableFuture<MinSafePoint> update(
             long keyspaceId, Bytes service, long ts, long ttlSeconds) {
         GcScope scope = safePoints.scope(keyspaceId);
-        if (service.equals(GcRules.COLLECTOR)) {
+        if (service.equals(GcRules.GC_WORKER)) {
             return advance(scope, ts, ttlSeconds);
         }
         if (service.equals(BACKUP) && scope.shared()) {
-            return updated(
+            return ignoringTooLate(
                             ttlSeconds > 0
                                     ? safePoints.setGlobalBarrier(service, ts, ttlSeconds)
                                     : safePoints.deleteGlobalBarrier(service))
                     .thenCompose(done -> safePoints.newestTxnSafePoint())
-                    .thenApply(newest -> new Smallest(GcRules.COLLECTOR, newest.ts()));
+                    .thenApply(newest -> new MinSafePoint(GcRules.GC_WORKER, newest.ts()));
         }
-        return updated(
+        return ignoringTooLate(
                         ttlSeconds > 0
                                 ? safePoints.setBarrier(keyspaceId, service, ts, ttlSeconds)
                                 : safePoints.deleteBarrier(keyspaceId, service))
                 .thenCompose(done -> safePoints.state(keyspaceId, false))
-                .thenApply(now -> new Smallest(GcRules.COLLECTOR, now.state().txnSafePoint()));
+                .thenApply(now -> new MinSafePoint(GcRules.GC_WORKER, now.state().txnSafePoint()));
     }
 
-    private CompletableFuture<Smallest> advance(GcScope scope, long ts, long ttlSeconds) {
+    private CompletableFuture<MinSafePoint> advance(GcScope scope, long ts, long ttlSeconds) {
         if (ttlSeconds != Barrier.NEVER) {
-            throw new Refusal(DataErrors.GC_COLLECTOR_TTL);
+            throw new ApiException(DataErrors.GC_COLLECTOR_TTL);
         }
         return safePoints
                 .advanceTxnSafePoint(scope, ts)
                 .thenApply(
                         advance ->
                                 advance.reached() == ts
-                                        ? new Smallest(GcRules.COLLECTOR, ts)
-                                        : new Smallest(
+                                        ? new MinSafePoint(GcRules.GC_WORKER, ts)
+                                        : new MinSafePoint(
                                                 service(advance.blocker()), advance.reached()));
     }
 
@@ -112,17 +112,17 @@ public final class ServiceSafePoints {
                 .orElseThrow();
     }
 
-    private static CompletableFuture<?> updated(CompletableFuture<?> update) {
+    private static CompletableFuture<?> ignoringTooLate(CompletableFuture<?> update) {
         return update.<Object>thenApply(done -> done)
                 .exceptionallyCompose(
                         failure ->
-                                KvException.unwrapped(failure) instanceof Refusal refused
+                                KvException.unwrapped(failure) instanceof ApiException refused
                                                 && tooLate(refused)
                                         ? CompletableFuture.completedFuture("too late")
                                         : CompletableFuture.failedFuture(failure));
     }
 
-    private static boolean tooLate(Refusal refused) {
+    private static boolean tooLate(ApiException refused) {
         return refused.row() == DataErrors.GC_BARRIER_TOO_LATE
                 || refused.row() == DataErrors.GLOBAL_GC_BARRIER_TOO_LATE;
     }

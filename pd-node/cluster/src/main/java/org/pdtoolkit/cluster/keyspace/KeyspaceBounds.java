@@ -7,7 +7,7 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
-import org.pdtoolkit.schedule.region.RegionReads;
+import org.pdtoolkit.schedule.region.RegionReader;
 import org.pdtoolkit.wire.JsonTree;
 
 /**
@@ -71,11 +71,11 @@ final class KeyspaceBounds {
     }
 
     /** Returns whether regions are split at both ends of the span. */
-    static boolean cut(RegionReads regions, KeySpan span) {
+    static boolean isSplit(RegionReader regions, KeySpan span) {
         return beginsAt(regions, span.start()) && beginsAt(regions, span.end());
     }
 
-    private static boolean beginsAt(RegionReads regions, Bytes key) {
+    private static boolean beginsAt(RegionReader regions, Bytes key) {
         Region region = regions.at(key);
         return region != null && region.startKey().equals(key);
     }

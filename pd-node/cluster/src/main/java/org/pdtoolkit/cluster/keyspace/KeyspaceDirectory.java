@@ -8,8 +8,8 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.DataErrors;
-import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
 
 /**
@@ -51,18 +51,18 @@ public final class KeyspaceDirectory {
     /**
      * Returns the keyspace with this id.
      *
-     * @throws Refusal if the keyspace's record cannot be parsed
+     * @throws ApiException if the keyspace's record cannot be parsed
      */
     public Optional<KeyspaceMeta> get(long id) {
         Records now = records.get();
         return parsed(now, KeyPath.keyspaceMetaPath(id), KeyspaceRecords::parseMeta)
-                .map(keyspace -> MetaServiceGroups.shown(now, List.of(keyspace)).get(0));
+                .map(keyspace -> MetaServiceGroups.withAddresses(now, List.of(keyspace)).get(0));
     }
 
     /**
      * Returns the keyspace with this name.
      *
-     * @throws Refusal if one of the keyspace's records cannot be parsed
+     * @throws ApiException if one of the keyspace's records cannot be parsed
      */
     public Optional<KeyspaceMeta> named(String name) {
         return parsed(
@@ -78,7 +78,7 @@ public final class KeyspaceDirectory {
         try {
             return Optional.ofNullable(records.get(path)).map(value -> parser.apply(path, value));
         } catch (IllegalArgumentException e) {
-            throw new Refusal(DataErrors.KEYSPACE_UNREADABLE, path, e.getMessage());
+            throw new ApiException(DataErrors.KEYSPACE_UNREADABLE, path, e.getMessage());
         }
     }
 
@@ -112,14 +112,15 @@ public final class KeyspaceDirectory {
      *
      * @param from the first id
      * @param limit the maximum number of keyspaces, or 0 for no limit
-     * @throws Refusal if {@code from} exceeds {@link #ID_MAX}
+     * @throws ApiException if {@code from} exceeds {@link #ID_MAX}
      */
     public List<KeyspaceMeta> from(long from, int limit) {
         if (from > ID_MAX) {
-            throw new Refusal(DataErrors.KEYSPACE_SCAN, Long.toString(from), Long.toString(ID_MAX));
+            throw new ApiException(
+                    DataErrors.KEYSPACE_SCAN, Long.toString(from), Long.toString(ID_MAX));
         }
         Records now = records.get();
-        return MetaServiceGroups.shown(
+        return MetaServiceGroups.withAddresses(
                 now,
                 now
                         .under(KeyPath.KEYSPACE_METAS)

@@ -95,7 +95,7 @@ public final class KeyspaceRecords implements RecordReader {
         MetaServiceGroups groups = MetaServiceGroups.of(records);
         KeyspaceMeta keyspace = groups.assigned(created, writes);
         stored(keyspace, KeyspaceSettings.of(records).kind()).forEach(writes::put);
-        return groups.shown(keyspace);
+        return groups.withAddresses(keyspace);
     }
 
     /** Returns the default keyspace and those of {@code keyspace.pre-alloc}, if absent. */
@@ -120,7 +120,7 @@ public final class KeyspaceRecords implements RecordReader {
                 Change.Writes writes =
                         new Change.Writes().put(KeyPath.KEYSPACE_ALLOC_ID, Bytes.ofLong(id));
                 create(enabled(id, name, Map.of()), now, writes);
-                Map<String, Optional<Bytes>> written = writes.answer(name).writes();
+                Map<String, Optional<Bytes>> written = writes.returning(name).writes();
                 written.forEach((path, value) -> missing.put(path, value.orElseThrow()));
                 now = now.with(written);
             }

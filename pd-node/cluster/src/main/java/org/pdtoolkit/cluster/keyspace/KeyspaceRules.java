@@ -5,14 +5,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.DataErrors;
-import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
 
 /**
  * Validates and applies changes to a keyspace, without side effects. An invalid change throws
- * {@link Refusal}.
+ * {@link ApiException}.
  */
 final class KeyspaceRules {
     static final String DEFAULT_NAME = "DEFAULT";
@@ -38,22 +38,22 @@ final class KeyspaceRules {
 
     static void checkName(String name) {
         if (!NAME.matcher(name).matches()) {
-            throw new Refusal(DataErrors.KEYSPACE_NAME, name);
+            throw new ApiException(DataErrors.KEYSPACE_NAME, name);
         }
         if (name.equals(DEFAULT_NAME)) {
-            throw new Refusal(DataErrors.KEYSPACE_NAME_PROTECTED, name);
+            throw new ApiException(DataErrors.KEYSPACE_NAME_PROTECTED, name);
         }
     }
 
     static void checkId(long id) {
         if (id > KeyspaceDirectory.ID_MAX) {
-            throw new Refusal(
+            throw new ApiException(
                     DataErrors.KEYSPACE_ID,
                     Long.toString(id),
                     Long.toString(KeyspaceDirectory.ID_MAX));
         }
         if (id == DEFAULT_ID) {
-            throw new Refusal(DataErrors.KEYSPACE_ID_PROTECTED, Long.toString(id));
+            throw new ApiException(DataErrors.KEYSPACE_ID_PROTECTED, Long.toString(id));
         }
     }
 
@@ -61,10 +61,10 @@ final class KeyspaceRules {
     static void checkMutable(Map<String, Optional<String>> changes) {
         if (Optional.of(KeyspaceDirectory.KEYSPACE_LEVEL_GC)
                 .equals(changes.get(KeyspaceDirectory.GC_MODE))) {
-            throw new Refusal(DataErrors.KEYSPACE_CONFIG_FIXED, "keyspace level GC");
+            throw new ApiException(DataErrors.KEYSPACE_CONFIG_FIXED, "keyspace level GC");
         }
         if (changes.containsKey(KeyspaceDirectory.BOUND_TYPE)) {
-            throw new Refusal(DataErrors.KEYSPACE_CONFIG_FIXED, "region bound type");
+            throw new ApiException(DataErrors.KEYSPACE_CONFIG_FIXED, "region bound type");
         }
     }
 
@@ -90,14 +90,14 @@ final class KeyspaceRules {
     /**
      * Returns the keyspace in the state {@code to}, or unchanged if it is already in that state.
      */
-    static KeyspaceMeta moved(KeyspaceMeta keyspace, int to, long unixSeconds) {
+    static KeyspaceMeta withState(KeyspaceMeta keyspace, int to, long unixSeconds) {
         KeyspaceState from = keyspace.getState();
         if (from.getNumber() == to) {
             return keyspace;
         }
         KeyspaceState wanted = KeyspaceState.forNumber(to);
-        if (wanted == null || !follows(from, wanted)) {
-            throw new Refusal(
+        if (wanted == null || !isAllowedTransition(from, wanted)) {
+            throw new ApiException(
                     DataErrors.KEYSPACE_STATE,
                     from.name(),
                     wanted == null ? Integer.toString(to) : wanted.name());
@@ -105,7 +105,7 @@ final class KeyspaceRules {
         return keyspace.toBuilder().setState(wanted).setStateChangedAt(unixSeconds).build();
     }
 
-    private static boolean follows(KeyspaceState from, KeyspaceState to) {
+    private static boolean isAllowedTransition(KeyspaceState from, KeyspaceState to) {
         return switch (from) {
             case ENABLED -> to == KeyspaceState.DISABLED;
             case DISABLED -> to == KeyspaceState.ENABLED || to == KeyspaceState.ARCHIVED;
@@ -120,13 +120,13 @@ final class KeyspaceRules {
      * @param changes the new values by key; an empty value removes the key
      * @param expected the required current values; an empty value requires the key to be absent
      */
-    static KeyspaceMeta configured(
+    static KeyspaceMeta withConfig(
             KeyspaceMeta keyspace,
             Map<String, Optional<String>> changes,
             Map<String, Optional<String>> expected) {
         KeyspaceState state = keyspace.getState();
         if (state != KeyspaceState.ENABLED && state != KeyspaceState.DISABLED) {
-            throw new Refusal(DataErrors.KEYSPACE_CONFIG_STATE, state.name());
+            throw new ApiException(DataErrors.KEYSPACE_CONFIG_STATE, state.name());
         }
         expected.forEach(
                 (name, value) -> requireSetting(name, value, keyspace.getConfigMap().get(name)));
@@ -139,7 +139,7 @@ final class KeyspaceRules {
         KeyspaceMeta result = changed.build();
         if (KeyspaceDirectory.managesOwnGc(result) != KeyspaceDirectory.managesOwnGc(keyspace)) {
             // The other GC scope has neither this keyspace's barriers nor its safe points.
-            throw new Refusal(
+            throw new ApiException(
                     DataErrors.KEYSPACE_CONFIG_FIXED,
                     KeyspaceDirectory.GC_MODE
                             + " cannot change from or to "
@@ -153,7 +153,7 @@ final class KeyspaceRules {
 
     private static KeyspaceMeta sizeChecked(KeyspaceMeta keyspace) {
         if (keyspace.getSerializedSize() > BYTES_MAX) {
-            throw new Refusal(
+            throw new ApiException(
                     DataErrors.KEYSPACE_TOO_LARGE,
                     keyspace.getName(),
                     keyspace.getSerializedSize(),
@@ -164,17 +164,18 @@ final class KeyspaceRules {
 
     private static void requireSetting(String name, Optional<String> expected, String actual) {
         if (expected.isEmpty() && actual != null) {
-            throw unmet(name + " must be absent");
+            throw preconditionFailed(name + " must be absent");
         }
         if (expected.isPresent() && actual == null) {
-            throw unmet(name + " does not exist");
+            throw preconditionFailed(name + " does not exist");
         }
         if (expected.isPresent() && !expected.get().equals(actual)) {
-            throw unmet("key=" + name + " expected=" + expected.get() + " actual=" + actual);
+            throw preconditionFailed(
+                    "key=" + name + " expected=" + expected.get() + " actual=" + actual);
         }
     }
 
-    private static Refusal unmet(String condition) {
-        return new Refusal(DataErrors.KEYSPACE_CONFIG_EXPECTED, condition);
+    private static ApiException preconditionFailed(String condition) {
+        return new ApiException(DataErrors.KEYSPACE_CONFIG_EXPECTED, condition);
     }
 }

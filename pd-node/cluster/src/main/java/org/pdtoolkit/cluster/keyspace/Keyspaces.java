@@ -19,8 +19,8 @@ import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.placement.keys.KeyPath;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.DataErrors;
-import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
 
@@ -29,8 +29,8 @@ import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
  * no region spans two keyspaces. {@link #create} may wait until regions are split at the
  * boundaries.
  *
- * <p>Thread: any; never blocks. A {@link Refusal} is thrown or fails the future. Futures may also
- * fail with {@code PlacementException}.
+ * <p>Thread: any; never blocks. A {@link ApiException} is thrown or fails the future. Futures may
+ * also fail with {@code PlacementException}.
  */
 public final class Keyspaces {
     private static final long MILLIS_PER_SECOND = 1_000;
@@ -98,10 +98,10 @@ public final class Keyspaces {
         Change.Writes writes = new Change.Writes();
         if (!indexed && existing.filter(found -> found.getName().equals(name)).isPresent()) {
             return writes.put(KeyPath.KEYSPACE_IDS + name, index)
-                    .answer(new Created(existing.get(), false));
+                    .returning(new Created(existing.get(), false));
         }
         if (existing.isPresent() || (!indexed && directory.named(name).isPresent())) {
-            throw new Refusal(DataErrors.KEYSPACE_EXISTS);
+            throw new ApiException(DataErrors.KEYSPACE_EXISTS);
         }
         KeyspaceRules.checkId(id);
         if (wanted.isEmpty()) {
@@ -115,7 +115,7 @@ public final class Keyspaces {
                         KeyspaceRules.created(id, name, state, config, unixSeconds()),
                         records,
                         writes);
-        return writes.answer(new Created(keyspace, waits));
+        return writes.returning(new Created(keyspace, waits));
     }
 
     private CompletableFuture<KeyspaceMeta> enabledWhenSplit(KeyspaceMeta keyspace) {
@@ -127,14 +127,14 @@ public final class Keyspaces {
         return split.thenCompose(
                 done ->
                         done
-                                ? changed(
+                                ? update(
                                         () -> directory.get(id),
                                         found ->
-                                                KeyspaceRules.moved(
+                                                KeyspaceRules.withState(
                                                         found,
                                                         KeyspaceState.ENABLED_VALUE,
                                                         keyspace.getCreatedAt()))
-                                : removed(keyspace));
+                                : removeAfterTimeout(keyspace));
     }
 
     /**
@@ -144,7 +144,7 @@ public final class Keyspaces {
             long id, KeyspaceSettings rules, long startNanos, CompletableFuture<Boolean> split) {
         try {
             boolean done =
-                    KeyspaceBounds.cut(cluster.regions(), KeyspaceBounds.of(id, rules.kind()));
+                    KeyspaceBounds.isSplit(cluster.regions(), KeyspaceBounds.of(id, rules.kind()));
             long waitedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
             if (done || waitedMillis >= rules.timeoutMillis()) {
                 split.complete(done);
@@ -162,7 +162,7 @@ public final class Keyspaces {
         }
     }
 
-    private CompletableFuture<KeyspaceMeta> removed(KeyspaceMeta keyspace) {
+    private CompletableFuture<KeyspaceMeta> removeAfterTimeout(KeyspaceMeta keyspace) {
         long id = keyspace.getId();
         return cluster.change(
                 state -> {
@@ -172,13 +172,13 @@ public final class Keyspaces {
                         return Change.none(now);
                     }
                     Change.Writes writes = new Change.Writes();
-                    MetaServiceGroups.of(cluster.records()).moved(now, null, writes);
+                    MetaServiceGroups.of(cluster.records()).updateCounts(now, null, writes);
                     return writes.delete(KeyPath.keyspaceMetaPath(id))
                             .delete(KeyPath.KEYSPACE_IDS + keyspace.getName())
                             .delete(KeyspaceBounds.rulePath(id))
                             .<KeyspaceMeta>then(
                                     written -> {
-                                        throw new Refusal(DataErrors.KEYSPACE_SPLIT_TIMEOUT);
+                                        throw new ApiException(DataErrors.KEYSPACE_SPLIT_TIMEOUT);
                                     });
                 });
     }
@@ -188,21 +188,22 @@ public final class Keyspaces {
      *
      * @param to the number of a {@link KeyspaceState}
      */
-    public CompletableFuture<KeyspaceMeta> move(long id, int to) {
+    public CompletableFuture<KeyspaceMeta> updateState(long id, int to) {
         if (id == KeyspaceRules.DEFAULT_ID) {
-            throw new Refusal(DataErrors.KEYSPACE_DEFAULT_FIXED);
+            throw new ApiException(DataErrors.KEYSPACE_DEFAULT_FIXED);
         }
-        return changed(
-                () -> directory.get(id), found -> KeyspaceRules.moved(found, to, unixSeconds()));
+        return update(
+                () -> directory.get(id),
+                found -> KeyspaceRules.withState(found, to, unixSeconds()));
     }
 
-    public CompletableFuture<KeyspaceMeta> move(String name, KeyspaceState to) {
+    public CompletableFuture<KeyspaceMeta> updateState(String name, KeyspaceState to) {
         if (name.equals(KeyspaceRules.DEFAULT_NAME)) {
-            throw new Refusal(DataErrors.KEYSPACE_DEFAULT_FIXED);
+            throw new ApiException(DataErrors.KEYSPACE_DEFAULT_FIXED);
         }
-        return changed(
+        return update(
                 () -> directory.named(name),
-                found -> KeyspaceRules.moved(found, to.getNumber(), unixSeconds()));
+                found -> KeyspaceRules.withState(found, to.getNumber(), unixSeconds()));
     }
 
     /**
@@ -211,46 +212,47 @@ public final class Keyspaces {
      * @param changes the new values by key; an empty value removes the key
      * @param expected the required current values; an empty value requires the key to be absent
      */
-    public CompletableFuture<KeyspaceMeta> configure(
+    public CompletableFuture<KeyspaceMeta> updateConfig(
             String name,
             Map<String, Optional<String>> changes,
             Map<String, Optional<String>> expected) {
         KeyspaceRules.checkMutable(changes);
-        return changed(
+        return update(
                 () -> directory.named(name),
-                found -> KeyspaceRules.configured(found, changes, expected));
+                found -> KeyspaceRules.withConfig(found, changes, expected));
     }
 
     /**
      * Applies {@code rule} to a keyspace. Writes the record even if it is unchanged, so that
      * watchers see every request.
      */
-    private CompletableFuture<KeyspaceMeta> changed(
+    private CompletableFuture<KeyspaceMeta> update(
             Supplier<Optional<KeyspaceMeta>> find, UnaryOperator<KeyspaceMeta> rule) {
         if (find.get().isEmpty()) {
             // Check early, so that this error is also returned before the cluster is bootstrapped.
-            throw new Refusal(DataErrors.KEYSPACE_NOT_FOUND);
+            throw new ApiException(DataErrors.KEYSPACE_NOT_FOUND);
         }
         return cluster.change(
                 state -> {
                     KeyspaceMeta before =
                             find.get()
-                                    .orElseThrow(() -> new Refusal(DataErrors.KEYSPACE_NOT_FOUND));
-                    KeyspaceMeta after = MetaServiceGroups.stored(rule.apply(before));
+                                    .orElseThrow(
+                                            () -> new ApiException(DataErrors.KEYSPACE_NOT_FOUND));
+                    KeyspaceMeta after = MetaServiceGroups.withoutAddresses(rule.apply(before));
                     Change.Writes writes = new Change.Writes();
                     MetaServiceGroups groups = MetaServiceGroups.of(cluster.records());
-                    groups.moved(before, after, writes);
+                    groups.updateCounts(before, after, writes);
                     return writes.put(
                                     KeyPath.keyspaceMetaPath(after.getId()),
                                     Bytes.wrap(after.toByteArray()))
-                            .answer(groups.shown(after));
+                            .returning(groups.withAddresses(after));
                 });
     }
 
     /** Returns whether regions have been split at the boundaries of a keyspace. */
-    public boolean split(KeyspaceMeta keyspace) {
+    public boolean isSplit(KeyspaceMeta keyspace) {
         String kind = keyspace.getConfigMap().get(KeyspaceDirectory.BOUND_TYPE);
-        return KeyspaceBounds.cut(
+        return KeyspaceBounds.isSplit(
                 cluster.regions(),
                 KeyspaceBounds.of(
                         keyspace.getId(),
@@ -271,7 +273,7 @@ public final class Keyspaces {
      */
     public CompletableFuture<Void> updateMetaServiceGroups(Map<String, Optional<String>> changes) {
         return cluster.change(
-                state -> MetaServiceGroups.of(cluster.records()).change(changes).answer(null));
+                state -> MetaServiceGroups.of(cluster.records()).change(changes).returning(null));
     }
 
     /** Updates the status of a meta-service group. A null argument keeps the current value. */
@@ -281,6 +283,6 @@ public final class Keyspaces {
                 state ->
                         MetaServiceGroups.of(cluster.records())
                                 .status(id, keyspaceCount, enabled)
-                                .answer(null));
+                                .returning(null));
     }
 }

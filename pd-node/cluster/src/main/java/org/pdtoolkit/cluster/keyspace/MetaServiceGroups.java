@@ -14,9 +14,9 @@ import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.placement.keys.KeyPath;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.GroupErrors;
 import org.pdtoolkit.wire.JsonTree;
-import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
 
 /**
@@ -129,7 +129,7 @@ public final class MetaServiceGroups {
     private void requireUnused(String id) {
         for (KeyspaceMeta keyspace : new KeyspaceDirectory(() -> records).all()) {
             if (id.equals(keyspace.getConfigMap().get(GROUP))) {
-                throw new Refusal(GroupErrors.META_IN_USE, id);
+                throw new ApiException(GroupErrors.META_IN_USE, id);
             }
         }
     }
@@ -137,9 +137,9 @@ public final class MetaServiceGroups {
     /** Returns the writes that update a group's status. A null argument keeps the current value. */
     Change.Writes status(String id, Integer keyspaces, Boolean enabled) {
         if (keyspaces != null && keyspaces < 0) {
-            throw new Refusal(GroupErrors.META_COUNT);
+            throw new ApiException(GroupErrors.META_COUNT);
         }
-        Group group = known(id);
+        Group group = existing(id);
         Group changed =
                 new Group(
                         id,
@@ -149,10 +149,10 @@ public final class MetaServiceGroups {
         return new Change.Writes().put(KeyPath.metaServiceGroupPath(id), changed.status());
     }
 
-    private Group known(String id) {
+    private Group existing(String id) {
         Group group = groups.get(id);
         if (group == null) {
-            throw new Refusal(GroupErrors.META_UNKNOWN);
+            throw new ApiException(GroupErrors.META_UNKNOWN);
         }
         return group;
     }
@@ -176,16 +176,16 @@ public final class MetaServiceGroups {
     /**
      * Updates the counts when a keyspace changes its group. {@code after} is null if it is removed.
      */
-    void moved(KeyspaceMeta before, KeyspaceMeta after, Change.Writes writes) {
+    void updateCounts(KeyspaceMeta before, KeyspaceMeta after, Change.Writes writes) {
         String from = before.getConfigMap().get(GROUP);
         String to = after == null ? null : after.getConfigMap().get(GROUP);
         if (Objects.equals(from, to)) {
             return;
         }
         if (to != null && !to.isEmpty()) {
-            Group next = known(to);
+            Group next = existing(to);
             if (!next.enabled()) {
-                throw new Refusal(GroupErrors.META_DISABLED);
+                throw new ApiException(GroupErrors.META_DISABLED);
             }
             writes.put(KeyPath.metaServiceGroupPath(to), next.with(next.keyspaces() + 1).status());
         }
@@ -200,15 +200,15 @@ public final class MetaServiceGroups {
      * Adds the group addresses to keyspaces for a response. Skips parsing the configuration in the
      * common case that no keyspace has a group.
      */
-    static List<KeyspaceMeta> shown(Records records, List<KeyspaceMeta> keyspaces) {
+    static List<KeyspaceMeta> withAddresses(Records records, List<KeyspaceMeta> keyspaces) {
         if (keyspaces.stream().noneMatch(keyspace -> keyspace.containsConfig(GROUP))) {
             return keyspaces;
         }
         MetaServiceGroups groups = of(records);
-        return keyspaces.stream().map(groups::shown).toList();
+        return keyspaces.stream().map(groups::withAddresses).toList();
     }
 
-    KeyspaceMeta shown(KeyspaceMeta keyspace) {
+    KeyspaceMeta withAddresses(KeyspaceMeta keyspace) {
         Group group = groups.get(keyspace.getConfigMap().getOrDefault(GROUP, ""));
         return group == null
                 ? keyspace
@@ -216,7 +216,7 @@ public final class MetaServiceGroups {
     }
 
     /** Returns the keyspace without the group addresses, as it is stored. */
-    static KeyspaceMeta stored(KeyspaceMeta shown) {
+    static KeyspaceMeta withoutAddresses(KeyspaceMeta shown) {
         return shown.containsConfig(ADDRESSES)
                 ? shown.toBuilder().removeConfig(ADDRESSES).build()
                 : shown;

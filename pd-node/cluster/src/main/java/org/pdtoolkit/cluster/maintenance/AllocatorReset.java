@@ -11,13 +11,13 @@ import org.pdtoolkit.placement.PdRestore;
  */
 public final class AllocatorReset {
     private final PdRestore restore;
-    private final Markers markers;
+    private final RestoreMarkers markers;
     private final LongSupplier aheadMillis;
 
     /**
      * @param aheadMillis how far ahead an unforced request may move the timestamp
      */
-    public AllocatorReset(PdRestore restore, Markers markers, LongSupplier aheadMillis) {
+    public AllocatorReset(PdRestore restore, RestoreMarkers markers, LongSupplier aheadMillis) {
         this.restore = restore;
         this.markers = markers;
         this.aheadMillis = aheadMillis;
@@ -28,12 +28,13 @@ public final class AllocatorReset {
      *
      * @param forced whether to accept any timestamp, however far ahead or behind it is
      */
-    public CompletableFuture<PdRestore.Lift> raiseTimestamps(long timestamp, boolean forced) {
-        return restore.liftTimestamps(timestamp, forced ? Long.MAX_VALUE : aheadMillis.getAsLong())
+    public CompletableFuture<PdRestore.ResetResult> raiseTimestamps(
+            long timestamp, boolean forced) {
+        return restore.resetTimestamp(timestamp, forced ? Long.MAX_VALUE : aheadMillis.getAsLong())
                 .thenApply(
                         lift ->
-                                forced && lift == PdRestore.Lift.BEHIND
-                                        ? PdRestore.Lift.DONE
+                                forced && lift == PdRestore.ResetResult.BEHIND
+                                        ? PdRestore.ResetResult.DONE
                                         : lift);
     }
 
@@ -43,11 +44,11 @@ public final class AllocatorReset {
      * @return false, without any change, unless a snapshot recovery is running
      */
     public CompletableFuture<Boolean> raiseIds(long id) {
-        return markers.marked(Markers.Marker.SNAPSHOT_RECOVERING)
+        return markers.marked(RestoreMarkers.Marker.SNAPSHOT_RECOVERING)
                 .thenCompose(
                         marked ->
                                 marked
-                                        ? restore.liftIds(id).thenApply(done -> true)
+                                        ? restore.advanceIdsPast(id).thenApply(done -> true)
                                         : CompletableFuture.completedFuture(false));
     }
 }

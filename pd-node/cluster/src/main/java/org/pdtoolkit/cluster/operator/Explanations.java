@@ -7,15 +7,15 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
-import org.pdtoolkit.schedule.cluster.Trail;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.scheduler.Diagnosis;
 import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
 
 /**
@@ -48,20 +48,20 @@ public final class Explanations {
 
     /** Runs the checkers on a region without starting an operator, and returns their findings. */
     public CompletableFuture<List<Finding>> ofRegion(long id) {
-        return cluster.ask(state -> explainRegion(state, id));
+        return cluster.query(state -> explainRegion(state, id));
     }
 
     /**
      * Returns the store states that restrict scheduling, and why schedulers last skipped the store.
      */
     public CompletableFuture<List<Finding>> ofStore(long id) {
-        return cluster.ask(state -> explainStore(state, id));
+        return cluster.query(state -> explainStore(state, id));
     }
 
     private static List<Finding> explainRegion(Scheduling state, long id) {
         Region region = state.cluster().regions().get(id);
         if (region == null) {
-            throw new Refusal(RequestErrors.REGION_NOT_THERE, Long.toUnsignedString(id));
+            throw new ApiException(RequestErrors.REGION_NOT_THERE, Long.toUnsignedString(id));
         }
         ReasonText texts = new ReasonText(state);
         Set<Finding> findings = clusterFindings(state, texts);
@@ -69,7 +69,7 @@ public final class Explanations {
         if (running != null) {
             findings.add(new Finding("operators", "running: " + summary(running), 0));
         }
-        Trail skipped =
+        DiagnosisListener skipped =
                 (checker, reason, regionId, storeId) -> {
                     // The merge checker also rejects neighbours, and then passes the neighbour's
                     // id.
@@ -89,7 +89,7 @@ public final class Explanations {
     private static List<Finding> explainStore(Scheduling state, long id) {
         Store store = state.cluster().stores().get(id);
         if (store == null) {
-            throw new Refusal(RequestErrors.STORE_NOT_THERE, Long.toUnsignedString(id));
+            throw new ApiException(RequestErrors.STORE_NOT_THERE, Long.toUnsignedString(id));
         }
         ReasonText texts = new ReasonText(state);
         Set<Finding> findings = clusterFindings(state, texts);

@@ -7,10 +7,10 @@ import java.util.function.LongFunction;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.operator.CancelReason;
-import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operator;
-import org.pdtoolkit.schedule.operator.Operators;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.schedule.operator.OperatorController;
+import org.pdtoolkit.schedule.operator.OperatorKind;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
 
 /**
@@ -45,22 +45,22 @@ public final class OperatorControl {
      * @param kinds any of admin, leader, region and waiting; empty selects all running operators
      */
     public CompletableFuture<List<OperatorInfo>> list(List<String> kinds) {
-        return cluster.ask(
+        return cluster.query(
                 state -> select(state.operators(), kinds).stream().map(OperatorInfo::of).toList());
     }
 
     /** Like {@link #list}, but returns PD's text format. */
     public CompletableFuture<List<Summary>> summaries(List<String> kinds) {
-        return cluster.ask(state -> summarize(select(state.operators(), kinds)));
+        return cluster.query(state -> summarize(select(state.operators(), kinds)));
     }
 
     /** Returns the region's running or recently ended operator; fails if there is none. */
     public CompletableFuture<Summary> summary(long regionId) {
-        return cluster.ask(
+        return cluster.query(
                 state -> {
                     Operator operator = find(state, regionId);
                     if (operator == null) {
-                        throw new Refusal(RequestErrors.OPERATOR_NOT_FOUND);
+                        throw new ApiException(RequestErrors.OPERATOR_NOT_FOUND);
                     }
                     return summarize(operator);
                 });
@@ -68,22 +68,22 @@ public final class OperatorControl {
 
     /** Returns the operators that have ended since a monotonic time in milliseconds. */
     public CompletableFuture<List<Summary>> endedSince(long millis) {
-        return cluster.ask(state -> summarize(state.operators().records(millis)));
+        return cluster.query(state -> summarize(state.operators().records(millis)));
     }
 
     /** Cancels the region's running operator; fails if there is none. */
     public CompletableFuture<Void> cancel(long regionId) {
-        return cluster.ask(
+        return cluster.query(
                 state -> {
                     if (!state.operators().cancel(regionId, CancelReason.ADMIN_STOP)) {
-                        throw new Refusal(RequestErrors.OPERATOR_NOT_FOUND);
+                        throw new ApiException(RequestErrors.OPERATOR_NOT_FOUND);
                     }
                     return null;
                 });
     }
 
     public CompletableFuture<Void> cancelAll() {
-        return cluster.ask(
+        return cluster.query(
                 state -> {
                     state.operators().cancelAll(CancelReason.ADMIN_STOP);
                     return null;
@@ -100,7 +100,7 @@ public final class OperatorControl {
     }
 
     private Summary summarize(Operator operator) {
-        Long duration = operator.lastedMillis();
+        Long duration = operator.durationMillis();
         return new Summary(
                 operator.text(formatTime),
                 operator.status(),
@@ -108,16 +108,16 @@ public final class OperatorControl {
                 duration == null ? 0 : duration);
     }
 
-    private static List<Operator> select(Operators operators, List<String> kinds) {
+    private static List<Operator> select(OperatorController operators, List<String> kinds) {
         List<Operator> found = new ArrayList<>();
         if (kinds.isEmpty()) {
             found.addAll(operators.running());
         }
         for (String kind : kinds) {
             switch (kind) {
-                case "admin" -> addRunning(Kind.ADMIN, operators, found);
-                case "leader" -> addRunning(Kind.LEADER, operators, found);
-                case "region" -> addRunning(Kind.REGION, operators, found);
+                case "admin" -> addRunning(OperatorKind.ADMIN, operators, found);
+                case "leader" -> addRunning(OperatorKind.LEADER, operators, found);
+                case "region" -> addRunning(OperatorKind.REGION, operators, found);
                 case "waiting" -> found.addAll(operators.waiting());
                 default -> {}
             }
@@ -125,7 +125,8 @@ public final class OperatorControl {
         return found;
     }
 
-    private static void addRunning(Kind kind, Operators operators, List<Operator> found) {
+    private static void addRunning(
+            OperatorKind kind, OperatorController operators, List<Operator> found) {
         operators.running().stream()
                 .filter(operator -> operator.kinds().contains(kind))
                 .forEach(found::add);

@@ -3,8 +3,8 @@ package org.pdtoolkit.cluster.operator;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
-import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.region.Epoch;
 
 /**
@@ -17,11 +17,11 @@ public record OperatorInfo(
         String brief,
         long regionId,
         Epoch epoch,
-        Set<Kind> kinds,
+        Set<OperatorKind> kinds,
         String timeout,
         Operator.Status status) {
     static OperatorInfo of(Operator operator) {
-        Set<Kind> kinds = EnumSet.noneOf(Kind.class);
+        Set<OperatorKind> kinds = EnumSet.noneOf(OperatorKind.class);
         kinds.addAll(operator.kinds());
         return new OperatorInfo(
                 operator.description(),

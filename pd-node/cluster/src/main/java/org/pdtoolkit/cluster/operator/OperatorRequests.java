@@ -11,18 +11,18 @@ import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.operator.Command;
-import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorFactory;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
-import org.pdtoolkit.schedule.operator.Orders;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.ClusterErrors;
-import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.RequestErrors;
 
 /**
@@ -41,7 +41,7 @@ public final class OperatorRequests {
         /**
          * Validates the request and starts its operator. Thread: "regions".
          *
-         * @throws Refusal if the request conflicts with the current cluster state
+         * @throws ApiException if the request conflicts with the current cluster state
          * @throws OperatorRefused if the operator cannot be built
          */
         void start(Scheduling state);
@@ -57,8 +57,12 @@ public final class OperatorRequests {
                 throw noPeer("voter", toStore);
             }
             Operator operator =
-                    Orders.transferLeader(
-                            state.cluster(), region, "admin-transfer-leader", toStore, Kind.ADMIN);
+                    OperatorFactory.transferLeader(
+                            state.cluster(),
+                            region,
+                            "admin-transfer-leader",
+                            toStore,
+                            OperatorKind.ADMIN);
             add(state, List.of(operator));
         }
     }
@@ -74,15 +78,16 @@ public final class OperatorRequests {
         public void start(Scheduling state) {
             Cluster cluster = state.cluster();
             Region region = region(cluster, regionId);
-            if (cluster.settings().on(Setting.ENABLE_PLACEMENT_RULES)
+            if (cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES)
                     && roles.containsValue(null)) {
-                throw new Refusal(RequestErrors.ROLES_MISSING);
+                throw new ApiException(RequestErrors.ROLES_MISSING);
             }
             roles.keySet().forEach(id -> checkStore(cluster, id));
             Map<Long, Rule.Role> targets = new TreeMap<>(Long::compareUnsigned);
             roles.forEach((id, role) -> targets.put(id, role == null ? Rule.Role.VOTER : role));
             Operator operator =
-                    Orders.moveRegion(cluster, region, "admin-move-region", targets, Kind.ADMIN);
+                    OperatorFactory.moveRegion(
+                            cluster, region, "admin-move-region", targets, OperatorKind.ADMIN);
             add(state, List.of(operator));
         }
     }
@@ -100,8 +105,13 @@ public final class OperatorRequests {
             checkStore(cluster, toStore);
             Peer peer = new Peer(0, toStore, old.role(), old.witness());
             Operator operator =
-                    Orders.movePeer(
-                            cluster, region, "admin-move-peer", fromStore, peer, Kind.ADMIN);
+                    OperatorFactory.movePeer(
+                            cluster,
+                            region,
+                            "admin-move-peer",
+                            fromStore,
+                            peer,
+                            OperatorKind.ADMIN);
             add(state, List.of(operator));
         }
     }
@@ -113,12 +123,16 @@ public final class OperatorRequests {
             Cluster cluster = state.cluster();
             Region region = region(cluster, regionId);
             if (region.peerOn(storeId) != null) {
-                throw new Refusal(RequestErrors.PEER_EXISTS, Long.toUnsignedString(storeId));
+                throw new ApiException(RequestErrors.PEER_EXISTS, Long.toUnsignedString(storeId));
             }
             checkStore(cluster, storeId);
             String description = role == PeerRole.LEARNER ? "admin-add-learner" : "admin-add-peer";
             Peer peer = new Peer(0, storeId, role, false);
-            add(state, List.of(Orders.addPeer(cluster, region, description, peer, Kind.ADMIN)));
+            add(
+                    state,
+                    List.of(
+                            OperatorFactory.addPeer(
+                                    cluster, region, description, peer, OperatorKind.ADMIN)));
         }
     }
 
@@ -131,8 +145,12 @@ public final class OperatorRequests {
                 throw noPeer("peer", storeId);
             }
             Operator operator =
-                    Orders.removePeer(
-                            state.cluster(), region, "admin-remove-peer", storeId, Kind.ADMIN);
+                    OperatorFactory.removePeer(
+                            state.cluster(),
+                            region,
+                            "admin-remove-peer",
+                            storeId,
+                            OperatorKind.ADMIN);
             add(state, List.of(operator));
         }
     }
@@ -146,14 +164,17 @@ public final class OperatorRequests {
             Region target = region(cluster, targetId);
             for (Region one : List.of(source, target)) {
                 if (!one.healthy() || !Replicas.fullyReplicated(cluster, one)) {
-                    throw new Refusal(
+                    throw new ApiException(
                             RequestErrors.REGION_ABNORMAL, Long.toUnsignedString(one.id()));
                 }
             }
             if (!follows(source, target) && !follows(target, source)) {
-                throw new Refusal(RequestErrors.REGION_NOT_ADJACENT);
+                throw new ApiException(RequestErrors.REGION_NOT_ADJACENT);
             }
-            add(state, Orders.mergePair(cluster, source, target, "admin-merge-region", Kind.ADMIN));
+            add(
+                    state,
+                    OperatorFactory.mergePair(
+                            cluster, source, target, "admin-merge-region", OperatorKind.ADMIN));
         }
     }
 
@@ -172,7 +193,13 @@ public final class OperatorRequests {
                 checkSplitKeys(region, keys);
             }
             Operator operator =
-                    Orders.split(cluster, region, "admin-split-region", policy, keys, Kind.ADMIN);
+                    OperatorFactory.split(
+                            cluster,
+                            region,
+                            "admin-split-region",
+                            policy,
+                            keys,
+                            OperatorKind.ADMIN);
             add(state, List.of(operator));
         }
     }
@@ -183,11 +210,11 @@ public final class OperatorRequests {
         public void start(Scheduling state) {
             Region region = region(state.cluster(), regionId);
             if (state.cluster().hot().hot(regionId)) {
-                throw new Refusal(RequestErrors.REGION_HOT, Long.toUnsignedString(regionId));
+                throw new ApiException(RequestErrors.REGION_HOT, Long.toUnsignedString(regionId));
             }
             Operator operator = state.scatter().scatter(region, group, false);
             if (operator != null && !state.scatter().start(operator)) {
-                throw new Refusal(RequestErrors.OPERATOR_EXISTS);
+                throw new ApiException(RequestErrors.OPERATOR_EXISTS);
             }
         }
     }
@@ -207,33 +234,33 @@ public final class OperatorRequests {
             Region cached = state.cluster().regions().get(regionId);
             Region region = cached == null ? fallback : cached;
             if (region == null) {
-                throw new Refusal(ClusterErrors.OPERATOR_REGION_UNKNOWN);
+                throw new ApiException(ClusterErrors.OPERATOR_REGION_UNKNOWN);
             }
             Operator operator;
             try {
                 operator = state.scatter().scatter(region, group, skipStoreLimit);
             } catch (OperatorRefused e) {
-                if (e.passing()) {
+                if (e.retryable()) {
                     throw e;
                 }
-                throw new Refusal(ClusterErrors.OPERATOR_REFUSED, e.getMessage());
+                throw new ApiException(ClusterErrors.OPERATOR_REFUSED, e.getMessage());
             }
             if (operator != null && !state.scatter().start(operator)) {
-                throw new Refusal(ClusterErrors.OPERATOR_NOT_ADDED);
+                throw new ApiException(ClusterErrors.OPERATOR_NOT_ADDED);
             }
         }
     }
 
     private static void add(Scheduling state, List<Operator> operators) {
         if (!state.operators().add(operators)) {
-            throw new Refusal(RequestErrors.OPERATOR_EXISTS);
+            throw new ApiException(RequestErrors.OPERATOR_EXISTS);
         }
     }
 
     private static Region region(Cluster cluster, long id) {
         Region region = cluster.regions().get(id);
         if (region == null) {
-            throw new Refusal(RequestErrors.REGION_UNKNOWN, Long.toUnsignedString(id));
+            throw new ApiException(RequestErrors.REGION_UNKNOWN, Long.toUnsignedString(id));
         }
         return region;
     }
@@ -242,18 +269,18 @@ public final class OperatorRequests {
         Store store = cluster.stores().get(id);
         String name = Long.toUnsignedString(id);
         if (store == null) {
-            throw new Refusal(RequestErrors.STORE_UNKNOWN, name);
+            throw new ApiException(RequestErrors.STORE_UNKNOWN, name);
         }
         if (store.removed()) {
-            throw new Refusal(RequestErrors.STORE_REMOVED, name);
+            throw new ApiException(RequestErrors.STORE_REMOVED, name);
         }
         if (store.silentMillis(cluster.now()) > Store.UNHEALTHY_MILLIS) {
-            throw new Refusal(RequestErrors.STORE_UNHEALTHY, name);
+            throw new ApiException(RequestErrors.STORE_UNHEALTHY, name);
         }
     }
 
-    private static Refusal noPeer(String what, long storeId) {
-        return new Refusal(RequestErrors.NO_PEER, what, Long.toUnsignedString(storeId));
+    private static ApiException noPeer(String what, long storeId) {
+        return new ApiException(RequestErrors.NO_PEER, what, Long.toUnsignedString(storeId));
     }
 
     /**
@@ -270,13 +297,13 @@ public final class OperatorRequests {
      */
     private static void checkSplitKeys(Region region, List<Bytes> keys) {
         if (keys.stream().allMatch(region.startKey()::equals)) {
-            throw new Refusal(
+            throw new ApiException(
                     RequestErrors.OPERATOR_FIELD,
                     "policy usekey needs a key that is not the region's start key");
         }
         for (Bytes key : keys) {
             if (!region.contains(key)) {
-                throw new Refusal(
+                throw new ApiException(
                         RequestErrors.OPERATOR_FIELD,
                         "split key %s is not inside region %s [%s, %s)"
                                 .formatted(
@@ -294,14 +321,14 @@ public final class OperatorRequests {
                 return policy;
             }
         }
-        throw new Refusal(RequestErrors.SPLIT_POLICY, name);
+        throw new ApiException(RequestErrors.SPLIT_POLICY, name);
     }
 
     private static Bytes key(String hex) {
         try {
             return Bytes.wrap(HexFormat.of().parseHex(hex));
         } catch (IllegalArgumentException e) {
-            throw new Refusal(RequestErrors.SPLIT_KEY, hex);
+            throw new ApiException(RequestErrors.SPLIT_KEY, hex);
         }
     }
 }

@@ -120,7 +120,7 @@ final class ReasonText {
     }
 
     private String replicaPolicy() {
-        return state.cluster().settings().on(Setting.ENABLE_PLACEMENT_RULES)
+        return state.cluster().settings().enabled(Setting.ENABLE_PLACEMENT_RULES)
                 ? "the placement rules"
                 : setting(Setting.MAX_REPLICAS);
     }

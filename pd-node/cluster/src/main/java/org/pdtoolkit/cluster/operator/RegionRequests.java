@@ -24,14 +24,14 @@ import org.pdtoolkit.schedule.scheduler.SplitRequest;
  */
 public final class RegionRequests {
     private static final Logger LOG = LogManager.getLogger(RegionRequests.class);
-    private static final int TRIES = 50;
+    private static final int START_ATTEMPTS_MAX = 50;
 
     private final PdScheduling cluster;
-    private final LongRequests requests;
+    private final MultiStepRunner requests;
 
     public RegionRequests(PdScheduling cluster, ScheduledExecutorService timer) {
         this.cluster = cluster;
-        this.requests = new LongRequests(cluster, timer);
+        this.requests = new MultiStepRunner(cluster, timer);
     }
 
     /**
@@ -40,11 +40,11 @@ public final class RegionRequests {
      * @param limit maximum number of regions per range; 0 or less means all
      */
     public CompletableFuture<Void> accelerate(List<KeySpan> spans, int limit) {
-        return cluster.ask(
+        return cluster.query(
                 state -> {
                     for (KeySpan span : spans) {
                         for (Region region : state.cluster().regions().scan(span, limit)) {
-                            state.patrol().lookSoon(region.id());
+                            state.patrol().checkSoon(region.id());
                         }
                     }
                     return null;
@@ -53,7 +53,7 @@ public final class RegionRequests {
 
     /** Returns the region's running or recently ended operator, or null if there is none. */
     public CompletableFuture<OperatorInfo> findOperator(long regionId) {
-        return cluster.ask(
+        return cluster.query(
                 state -> {
                     Operator operator = OperatorControl.find(state, regionId);
                     return operator == null ? null : OperatorInfo.of(operator);
@@ -65,7 +65,7 @@ public final class RegionRequests {
      * cluster.
      */
     public CompletableFuture<Boolean> anyExists(Collection<Long> regionIds) {
-        return cluster.ask(
+        return cluster.query(
                 state ->
                         regionIds.stream()
                                 .anyMatch(id -> state.cluster().regions().get(id) != null));
@@ -120,7 +120,7 @@ public final class RegionRequests {
                                 state.operators(),
                                 keys,
                                 retries,
-                                state.patrol()::lookSoon),
+                                state.patrol()::checkSoon),
                 SplitRequest::work);
     }
 
@@ -128,22 +128,22 @@ public final class RegionRequests {
      * Retries starting an operator while no ids for new peers are available. The first operator
      * always has to wait for them.
      */
-    private static final class Start {
+    private static final class OperatorStart {
         private final Scheduling state;
         private final OperatorRequests.Request request;
         private int tries;
 
-        Start(Scheduling state, OperatorRequests.Request request) {
+        OperatorStart(Scheduling state, OperatorRequests.Request request) {
             this.state = state;
             this.request = request;
         }
 
-        boolean done() {
+        boolean tryStart() {
             try {
                 request.start(state);
                 return true;
             } catch (OperatorRefused e) {
-                if (e.passing() && ++tries < TRIES) {
+                if (e.retryable() && ++tries < START_ATTEMPTS_MAX) {
                     return false;
                 }
                 throw e;
@@ -152,8 +152,8 @@ public final class RegionRequests {
     }
 
     /** Starts an operator. The future fails with the reason if the operator is rejected. */
-    public CompletableFuture<Void> operator(OperatorRequests.Request request) {
-        return requests.run(1, state -> new Start(state, request), Start::done)
+    public CompletableFuture<Void> startOperator(OperatorRequests.Request request) {
+        return requests.run(1, state -> new OperatorStart(state, request), OperatorStart::tryStart)
                 .thenApply(start -> null);
     }
 }

@@ -13,10 +13,10 @@ import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.ClusterErrors;
 import org.pdtoolkit.wire.ErrorCatalogue;
 import org.pdtoolkit.wire.GoText;
-import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.metapb.Region;
 import org.pdtoolkit.wire.metapb.RegionEpoch;
 import org.pdtoolkit.wire.pdpb.SplitID;
@@ -58,7 +58,7 @@ public final class RegionSplits {
 
     /** Fails if the cluster version is too old for batch splits. */
     public CompletableFuture<?> requireBatchSplit() {
-        return cluster.ask(RegionSplits::checkBatchSplit);
+        return cluster.query(RegionSplits::checkBatchSplit);
     }
 
     /**
@@ -74,11 +74,11 @@ public final class RegionSplits {
     /**
      * Accepts the report of a finished split.
      *
-     * @throws Refusal if the regions are not adjacent and in key order
+     * @throws ApiException if the regions are not adjacent and in key order
      */
     public CompletableFuture<Void> report(List<Region> parts) {
         checkNeighbours(parts);
-        return cluster.ask(
+        return cluster.query(
                 state -> {
                     observe(state, parts);
                     return null;
@@ -88,7 +88,7 @@ public final class RegionSplits {
     private static boolean checkBatchSplit(Scheduling state) {
         String version = state.cluster().settings().text(Setting.CLUSTER_VERSION);
         if (StoreVersion.parse(version).compareTo(BATCH_SPLIT) < 0) {
-            throw new Refusal(ClusterErrors.BATCH_SPLIT_UNKNOWN, version);
+            throw new ApiException(ClusterErrors.BATCH_SPLIT_UNKNOWN, version);
         }
         return true;
     }
@@ -100,11 +100,11 @@ public final class RegionSplits {
     private CompletableFuture<List<SplitID>> newIds(Region region, SplitReason reason, int count) {
         int each = 1 + region.getPeersCount();
         long all = Integer.toUnsignedLong(count) * each;
-        return cluster.ask(state -> checkSplit(state, region, reason))
+        return cluster.query(state -> checkSplit(state, region, reason))
                 .thenCompose(
                         allowed -> {
                             if (Integer.toUnsignedLong(count) > SPLITS_MAX || all > IDS_MAX) {
-                                throw new Refusal(ErrorCatalogue.ID_EXHAUSTED);
+                                throw new ApiException(ErrorCatalogue.ID_EXHAUSTED);
                             }
                             return all == 0
                                     ? CompletableFuture.completedFuture(0L)
@@ -128,31 +128,31 @@ public final class RegionSplits {
         observe(state, List.of(region));
         Settings settings = state.cluster().settings();
         if (state.cluster().halted()) {
-            throw new Refusal(ClusterErrors.SCHEDULING_HALTED);
+            throw new ApiException(ClusterErrors.SCHEDULING_HALTED);
         }
-        if (!settings.on(Setting.ENABLE_TIKV_SPLIT_REGION)) {
-            throw new Refusal(ClusterErrors.SPLIT_DISABLED);
+        if (!settings.enabled(Setting.ENABLE_TIKV_SPLIT_REGION)) {
+            throw new ApiException(ClusterErrors.SPLIT_DISABLED);
         }
         org.pdtoolkit.schedule.region.Region known =
                 state.cluster().regions().at(RegionMessages.bytes(region.getStartKey()));
         if (known == null) {
-            throw new Refusal(
+            throw new ApiException(
                     ClusterErrors.SPLIT_REGION_UNKNOWN, GoText.trimmed(withHexKeys(region)));
         }
         if (RegionMessages.epoch(region.getRegionEpoch()).behind(known.epoch())) {
             RegionEpoch current = RegionMessages.epoch(known.epoch());
-            throw new Refusal(
+            throw new ApiException(
                     ClusterErrors.SPLIT_EPOCH_OLD,
                     region.hasRegionEpoch() ? GoText.of(region.getRegionEpoch()) : "<nil>",
                     GoText.of(current));
         }
         if (paused.getAsBoolean()) {
-            throw new Refusal(ClusterErrors.SPLIT_PAUSED);
+            throw new ApiException(ClusterErrors.SPLIT_PAUSED);
         }
-        if (reason != SplitReason.ADMIN && state.cluster().affinity().keepsWhole(known)) {
+        if (reason != SplitReason.ADMIN && state.cluster().affinity().blocksAutoSplit(known)) {
             // Without this, the store would request the split again at every split check.
             state.operators().disableAutoSplit(known);
-            throw new Refusal(ClusterErrors.SPLIT_OF_GROUP);
+            throw new ApiException(ClusterErrors.SPLIT_OF_GROUP);
         }
         return true;
     }
@@ -175,12 +175,12 @@ public final class RegionSplits {
     private CompletableFuture<List<SplitID>> recordSplit(
             Region region, SplitReason reason, List<SplitID> split) {
         List<Long> parts = split.stream().map(SplitID::getNewRegionId).toList();
-        return cluster.ask(
+        return cluster.query(
                 state -> {
                     List<Long> all = new ArrayList<>(parts);
                     all.add(region.getId());
                     state.patrol().check().split(all);
-                    all.forEach(state.patrol()::lookSoon);
+                    all.forEach(state.patrol()::checkSoon);
                     if (reason == SplitReason.LOAD) {
                         state.splitScatter()
                                 .split(region.getId(), region.getRegionEpoch().getVersion(), parts);
@@ -193,7 +193,7 @@ public final class RegionSplits {
     private static void observe(Scheduling state, List<Region> regions) {
         for (Region region : regions) {
             if (!state.cluster().ids().observe(RegionMessages.region(region))) {
-                throw new Refusal(ErrorCatalogue.ID_EXHAUSTED);
+                throw new ApiException(ErrorCatalogue.ID_EXHAUSTED);
             }
         }
     }
@@ -211,7 +211,7 @@ public final class RegionSplits {
             fit &= left.getEndKey().equals(right.getStartKey()) && forwards;
         }
         if (!fit) {
-            throw new Refusal(ClusterErrors.SPLIT_REPORT_INVALID);
+            throw new ApiException(ClusterErrors.SPLIT_REPORT_INVALID);
         }
     }
 }

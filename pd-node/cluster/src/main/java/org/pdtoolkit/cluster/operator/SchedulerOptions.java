@@ -5,13 +5,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.schedule.store.Ids;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
 
 /**
  * Decodes the JSON options of a scheduler request. Each scheduler type has its own options, so a
- * field is validated only when it is read. The accessors throw {@link Refusal} if their field is
- * missing or invalid.
+ * field is validated only when it is read. The accessors throw {@link ApiException} if their field
+ * is missing or invalid.
  */
 public final class SchedulerOptions {
     private final Map<String, ?> fields;
@@ -38,11 +38,11 @@ public final class SchedulerOptions {
 
     String store() {
         if (!fields.containsKey("store_id")) {
-            throw new Refusal(RequestErrors.SCHEDULER_FIELD, "missing store id");
+            throw new ApiException(RequestErrors.SCHEDULER_FIELD, "missing store id");
         }
         Long id = Ids.of(fields.get("store_id"));
         if (id == null) {
-            throw new Refusal(RequestErrors.SCHEDULER_FIELD, "please input a right store id");
+            throw new ApiException(RequestErrors.SCHEDULER_FIELD, "please input a right store id");
         }
         return Long.toUnsignedString(id);
     }
@@ -51,14 +51,14 @@ public final class SchedulerOptions {
         if (fields.get(name) instanceof String text) {
             return text;
         }
-        throw new Refusal(RequestErrors.SCHEDULER_FIELD, missing);
+        throw new ApiException(RequestErrors.SCHEDULER_FIELD, missing);
     }
 
     public String option(String name) {
         if (fields.get(name) instanceof String text) {
             return text;
         }
-        throw new Refusal(
+        throw new ApiException(
                 fields.containsKey(name) ? RequestErrors.OPTION_TYPE : RequestErrors.OPTION_MISSING,
                 name);
     }
@@ -70,7 +70,7 @@ public final class SchedulerOptions {
         String[] starts = start.split(",", -1);
         String[] ends = end.split(",", -1);
         if (starts.length != ends.length) {
-            throw new Refusal(RequestErrors.KEY_RANGES, start, end);
+            throw new ApiException(RequestErrors.KEY_RANGES, start, end);
         }
         List<String> keys = new ArrayList<>();
         for (int i = 0; i < starts.length; i++) {
@@ -84,7 +84,7 @@ public final class SchedulerOptions {
         if (fields.get(name) instanceof String text) {
             return text;
         }
-        throw new Refusal(
+        throw new ApiException(
                 RequestErrors.KEY_RANGES, name, "the field is missing or is not a string");
     }
 }

@@ -16,12 +16,12 @@ import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Failures;
-import org.pdtoolkit.schedule.scheduler.SchedulerRefused;
+import org.pdtoolkit.schedule.scheduler.SchedulerRequestException;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
 import org.pdtoolkit.schedule.scheduler.SchedulerValidator;
 import org.pdtoolkit.schedule.scheduler.Schedulers;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.JsonTree;
-import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.RequestErrors;
 
 /** Loads and writes the persisted scheduler list and each scheduler's configuration. */
@@ -63,7 +63,7 @@ public final class SchedulerRecords implements RecordReader {
                             String name = path.substring(KeyPath.SCHEDULER_CONFIGS.length());
                             try {
                                 configs.put(name, parse(name, json));
-                            } catch (IllegalArgumentException | SchedulerRefused e) {
+                            } catch (IllegalArgumentException | SchedulerRequestException e) {
                                 invalid.add(name);
                                 failures.invalidRecord(
                                         path,
@@ -75,7 +75,8 @@ public final class SchedulerRecords implements RecordReader {
                         });
         List<String> problems =
                 into.schedulers()
-                        .follow(SchedulerList.of(ConfigDocument.of(records)), configs, invalid);
+                        .applyPersisted(
+                                SchedulerList.of(ConfigDocument.of(records)), configs, invalid);
         if (!problems.isEmpty() && !failures.isInvalid(KeyPath.CONFIG)) {
             failures.invalidRecord(
                     KeyPath.CONFIG,
@@ -115,7 +116,7 @@ public final class SchedulerRecords implements RecordReader {
     private static void checkSize(String name, Map<String, Object> config) {
         int bytes = JsonTree.encode(config).size();
         if (bytes > RECORD_BYTES_MAX) {
-            throw new Refusal(
+            throw new ApiException(
                     RequestErrors.SCHEDULER_FIELD,
                     "the configuration of %s would have %d bytes, expected at most %d"
                             .formatted(name, bytes, RECORD_BYTES_MAX));

@@ -11,7 +11,7 @@ import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.scheduler.Diagnosis;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
 import org.pdtoolkit.schedule.scheduler.Schedulers;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
 
 /**
@@ -35,12 +35,12 @@ public final class SchedulerRequests {
 
     /** Returns the names of the running schedulers, including paused ones. */
     public CompletableFuture<List<String>> names() {
-        return cluster.ask(state -> state.schedulers().names());
+        return cluster.query(state -> state.schedulers().names());
     }
 
     /** Returns the active pauses by scheduler name. */
     public CompletableFuture<Map<String, Schedulers.Pause>> paused() {
-        return cluster.ask(state -> state.schedulers().paused());
+        return cluster.query(state -> state.schedulers().paused());
     }
 
     /**
@@ -97,12 +97,12 @@ public final class SchedulerRequests {
 
     /** Removes a store from evict-leader-scheduler or grant-leader-scheduler. */
     public CompletableFuture<String> removeStore(String name, long storeId) {
-        return cluster.change(state -> persist(state.schedulers().forget(name, storeId)));
+        return cluster.change(state -> persist(state.schedulers().removeStore(name, storeId)));
     }
 
     /** Returns a copy of a scheduler's configuration as a JSON tree, or null if it has none. */
     public CompletableFuture<Object> config(String name) {
-        return cluster.ask(state -> state.schedulers().get(name).shown());
+        return cluster.query(state -> state.schedulers().get(name).apiConfig());
     }
 
     public CompletableFuture<String> configure(String name, SchedulerOptions options) {
@@ -112,7 +112,7 @@ public final class SchedulerRequests {
     /**
      * Adds a job to balance-range-scheduler.
      *
-     * @throws Refusal if the key ranges are invalid
+     * @throws ApiException if the key ranges are invalid
      */
     public CompletableFuture<String> addJob(SchedulerOptions options) {
         List<String> keys = options.keys();
@@ -126,7 +126,7 @@ public final class SchedulerRequests {
 
     /** Pauses a scheduler, or resumes it if {@code seconds} is 0. */
     public CompletableFuture<Void> pause(String name, long seconds) {
-        return cluster.ask(
+        return cluster.query(
                 state -> {
                     state.schedulers().pause(name, seconds);
                     return null;
@@ -137,16 +137,16 @@ public final class SchedulerRequests {
      * Returns the result of a scheduler's recent rounds. The status is PENDING until there is a
      * result.
      *
-     * @throws Refusal if the scheduler does not support diagnosis
+     * @throws ApiException if the scheduler does not support diagnosis
      */
     public CompletableFuture<Diagnosis> diagnosis(String name) {
         if (DIAGNOSABLE.stream().noneMatch(type -> type.text().equals(name))) {
-            throw new Refusal(RequestErrors.SCHEDULER_UNDIAGNOSABLE, name);
+            throw new ApiException(RequestErrors.SCHEDULER_UNDIAGNOSABLE, name);
         }
-        return cluster.ask(
+        return cluster.query(
                 state -> {
-                    if (!state.cluster().settings().on(Setting.ENABLE_DIAGNOSTIC)) {
-                        throw new Refusal(RequestErrors.DIAGNOSTIC_DISABLED);
+                    if (!state.cluster().settings().enabled(Setting.ENABLE_DIAGNOSTIC)) {
+                        throw new ApiException(RequestErrors.DIAGNOSTIC_DISABLED);
                     }
                     Diagnosis found = state.schedulers().diagnosis(name);
                     long now = state.cluster().now();
@@ -157,12 +157,12 @@ public final class SchedulerRequests {
     }
 
     public CompletableFuture<Boolean> isCheckerPaused(String name) {
-        return cluster.ask(state -> state.patrol().check().isPaused(checker(name)));
+        return cluster.query(state -> state.patrol().check().isPaused(checker(name)));
     }
 
     /** Pauses a checker, or resumes it if {@code seconds} is 0. */
     public CompletableFuture<Void> pauseChecker(String name, long seconds) {
-        return cluster.ask(
+        return cluster.query(
                 state -> {
                     state.patrol().check().pause(checker(name), seconds * 1_000);
                     return null;
@@ -170,29 +170,29 @@ public final class SchedulerRequests {
     }
 
     private static Checker checker(String name) {
-        return Checker.of(name).orElseThrow(() -> new Refusal(RequestErrors.CHECKER_UNKNOWN));
+        return Checker.of(name).orElseThrow(() -> new ApiException(RequestErrors.CHECKER_UNKNOWN));
     }
 
     private static void checkRangeName(Schedulers schedulers, String name) {
         if (name.contains("/")) {
-            throw new Refusal(
+            throw new ApiException(
                     RequestErrors.SCHEDULER_FIELD,
                     "range_name must not contain '/', because it becomes part of a URL path");
         }
         if (schedulers.names().size() >= SCHEDULERS_MAX) {
-            throw new Refusal(
+            throw new ApiException(
                     RequestErrors.SCHEDULER_FIELD,
                     SCHEDULERS_MAX + " schedulers are running already; remove one first");
         }
     }
 
     private Change<String> persist(Schedulers.Changes changes) {
-        return SchedulerRecords.writes(changes, cluster.records()).answer(changes.answer());
+        return SchedulerRecords.writes(changes, cluster.records()).returning(changes.message());
     }
 
     private static void requireNotRunning(Schedulers schedulers, SchedulerType other) {
         if (schedulers.names().contains(other.text())) {
-            throw new Refusal(RequestErrors.SCHEDULER_RUNNING, other.text());
+            throw new ApiException(RequestErrors.SCHEDULER_RUNNING, other.text());
         }
     }
 }

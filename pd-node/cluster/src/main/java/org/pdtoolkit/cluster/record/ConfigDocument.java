@@ -17,8 +17,8 @@ import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.JsonTree;
-import org.pdtoolkit.wire.Refusal;
 
 /**
  * The record {@link KeyPath#CONFIG}: PD's settings as JSON, by section and name. An absent setting
@@ -68,14 +68,14 @@ public final class ConfigDocument {
 
     /** Loads a section that has a record of its own; never throws because of its content. */
     public static ConfigDocument ofSection(String section, Bytes json) {
-        return EMPTY.put(object(SalvagedJson.parse(json).value()), section);
+        return EMPTY.put(object(LenientJson.parse(json).value()), section);
     }
 
     private static ConfigDocument parse(Bytes json, Bytes defaultRule) {
         if (json == null) {
             return EMPTY;
         }
-        SalvagedJson parsed = SalvagedJson.parse(json);
+        LenientJson parsed = LenientJson.parse(json);
         Map<String, Object> tree = new LinkedHashMap<>(object(parsed.value()));
         boolean lostSection =
                 tree.entrySet()
@@ -96,7 +96,7 @@ public final class ConfigDocument {
     /** Marks the document as damaged, and takes lost replication settings from the default rule. */
     private ConfigDocument recovered(Bytes defaultRule) {
         Map<String, Object> rule =
-                object(defaultRule == null ? null : SalvagedJson.parse(defaultRule).value());
+                object(defaultRule == null ? null : LenientJson.parse(defaultRule).value());
         Object labels =
                 rule.get("location_labels") instanceof List<?> keys
                         ? String.join(",", keys.stream().map(String::valueOf).toList())
@@ -202,7 +202,7 @@ public final class ConfigDocument {
     /**
      * Sets a setting.
      *
-     * @throws Refusal if the value is outside the setting's range
+     * @throws ApiException if the value is outside the setting's range
      */
     public <T> ConfigDocument with(Row<T> row, T value) {
         return withJson(row, row.type().toJson().apply(value));
@@ -211,7 +211,7 @@ public final class ConfigDocument {
     /** Like {@link #with}, for a {@link JsonTree} value; null unsets the setting. */
     public ConfigDocument withJson(Row<?> row, Object value) {
         if (value != null) {
-            RangeRefusals.check(row, value);
+            RangeValidator.check(row, value);
         }
         ConfigDocument changed = put(value, row.names());
         return MAX_REPLICAS.equals(row) ? changed.put(null, DAMAGED) : changed;
@@ -241,7 +241,7 @@ public final class ConfigDocument {
 
     /** Returns all settings that scheduling reads. */
     public Settings settings() {
-        Settings settings = Settings.STANDARD;
+        Settings settings = Settings.DEFAULTS;
         for (Setting setting : Setting.values()) {
             Row<?> row = ConfigTable.row(setting.path());
             if (isSet(row)) {

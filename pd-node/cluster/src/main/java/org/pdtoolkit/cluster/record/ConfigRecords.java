@@ -39,7 +39,7 @@ public final class ConfigRecords implements RecordReader {
         cluster.stores().all().forEach(store -> limits.apply(store.info(), cluster.limits()));
         if (records.under(KeyPath.RULES).isEmpty()) {
             // Until a rule is stored, the default rule follows the replication settings.
-            RuleSet standard = RuleSet.standard(cluster.settings());
+            RuleSet standard = RuleSet.defaults(cluster.settings());
             if (!List.copyOf(standard.all()).equals(List.copyOf(cluster.rules().all()))) {
                 cluster.rules(standard);
             }

@@ -29,7 +29,7 @@ public final class InvalidRecords {
 
     /** Returns the invalid records. Fails unless this member leads a bootstrapped cluster. */
     public CompletableFuture<Collection<InvalidRecord>> list() {
-        return scheduling.ask(state -> state.cluster().failures().invalidRecords());
+        return scheduling.query(state -> state.cluster().failures().invalidRecords());
     }
 
     /**
@@ -53,7 +53,7 @@ public final class InvalidRecords {
             return Change.none(Deletion.NOT_INVALID);
         }
         return isDeletable(path)
-                ? new Change.Writes().delete(path).answer(Deletion.DELETED)
+                ? new Change.Writes().delete(path).returning(Deletion.DELETED)
                 : Change.none(Deletion.NOT_DELETABLE);
     }
 }

@@ -1,8 +1,8 @@
 package org.pdtoolkit.cluster.record;
 
 import java.util.regex.Pattern;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.ConfigErrors;
-import org.pdtoolkit.wire.Refusal;
 
 /**
  * Validates the keys and values of store labels. Source: PD's {@code pkg/schedule/config/util.go}.
@@ -14,12 +14,12 @@ public final class LabelFormat {
 
     private LabelFormat() {}
 
-    /** Throws a {@link Refusal} if the label key is malformed. */
+    /** Throws a {@link ApiException} if the label key is malformed. */
     public static void checkKey(String key) {
         check(key, KEY);
     }
 
-    /** Throws a {@link Refusal} if the label value is malformed. */
+    /** Throws a {@link ApiException} if the label value is malformed. */
     public static void checkValue(String value) {
         check(value, VALUE);
     }
@@ -34,7 +34,7 @@ public final class LabelFormat {
 
     private static void check(String text, Pattern format) {
         if (!format.matcher(text).matches()) {
-            throw new Refusal(ConfigErrors.LABEL_FORMAT, text, format.pattern());
+            throw new ApiException(ConfigErrors.LABEL_FORMAT, text, format.pattern());
         }
     }
 }

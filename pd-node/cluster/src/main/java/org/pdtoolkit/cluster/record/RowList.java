@@ -14,7 +14,7 @@ final class RowList {
     /** Adds a setting that scheduling reads. The path and the default come from {@link Setting}. */
     @SuppressWarnings("unchecked") // ConfigDocumentTest checks that the two types agree.
     <T> Row<T> add(Setting setting, SettingType<T> type, ValueRange range, String help) {
-        return add(setting.path(), type, range, (T) setting.standard(), help);
+        return add(setting.path(), type, range, (T) setting.defaultValue(), help);
     }
 
     /**

@@ -277,7 +277,7 @@ public final class ScheduleRows {
                     "schedule.schedulers-v2",
                     SCHEDULERS,
                     SCHEDULER_LIST,
-                    Schedulers.standard(),
+                    Schedulers.defaultEntries(),
                     "The schedulers that run, with their arguments.");
     public static final Row<Long> HOT_REGIONS_WRITE_INTERVAL =
             ROWS.add(

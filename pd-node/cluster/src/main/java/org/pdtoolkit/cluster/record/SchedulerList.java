@@ -43,7 +43,7 @@ public final class SchedulerList {
         Set<String> named = new HashSet<>();
         entries.forEach(entry -> named.add(entry.type()));
         if (!named.isEmpty()) {
-            Schedulers.standard().stream()
+            Schedulers.defaultEntries().stream()
                     .filter(entry -> !named.contains(entry.type()))
                     .forEach(entries::add);
         }

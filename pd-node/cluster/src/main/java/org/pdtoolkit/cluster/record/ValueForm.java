@@ -44,31 +44,31 @@ public enum ValueForm {
      *
      * @param field the setting's name in error messages
      * @param old the current value, which null keeps and into which maps are merged
-     * @throws BadValue if the value has the wrong type or syntax
+     * @throws InvalidSettingException if the value has the wrong type or syntax
      */
     public Object read(Object json, String field, Object old) {
         if (json == null && this != DURATION && this != WORDS) {
             return old;
         }
         return switch (this) {
-            case UINT64 -> whole(json, field, 0);
-            case INT64 -> whole(json, field, Long.MIN_VALUE);
-            case INT -> whole(json, field, Integer.MIN_VALUE);
-            case FLOAT64 -> json instanceof Number number ? number : unfit(json, field);
+            case UINT64 -> integer(json, field, 0);
+            case INT64 -> integer(json, field, Long.MIN_VALUE);
+            case INT -> integer(json, field, Integer.MIN_VALUE);
+            case FLOAT64 -> json instanceof Number number ? number : typeMismatch(json, field);
             case SWITCH -> flag(json);
-            case BOOL -> json instanceof Boolean ? json : unfit(json, field);
-            case STRING -> json instanceof String ? json : unfit(json, field);
+            case BOOL -> json instanceof Boolean ? json : typeMismatch(json, field);
+            case STRING -> json instanceof String ? json : typeMismatch(json, field);
             case DURATION -> time(json);
             case WORDS -> text(json);
             case STRINGS, LABELS, SCHEDULERS ->
-                    json instanceof List<?> ? list(json) : unfit(json, field);
+                    json instanceof List<?> ? list(json) : typeMismatch(json, field);
             case STRING_MAP -> texts(json, field, old);
             case LIMITS -> limits(json, field, old);
         };
     }
 
-    private Object unfit(Object json, String field) {
-        throw new BadValue(
+    private Object typeMismatch(Object json, String field) {
+        throw new InvalidSettingException(
                 "json: cannot unmarshal %s into Go struct field %s of type %s"
                         .formatted(kind(json), field, goType),
                 true);
@@ -88,7 +88,7 @@ public enum ValueForm {
         return json instanceof Map<?, ?> ? "object" : "array";
     }
 
-    private Object whole(Object json, String field, long min) {
+    private Object integer(Object json, String field, long min) {
         Object number = json;
         if (json instanceof BigDecimal decimal
                 && Math.abs(decimal.doubleValue()) <= Long.MAX_VALUE
@@ -99,7 +99,7 @@ public enum ValueForm {
         long max = this == INT ? Integer.MAX_VALUE : Long.MAX_VALUE;
         return number instanceof Long value && value >= min && value <= max
                 ? value
-                : unfit(json, field);
+                : typeMismatch(json, field);
     }
 
     private static Object flag(Object json) {
@@ -107,13 +107,13 @@ public enum ValueForm {
             if (text.equals("true") || text.equals("false")) {
                 return text;
             }
-            throw new BadValue(
+            throw new InvalidSettingException(
                     "json: invalid use of ,string struct tag, trying to unmarshal \""
                             + text
                             + "\" into bool",
                     false);
         }
-        throw new BadValue(
+        throw new InvalidSettingException(
                 "json: invalid use of ,string struct tag, trying to unmarshal unquoted value into"
                         + " bool",
                 false);
@@ -123,7 +123,7 @@ public enum ValueForm {
         if (json instanceof String text) {
             return text;
         }
-        throw new BadValue("invalid syntax", false);
+        throw new InvalidSettingException("invalid syntax", false);
     }
 
     private static Object time(Object json) {
@@ -132,11 +132,11 @@ public enum ValueForm {
         try {
             nanos = GoDuration.parseNanos(text);
         } catch (IllegalArgumentException e) {
-            throw new BadValue(e.getMessage(), false);
+            throw new InvalidSettingException(e.getMessage(), false);
         }
         if (nanos < 0) {
             // PD accepts a negative duration, and then crashes when a timer uses it.
-            throw new BadValue("time: invalid duration \"" + text + "\"", false);
+            throw new InvalidSettingException("time: invalid duration \"" + text + "\"", false);
         }
         return GoDuration.formatNanos(nanos);
     }
@@ -146,7 +146,7 @@ public enum ValueForm {
             try {
                 return SchedulerList.toJson(SchedulerList.ofJson(json));
             } catch (IllegalArgumentException e) {
-                throw new BadValue("json: " + e.getMessage(), true);
+                throw new InvalidSettingException("json: " + e.getMessage(), true);
             }
         }
         return json;
@@ -159,7 +159,7 @@ public enum ValueForm {
             known.forEach((name, text) -> texts.put((String) name, text));
         }
         if (!(json instanceof Map<?, ?> given)) {
-            return unfit(json, field);
+            return typeMismatch(json, field);
         }
         given.forEach((name, text) -> texts.put((String) name, text));
         return texts;
@@ -172,13 +172,13 @@ public enum ValueForm {
             known.forEach((id, limit) -> limits.put((String) id, limit));
         }
         if (!(json instanceof Map<?, ?> stores)) {
-            return unfit(json, field);
+            return typeMismatch(json, field);
         }
         stores.forEach(
                 (id, limit) -> {
                     if ((limit != null && !(limit instanceof Map<?, ?>))
                             || !((String) id).matches("\\d{1,20}")) {
-                        unfit(limit, field);
+                        typeMismatch(limit, field);
                         return;
                     }
                     Map<String, Object> rates = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);

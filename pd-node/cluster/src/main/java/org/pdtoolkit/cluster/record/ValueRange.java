@@ -13,9 +13,9 @@ import java.util.regex.Pattern;
 import org.pdtoolkit.schedule.rule.RuleLimits;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
 import org.pdtoolkit.units.GoDuration;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.ConfigErrors;
 import org.pdtoolkit.wire.JsonTree;
-import org.pdtoolkit.wire.Refusal;
 
 /**
  * The allowed values of a setting, as {@link JsonTree} values.
@@ -80,11 +80,11 @@ public record ValueRange(
     /**
      * Validates a value.
      *
-     * @throws Refusal naming the setting, the value and this range
+     * @throws ApiException naming the setting, the value and this range
      */
     public void check(String name, Object value) {
         if (!contains(value)) {
-            throw new Refusal(ConfigErrors.OUT_OF_RANGE, name, shown(value), description);
+            throw new ApiException(ConfigErrors.OUT_OF_RANGE, name, shown(value), description);
         }
     }
 

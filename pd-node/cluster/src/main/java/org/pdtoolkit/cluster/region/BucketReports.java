@@ -56,7 +56,7 @@ public final class BucketReports {
      * Processes a report. Ignores it if it is older than the cached buckets or its keys are not
      * ascending.
      */
-    public void heard(Buckets buckets) {
+    public void onReport(Buckets buckets) {
         if (buckets.getKeysCount() < 2 || buckets.getKeysCount() > KEYS_MAX) {
             return;
         }
@@ -71,7 +71,7 @@ public final class BucketReports {
         List<Load> loads = loads(buckets);
         // A failure is ignored, because the next report replaces this one.
         var unused =
-                cluster.ask(state -> take(state, buckets, keys, loads))
+                cluster.query(state -> apply(state, buckets, keys, loads))
                         .whenComplete((taken, failure) -> waiting.decrementAndGet());
     }
 
@@ -81,7 +81,7 @@ public final class BucketReports {
         return IntStream.range(1, end).allMatch(i -> keys.get(i - 1).compareTo(keys.get(i)) < 0);
     }
 
-    private boolean take(Scheduling state, Buckets buckets, List<Bytes> keys, List<Load> loads) {
+    private boolean apply(Scheduling state, Buckets buckets, List<Bytes> keys, List<Load> loads) {
         Region region = state.cluster().regions().get(buckets.getRegionId());
         Peer leader = region == null ? null : region.leader();
         listener.reported(

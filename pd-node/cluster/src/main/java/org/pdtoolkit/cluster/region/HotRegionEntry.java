@@ -7,7 +7,7 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * One hot peer at one point in time, as {@link HotHistory} stores it.
+ * One hot peer at one point in time, as {@link HotRegionStorage} stores it.
  *
  * @param updateTime Unix milliseconds
  * @param type "read" or "write"

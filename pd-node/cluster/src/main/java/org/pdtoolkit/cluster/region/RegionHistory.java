@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.region.Region;
-import org.pdtoolkit.schedule.region.RegionReads;
+import org.pdtoolkit.schedule.region.RegionReader;
 
 /**
  * A bounded buffer of recent region changes with consecutive indexes. The leader and the followers
@@ -30,7 +30,7 @@ public final class RegionHistory {
      * @param snapshot the regions to send before that change, or null if no full sync is needed
      * @param upToDate whether the follower already has every change
      */
-    public record SyncStart(long next, RegionReads snapshot, boolean upToDate) {}
+    public record SyncStart(long next, RegionReader snapshot, boolean upToDate) {}
 
     /**
      * Chooses between an incremental and a full sync. The index and the snapshot are read together
@@ -39,7 +39,7 @@ public final class RegionHistory {
      * @param from the index of the first change that the follower lacks; 0 requests a full sync
      */
     public CompletableFuture<SyncStart> startSync(PdScheduling cluster, long from) {
-        return cluster.ask(
+        return cluster.query(
                 state ->
                         from != 0 && since(from, 1) != null
                                 ? new SyncStart(from, null, from == next())

@@ -22,7 +22,7 @@ import org.pdtoolkit.wire.pdpb.TimeInterval;
 
 /**
  * Converts regions between the in-memory model and protobuf messages. High-volume paths use {@link
- * RegionReport} and {@link RegionFields} instead, which create no protobuf objects.
+ * RegionHeartbeatDecoder} and {@link RegionCodec} instead, which create no protobuf objects.
  */
 public final class RegionMessages {
     private static final PeerRole[] ROLES = PeerRole.values();

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Cluster;
-import org.pdtoolkit.schedule.cluster.RegionSurvey;
+import org.pdtoolkit.schedule.cluster.RegionStateCounts;
 import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.hot.HotBuckets;
 import org.pdtoolkit.schedule.hot.HotPeer;
@@ -23,7 +23,7 @@ import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.store.Store;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
 
 /**
@@ -90,12 +90,12 @@ public final class RegionStatistics {
     }
 
     /** Returns a snapshot in which regions can be searched by condition. */
-    public CompletableFuture<RegionSurvey> survey() {
-        return cluster.ask(state -> RegionSurvey.of(state.cluster()));
+    public CompletableFuture<RegionStateCounts> survey() {
+        return cluster.query(state -> RegionStateCounts.of(state.cluster()));
     }
 
     public CompletableFuture<ReplicationState> replicationState(KeySpan span) {
-        return cluster.ask(state -> replicationState(state, span));
+        return cluster.query(state -> replicationState(state, span));
     }
 
     private static ReplicationState replicationState(Scheduling state, KeySpan span) {
@@ -116,18 +116,18 @@ public final class RegionStatistics {
      * store does not exist.
      */
     public CompletableFuture<HotRegions> hotRegions(Traffic traffic, List<Long> storeIds) {
-        return cluster.ask(state -> hotRegions(state.cluster(), traffic, storeIds));
+        return cluster.query(state -> hotRegions(state.cluster(), traffic, storeIds));
     }
 
     private static HotRegions hotRegions(Cluster cluster, Traffic traffic, List<Long> storeIds) {
         for (long id : storeIds) {
             if (cluster.stores().get(id) == null) {
-                throw new Refusal(RequestErrors.STORE_UNKNOWN, Long.toUnsignedString(id));
+                throw new ApiException(RequestErrors.STORE_UNKNOWN, Long.toUnsignedString(id));
             }
         }
         return new HotRegions(
-                hotStores(cluster, cluster.hot().asPeers(traffic), storeIds),
-                hotStores(cluster, cluster.hot().asLeaders(traffic), storeIds));
+                hotStores(cluster, cluster.hot().peerLoads(traffic), storeIds),
+                hotStores(cluster, cluster.hot().leaderLoads(traffic), storeIds));
     }
 
     private static List<HotStore> hotStores(
@@ -157,14 +157,14 @@ public final class RegionStatistics {
                 hot.leads(),
                 peer != null && peer.isLearner(),
                 hot.degree(),
-                hot.patience(),
+                hot.antiCount(),
                 hot.loads(),
                 hot.updatedAt());
     }
 
     /** Returns the rates of all stores that have not been removed. */
     public CompletableFuture<List<StoreRates>> storeRates() {
-        return cluster.ask(state -> storeRates(state.cluster()));
+        return cluster.query(state -> storeRates(state.cluster()));
     }
 
     private static List<StoreRates> storeRates(Cluster cluster) {
@@ -184,7 +184,7 @@ public final class RegionStatistics {
      * region id.
      */
     public CompletableFuture<Map<Long, List<HotBuckets.Bucket>>> hotBuckets() {
-        return cluster.ask(
+        return cluster.query(
                 state -> {
                     Settings settings = state.cluster().settings();
                     long threshold = settings.count(Setting.HOT_REGION_CACHE_HITS_THRESHOLD);
@@ -196,7 +196,7 @@ public final class RegionStatistics {
      * @param engine {@code tikv} or {@code tiflash}; any other value selects all stores
      */
     public CompletableFuture<HotLoads> hotLoads(String engine) {
-        return cluster.ask(state -> hotLoads(state.cluster(), engine));
+        return cluster.query(state -> hotLoads(state.cluster(), engine));
     }
 
     private static HotLoads hotLoads(Cluster cluster, String engine) {
@@ -210,7 +210,7 @@ public final class RegionStatistics {
         }
         Map<PeerKey, Loads> loads = new HashMap<>();
         for (Traffic traffic : Traffic.values()) {
-            for (StoreLoad store : cluster.hot().asPeers(traffic)) {
+            for (StoreLoad store : cluster.hot().peerLoads(traffic)) {
                 for (HotPeer hot : store.peers()) {
                     loads.put(new PeerKey(traffic, hot.regionId(), hot.storeId()), hot.loads());
                 }

@@ -16,7 +16,7 @@ import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.replication.DrAutoSync;
-import org.pdtoolkit.schedule.replication.DrOutlook;
+import org.pdtoolkit.schedule.replication.DrAvailability;
 import org.pdtoolkit.schedule.replication.DrRecovery;
 import org.pdtoolkit.schedule.replication.DrState;
 import org.pdtoolkit.schedule.replication.DrStatus;
@@ -87,7 +87,7 @@ public final class ReplicationMode {
         this.cluster = cluster;
         this.ids = ids;
         this.wallMillis = wallMillis;
-        records.onSwitch(() -> enter(new DrAutoSync.Move(DrState.SYNC_RECOVER, List.of())));
+        records.onSwitch(() -> enter(new DrAutoSync.Transition(DrState.SYNC_RECOVER, List.of())));
     }
 
     /** Returns the status to send to stores, after any state change in progress has completed. */
@@ -164,7 +164,7 @@ public final class ReplicationMode {
         if (recovery.statusId() != 0) {
             boolean both = status.getState() == RegionReplicationState.INTEGRITY_OVER_LABEL;
             var unused =
-                    cluster.ask(
+                    cluster.query(
                             state -> {
                                 recovery.reported(regionId, status.getStateId(), both);
                                 return null;
@@ -179,7 +179,7 @@ public final class ReplicationMode {
         }
         ticks.increment();
         var unused =
-                cluster.ask(this::next)
+                cluster.query(this::next)
                         .thenAccept(move -> move.ifPresent(this::enter))
                         .exceptionally(
                                 failure -> {
@@ -195,31 +195,31 @@ public final class ReplicationMode {
         return ticks.sum();
     }
 
-    private Optional<DrAutoSync.Move> next(Scheduling state) {
+    private Optional<DrAutoSync.Transition> next(Scheduling state) {
         long now = wallMillis.getAsLong();
         Optional<DrStatus> status = DrRecord.of(cluster.records());
         if (status.isEmpty()) {
             // If the stored status is unreadable, regions must first confirm that they are in sync.
             boolean first = cluster.records().get(KeyPath.DR_STATE) == null;
             DrState start = first ? DrState.SYNC : DrState.SYNC_RECOVER;
-            return Optional.of(new DrAutoSync.Move(start, List.of()));
+            return Optional.of(new DrAutoSync.Transition(start, List.of()));
         }
         if (term != state) {
             term = state;
             termSinceMillis = now;
             stores.clear();
         }
-        follow(status.get());
+        trackRecovery(status.get());
         if (now - termSinceMillis < IDLE_MILLIS) {
             return Optional.empty();
         }
         ReplicationSettings settings = ReplicationSettings.of(cluster.records());
-        if (!DrOutlook.known(
+        if (!DrAvailability.known(
                 state.cluster().stores().all(), settings.places(), state.cluster().now())) {
             return Optional.empty();
         }
-        DrOutlook outlook =
-                DrOutlook.of(
+        DrAvailability outlook =
+                DrAvailability.of(
                         state.cluster().stores().all(),
                         state.cluster().rules().all(),
                         settings.places(),
@@ -228,26 +228,26 @@ public final class ReplicationMode {
                 status.get(),
                 outlook,
                 settings.places(),
-                store -> knows(store, status.get()),
-                () -> recovery.look(state.cluster().regions()),
+                store -> hasAcknowledged(store, status.get()),
+                () -> recovery.updateProgress(state.cluster().regions()),
                 now);
     }
 
-    private void follow(DrStatus status) {
+    private void trackRecovery(DrStatus status) {
         long recovering = status.state() == DrState.SYNC_RECOVER ? status.id() : 0;
         if (recovery.statusId() != recovering) {
             recovery = new DrRecovery(recovering);
         }
     }
 
-    private boolean knows(long store, DrStatus status) {
+    private boolean hasAcknowledged(long store, DrStatus status) {
         StoreDRAutoSyncStatus reported = stores.get(store);
         return reported != null
                 && reported.getState() == wire(status.state())
                 && reported.getStateId() == status.id();
     }
 
-    private void enter(DrAutoSync.Move move) {
+    private void enter(DrAutoSync.Transition move) {
         entering =
                 ids.allocateIds(1)
                         .thenCompose(id -> cluster.change(state -> entered(move, id)))
@@ -265,10 +265,10 @@ public final class ReplicationMode {
                                 });
     }
 
-    private Change<Void> entered(DrAutoSync.Move move, long id) {
+    private Change<Void> entered(DrAutoSync.Transition move, long id) {
         DrStatus status =
                 new DrStatus(move.to(), id, wallMillis.getAsLong(), move.availableStores());
-        follow(status);
-        return new Change.Writes().put(KeyPath.DR_STATE, DrRecord.encode(status)).answer(null);
+        trackRecovery(status);
+        return new Change.Writes().put(KeyPath.DR_STATE, DrRecord.encode(status)).returning(null);
     }
 }

@@ -4,7 +4,7 @@ import java.util.Locale;
 import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.ReplicationRows;
 import org.pdtoolkit.placement.Records;
-import org.pdtoolkit.schedule.replication.DrPlaces;
+import org.pdtoolkit.schedule.replication.DrZones;
 
 /**
  * The {@code replication-mode} section of the cluster configuration.
@@ -13,7 +13,7 @@ import org.pdtoolkit.schedule.replication.DrPlaces;
  * @param name the configured mode name
  * @param pauseSplits whether region splits are paused while the datacentres are not in sync
  */
-record ReplicationSettings(boolean drAutoSync, String name, DrPlaces places, boolean pauseSplits) {
+record ReplicationSettings(boolean drAutoSync, String name, DrZones places, boolean pauseSplits) {
 
     private static final String DR = "dr-auto-sync";
 
@@ -23,7 +23,7 @@ record ReplicationSettings(boolean drAutoSync, String name, DrPlaces places, boo
         return new ReplicationSettings(
                 name.toLowerCase(Locale.ROOT).replace('_', '-').equals(DR),
                 name,
-                new DrPlaces(
+                new DrZones(
                         config.get(ReplicationRows.DR_LABEL_KEY),
                         config.get(ReplicationRows.PRIMARY_SITE),
                         config.get(ReplicationRows.DR_SITE),

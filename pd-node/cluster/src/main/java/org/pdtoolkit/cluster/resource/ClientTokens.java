@@ -46,10 +46,10 @@ final class ClientTokens {
             tokens -= wanted;
             return new Grant(wanted, burst, 0);
         }
-        return advance(wanted, periodMillis);
+        return borrow(wanted, periodMillis);
     }
 
-    private Grant advance(double wanted, long periodMillis) {
+    private Grant borrow(double wanted, long periodMillis) {
         double period = periodMillis / MILLIS_PER_SECOND;
         boolean hadSome = tokens > 0;
         double given = Math.max(0, tokens);

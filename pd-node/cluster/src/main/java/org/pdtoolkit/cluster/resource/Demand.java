@@ -16,7 +16,7 @@ final class Demand {
     private double rate;
     private boolean known;
 
-    void asked(double tokens, long nowMillis) {
+    void recordRequest(double tokens, long nowMillis) {
         long before = lastMillis;
         lastMillis = nowMillis;
         if (before == Long.MIN_VALUE || nowMillis <= before) {

@@ -3,8 +3,8 @@ package org.pdtoolkit.cluster.resource;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.DataErrors;
-import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.resource_manager.Consumption;
 import org.pdtoolkit.wire.resource_manager.GroupMode;
 import org.pdtoolkit.wire.resource_manager.GroupRequestUnitSettings;
@@ -33,7 +33,7 @@ final class Group {
     private ResourceGroup settings;
 
     /** Whether tokens or statistics have changed since they were saved. */
-    private boolean used;
+    private boolean dirty;
 
     private Group(ResourceGroup settings, double tokens, Consumption consumption) {
         this.settings = settings;
@@ -62,7 +62,7 @@ final class Group {
     /**
      * Creates a group from a client's request.
      *
-     * @throws Refusal if the settings are invalid
+     * @throws ApiException if the settings are invalid
      */
     static Group of(GroupId id, ResourceGroup message) {
         checkContent(message);
@@ -78,14 +78,14 @@ final class Group {
         try {
             return checked(
                     id, TokenAmounts.sanitized(ResourceGroup.parseFrom(record.asByteBuffer())));
-        } catch (InvalidProtocolBufferException | Refusal e) {
+        } catch (InvalidProtocolBufferException | ApiException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
     }
 
     private static void checkContent(ResourceGroup message) {
         if (message.getSerializedSize() > BYTES_MAX) {
-            throw new Refusal(
+            throw new ApiException(
                     DataErrors.RESOURCE_GROUP_TOO_LARGE, message.getSerializedSize(), BYTES_MAX);
         }
         TokenAmounts.check(message);
@@ -97,13 +97,13 @@ final class Group {
         if (name.isEmpty()
                 || name.length() > NAME_MAX
                 || !Bytes.utf8(name).toUtf8().equals(id.name())) {
-            throw new Refusal(DataErrors.RESOURCE_GROUP_INVALID, "the group name");
+            throw new ApiException(DataErrors.RESOURCE_GROUP_INVALID, "the group name");
         }
         if (Integer.compareUnsigned(message.getPriority(), PRIORITY_MAX) > 0) {
-            throw new Refusal(DataErrors.RESOURCE_GROUP_INVALID, "the group priority");
+            throw new ApiException(DataErrors.RESOURCE_GROUP_INVALID, "the group priority");
         }
         if (message.getMode() != GroupMode.RUMode) {
-            throw new Refusal(DataErrors.RESOURCE_GROUP_INVALID, "the group mode");
+            throw new ApiException(DataErrors.RESOURCE_GROUP_INVALID, "the group mode");
         }
         return new Group(
                 withoutState(id, message),
@@ -143,7 +143,7 @@ final class Group {
 
     private ResourceGroup message(ResourceGroup shown, boolean statistics) {
         ResourceGroup.Builder message = shown.toBuilder();
-        if (limited(shown)) {
+        if (hasRuSettings(shown)) {
             TokenBucket.Builder bucket = message.getRUSettingsBuilder().getRUBuilder();
             bucket.setTokens(tokens.tokens());
             if (bucket.getSettings().getFillRate() == 0) {
@@ -158,7 +158,7 @@ final class Group {
     }
 
     /** Returns whether the group has RU settings. A group without them is granted no tokens. */
-    private static boolean limited(ResourceGroup group) {
+    private static boolean hasRuSettings(ResourceGroup group) {
         return group.getRUSettings().hasRU();
     }
 
@@ -170,18 +170,18 @@ final class Group {
     /**
      * Returns the settings that would result from {@code change}, without applying them.
      *
-     * @throws Refusal if the change is invalid
+     * @throws ApiException if the change is invalid
      */
     synchronized ResourceGroup changed(GroupId id, ResourceGroup change) {
         checkContent(change);
         if (change.getMode() != settings.getMode()) {
-            throw new Refusal(DataErrors.RESOURCE_GROUP_MODE_FIXED);
+            throw new ApiException(DataErrors.RESOURCE_GROUP_MODE_FIXED);
         }
         if (Integer.compareUnsigned(change.getPriority(), PRIORITY_MAX) > 0) {
-            throw new Refusal(DataErrors.RESOURCE_GROUP_PRIORITY);
+            throw new ApiException(DataErrors.RESOURCE_GROUP_PRIORITY);
         }
         if (!change.hasRUSettings()) {
-            throw new Refusal(DataErrors.RESOURCE_GROUP_WITHOUT_RU);
+            throw new ApiException(DataErrors.RESOURCE_GROUP_WITHOUT_RU);
         }
         ResourceGroup.Builder next = withoutState(id, change).toBuilder();
         if (!change.getRUSettings().getRU().hasSettings()) {
@@ -217,10 +217,10 @@ final class Group {
             ServiceLimit service,
             ClientBudget budget,
             long nowMillis) {
-        if (!limited(settings)) {
+        if (!hasRuSettings(settings)) {
             return null;
         }
-        used = true;
+        dirty = true;
         double rate = service.rate();
         if (rate == 0) {
             tokens.share(null);
@@ -247,9 +247,9 @@ final class Group {
     }
 
     /** Returns the group's limit and demand, or null if the group has no RU settings. */
-    synchronized ServiceShares.Wish wish() {
-        return limited(settings)
-                ? new ServiceShares.Wish(settings.getPriority(), tokens.limit(), tokens.demand())
+    synchronized ServiceShares.Usage usage() {
+        return hasRuSettings(settings)
+                ? new ServiceShares.Usage(settings.getPriority(), tokens.limit(), tokens.demand())
                 : null;
     }
 
@@ -257,10 +257,10 @@ final class Group {
         tokens.share(share);
     }
 
-    synchronized void consumed(Consumption more) {
+    synchronized void addConsumption(Consumption more) {
         for (FieldDescriptor field : more.getAllFields().keySet()) {
             consumption.setField(field, sum(consumption.getField(field), more.getField(field)));
-            used = true;
+            dirty = true;
         }
     }
 
@@ -283,9 +283,9 @@ final class Group {
     }
 
     /** Returns whether the group has unsaved state, and clears that flag. */
-    synchronized boolean takeUsed() {
-        boolean result = used;
-        used = false;
+    synchronized boolean takeDirty() {
+        boolean result = dirty;
+        dirty = false;
         return result;
     }
 }

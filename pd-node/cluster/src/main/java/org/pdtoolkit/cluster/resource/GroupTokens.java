@@ -14,9 +14,9 @@ import java.util.TreeMap;
  * pkg/mcs/resourcemanager/server/token_buckets.go}.
  */
 final class GroupTokens {
-    private static final double FIRST_TOKENS = 100_000;
+    private static final double INITIAL_TOKENS = 100_000;
     private static final double FILL_RATE_DEFAULT = 10_000;
-    private static final long CLIENT_FORGOTTEN_MILLIS = 10 * 60 * 1_000;
+    private static final long CLIENT_EXPIRY_MILLIS = 10 * 60 * 1_000;
     private static final double MILLIS_PER_SECOND = 1_000;
 
     private static final ServiceShares.Share NO_SHARE =
@@ -125,7 +125,7 @@ final class GroupTokens {
             tokens = 0;
             clients.values().forEach(other -> other.tokens = 0);
         }
-        ClientTokens asking = asking(client, wanted, nowMillis);
+        ClientTokens asking = registerRequest(client, wanted, nowMillis);
         share(fresh);
         if (asking == null) {
             return new Grant(0, current().burst(), 0);
@@ -166,7 +166,7 @@ final class GroupTokens {
             limit = new TokenLimit(FILL_RATE_DEFAULT, limit.burst());
         }
         if (limit.burst() > 0) {
-            tokens = Math.max(tokens, FIRST_TOKENS);
+            tokens = Math.max(tokens, INITIAL_TOKENS);
         }
         filledMillis = nowMillis;
         started = true;
@@ -178,7 +178,7 @@ final class GroupTokens {
 
     /** Removes clients that have sent no request for ten minutes. */
     void expireClients(long nowMillis) {
-        long longAgo = nowMillis - CLIENT_FORGOTTEN_MILLIS;
+        long longAgo = nowMillis - CLIENT_EXPIRY_MILLIS;
         if (demands.values().removeIf(demand -> demand.lastRequestMillis() <= longAgo)) {
             clients.keySet().retainAll(demands.keySet());
         }
@@ -198,9 +198,9 @@ final class GroupTokens {
     }
 
     /** Returns the requesting client, or null if it needs no tokens. */
-    private ClientTokens asking(long id, double wanted, long nowMillis) {
+    private ClientTokens registerRequest(long id, double wanted, long nowMillis) {
         expireClients(nowMillis);
-        demands.computeIfAbsent(id, unknown -> new Demand()).asked(wanted, nowMillis);
+        demands.computeIfAbsent(id, unknown -> new Demand()).recordRequest(wanted, nowMillis);
         if (wanted == 0) {
             clients.remove(id);
             return null;
@@ -213,12 +213,12 @@ final class GroupTokens {
             return;
         }
         TokenLimit now = current();
-        if (!now.counted()) {
+        if (!now.tracksBalance()) {
             double part = now.fillRate() / clients.size();
             clients.values().forEach(client -> client.limit(part, now.burst()));
             return;
         }
-        TokenLimit plain = now.plain();
+        TokenLimit plain = now.resolved();
         if (plain.fillRate() == 0) {
             tokens = 0;
             surplus = 0;

@@ -21,12 +21,12 @@ import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.kv.StoreSnapshot;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
-import org.pdtoolkit.placement.election.Duty;
+import org.pdtoolkit.placement.election.LeaderService;
+import org.pdtoolkit.placement.election.LeaderTerm;
 import org.pdtoolkit.placement.election.LeaderWriter;
-import org.pdtoolkit.placement.election.Term;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.DataErrors;
 import org.pdtoolkit.wire.JsonTree;
-import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.resource_manager.ResourceGroup;
 
 /**
@@ -34,9 +34,10 @@ import org.pdtoolkit.wire.resource_manager.ResourceGroup;
  * for that term. Changes are persisted before they take effect; token balances and statistics are
  * persisted periodically.
  *
- * <p>Thread: any; never blocks. Futures fail with {@link Refusal} or {@link PlacementException}.
+ * <p>Thread: any; never blocks. Futures fail with {@link ApiException} or {@link
+ * PlacementException}.
  */
-public final class ResourceGroups implements Duty {
+public final class ResourceGroups implements LeaderService {
     private static final Logger LOG = LogManager.getLogger(ResourceGroups.class);
     private static final int WRITES_MAX = 100;
     private static final int WAITING_MAX = 4_096;
@@ -56,7 +57,7 @@ public final class ResourceGroups implements Duty {
     private final SerialQueue changes = new SerialQueue(WAITING_MAX);
 
     /** Null while this member is not leader. */
-    private volatile Held held;
+    private volatile TermState held;
 
     /**
      * The cached state of one leader term.
@@ -64,11 +65,11 @@ public final class ResourceGroups implements Duty {
      * @param writer writes only while the term lasts
      * @param limits the service limits by keyspace id; a keyspace without an entry is unlimited
      */
-    private record Held(
+    private record TermState(
             LeaderWriter writer,
             ConcurrentSkipListMap<GroupId, Group> groups,
             Map<Long, ServiceLimit> limits) {
-        Held(LeaderWriter writer) {
+        TermState(LeaderWriter writer) {
             this(writer, new ConcurrentSkipListMap<>(), new ConcurrentHashMap<>());
         }
     }
@@ -93,7 +94,7 @@ public final class ResourceGroups implements Duty {
     }
 
     @Override
-    public void enter(Term term, Consumer<String> done) {
+    public void startTerm(LeaderTerm term, Consumer<String> done) {
         begin(new LeaderWriter(kv, term), done);
     }
 
@@ -103,7 +104,7 @@ public final class ResourceGroups implements Duty {
      * @param done receives null on success, or the error message
      */
     public void begin(LeaderWriter writer, Consumer<String> done) {
-        Held begun = new Held(writer);
+        TermState begun = new TermState(writer);
         held = begun;
         clientBudget.recount(0);
         CompletableFuture.completedFuture(begun)
@@ -120,7 +121,7 @@ public final class ResourceGroups implements Duty {
      * Loads all groups. Local reads suffice, because this member has applied the writes of earlier
      * leaders and no other member writes.
      */
-    private CompletableFuture<Void> load(Held begun) {
+    private CompletableFuture<Void> load(TermState begun) {
         GroupLoader loader = new GroupLoader(new StoreSnapshot(kv::range, 0), unreadable);
         loader.loadGroups(begun.groups());
         loader.loadLimits(begun.limits(), nowMillis());
@@ -134,7 +135,7 @@ public final class ResourceGroups implements Duty {
     }
 
     @Override
-    public void leave() {
+    public void endTerm() {
         held = null;
     }
 
@@ -145,14 +146,14 @@ public final class ResourceGroups implements Duty {
     }
 
     /** Persists the writes, subject to the quota. Must run as a task of {@link #changes}. */
-    private CompletableFuture<Void> write(Held mine, List<Op> writes) {
+    private CompletableFuture<Void> write(TermState mine, List<Op> writes) {
         return mine.writer()
                 .write(Op.Txn.when(List.of(), writes))
                 .thenRun(() -> writes.forEach(unreadable::written));
     }
 
-    private Held held() {
-        Held now = held;
+    private TermState held() {
+        TermState now = held;
         if (now == null) {
             throw new PlacementException(PlacementError.NOT_LEADER, "not leader");
         }
@@ -161,7 +162,7 @@ public final class ResourceGroups implements Duty {
 
     /** Returns the groups of a keyspace, sorted by name. */
     public List<ResourceGroup> list(long keyspace, boolean statistics) {
-        Held now = held();
+        TermState now = held();
         Group fallback = defaultGroup(now, keyspace);
         Map<GroupId, Group> groups = new TreeMap<>(ofKeyspace(now, keyspace));
         groups.putIfAbsent(new GroupId(keyspace, GroupId.DEFAULT), fallback);
@@ -171,7 +172,7 @@ public final class ResourceGroups implements Duty {
     /**
      * Returns a group.
      *
-     * @throws Refusal if the group does not exist
+     * @throws ApiException if the group does not exist
      */
     public ResourceGroup get(GroupId id, boolean statistics) {
         return existing(held(), id).message(statistics);
@@ -179,27 +180,28 @@ public final class ResourceGroups implements Duty {
 
     /** Returns a group, or null if it does not exist. The default group is created on first use. */
     Group find(GroupId id) {
-        Held now = held();
+        TermState now = held();
         return id.isDefault() ? defaultGroup(now, id.keyspace()) : now.groups().get(id);
     }
 
-    private Group existing(Held now, GroupId id) {
+    private Group existing(TermState now, GroupId id) {
         Group group = find(id);
         if (group != null) {
             return group;
         }
         if (unreadable.contains(id.settingsKey())) {
-            throw new Refusal(DataErrors.RESOURCE_GROUP_UNREADABLE, id.name());
+            throw new ApiException(DataErrors.RESOURCE_GROUP_UNREADABLE, id.name());
         }
         requireKeyspace(now, id);
-        throw new Refusal(DataErrors.RESOURCE_GROUP_NOT_FOUND, id.name());
+        throw new ApiException(DataErrors.RESOURCE_GROUP_NOT_FOUND, id.name());
     }
 
     /** Checks that the keyspace has at least one group. */
-    private static void requireKeyspace(Held now, GroupId id) {
+    private static void requireKeyspace(TermState now, GroupId id) {
         GroupId first = now.groups().ceilingKey(new GroupId(id.keyspace(), ""));
         if (first == null || first.keyspace() != id.keyspace()) {
-            throw new Refusal(DataErrors.RESOURCE_KEYSPACE_NOT_FOUND, Long.toString(id.keyspace()));
+            throw new ApiException(
+                    DataErrors.RESOURCE_KEYSPACE_NOT_FOUND, Long.toString(id.keyspace()));
         }
     }
 
@@ -208,7 +210,7 @@ public final class ResourceGroups implements Duty {
      * persisted, it is dropped from the cache, so that reads cannot fill the heap once the quota is
      * reached.
      */
-    private Group defaultGroup(Held now, long keyspace) {
+    private Group defaultGroup(TermState now, long keyspace) {
         GroupId id = new GroupId(keyspace, GroupId.DEFAULT);
         Group known = now.groups().get(id);
         if (known != null) {
@@ -241,7 +243,7 @@ public final class ResourceGroups implements Duty {
 
     /** Adds a group, replacing any group with the same id. */
     public CompletableFuture<Void> add(GroupId id, ResourceGroup message) {
-        Held now = held();
+        TermState now = held();
         Group group = Group.of(id, message);
         defaultGroup(now, id.keyspace());
         return changes.submit(
@@ -250,9 +252,9 @@ public final class ResourceGroups implements Duty {
 
     /** Changes the settings of a group. The mode cannot be changed. */
     public CompletableFuture<Void> modify(GroupId id, ResourceGroup change) {
-        Held now = held();
+        TermState now = held();
         if (id.name().isEmpty()) {
-            throw new Refusal(DataErrors.RESOURCE_GROUP_INVALID, "the group name");
+            throw new ApiException(DataErrors.RESOURCE_GROUP_INVALID, "the group name");
         }
         // Validate before queueing, and again in the task because the group may have changed.
         existing(now, id).changed(id, change);
@@ -268,11 +270,11 @@ public final class ResourceGroups implements Duty {
 
     /** Deletes a group, even if its stored settings cannot be parsed. */
     public CompletableFuture<Void> delete(GroupId id) {
-        Held now = held();
+        TermState now = held();
         if (!unreadable.contains(id.settingsKey())) {
             requireKeyspace(now, id);
             if (id.isDefault()) {
-                throw new Refusal(DataErrors.RESOURCE_GROUP_RESERVED);
+                throw new ApiException(DataErrors.RESOURCE_GROUP_RESERVED);
             }
             existing(now, id);
         }
@@ -285,7 +287,7 @@ public final class ResourceGroups implements Duty {
         return held().limits().getOrDefault(keyspace, NO_LIMIT);
     }
 
-    private ServiceLimit ownLimit(Held now, long keyspace) {
+    private ServiceLimit ownLimit(TermState now, long keyspace) {
         return now.limits().computeIfAbsent(keyspace, id -> new ServiceLimit(0, nowMillis()));
     }
 
@@ -306,8 +308,8 @@ public final class ResourceGroups implements Duty {
      *
      * @param rate tokens per second, or 0 for no limit
      */
-    public CompletableFuture<Void> limitService(long keyspace, double rate) {
-        Held now = held();
+    public CompletableFuture<Void> setServiceLimit(long keyspace, double rate) {
+        TermState now = held();
         TokenAmounts.check("service_limit", rate, 0);
         defaultGroup(now, keyspace);
         List<Op> put = List.of(Op.Put.of(GroupId.serviceLimitKey(keyspace), JsonTree.encode(rate)));
@@ -321,7 +323,7 @@ public final class ResourceGroups implements Duty {
      * Redistributes each service limit among the keyspace's groups by demand. Called every second.
      */
     public void shareLimits() {
-        Held now = held;
+        TermState now = held;
         if (now == null) {
             return;
         }
@@ -334,15 +336,15 @@ public final class ResourceGroups implements Duty {
                         });
     }
 
-    private static Map<GroupId, Group> ofKeyspace(Held now, long keyspace) {
+    private static Map<GroupId, Group> ofKeyspace(TermState now, long keyspace) {
         return now.groups().subMap(new GroupId(keyspace, ""), new GroupId(keyspace + 1, ""));
     }
 
     private static void share(Map<GroupId, Group> groups, double rate) {
-        Map<GroupId, ServiceShares.Wish> wishes = new TreeMap<>();
+        Map<GroupId, ServiceShares.Usage> wishes = new TreeMap<>();
         groups.forEach(
                 (id, group) -> {
-                    ServiceShares.Wish wish = group.wish();
+                    ServiceShares.Usage wish = group.usage();
                     if (wish != null) {
                         wishes.put(id, wish);
                     }
@@ -358,7 +360,7 @@ public final class ResourceGroups implements Duty {
      * Persists the state of groups that were used, and removes idle clients. Called every minute.
      */
     public void save() {
-        Held now = held;
+        TermState now = held;
         if (now == null) {
             return;
         }
@@ -366,7 +368,7 @@ public final class ResourceGroups implements Duty {
         List<GroupId> used = new ArrayList<>();
         for (Map.Entry<GroupId, Group> group : now.groups().entrySet()) {
             clients += group.getValue().expireClients(nowMillis());
-            if (group.getValue().takeUsed()) {
+            if (group.getValue().takeDirty()) {
                 used.add(group.getKey());
             }
         }
@@ -384,7 +386,7 @@ public final class ResourceGroups implements Duty {
         }
     }
 
-    private static List<Op> states(Held now, List<GroupId> ids) {
+    private static List<Op> states(TermState now, List<GroupId> ids) {
         List<Op> puts = new ArrayList<>();
         for (GroupId id : ids) {
             Group group = now.groups().get(id);

@@ -23,7 +23,7 @@ final class ServiceShares {
      *
      * @param demand the tokens per second that the group's clients request; 0 if the group is idle
      */
-    record Wish(int priority, TokenLimit limit, double demand) {
+    record Usage(int priority, TokenLimit limit, double demand) {
         /** Returns the demand up to the fill rate. */
         double basic() {
             return Math.min(demand, limit.fillRate());
@@ -53,9 +53,9 @@ final class ServiceShares {
     /**
      * Returns the new shares. Groups that are omitted, which are idle, keep their current share.
      */
-    static Map<GroupId, Share> of(double limit, Map<GroupId, Wish> wishes) {
+    static Map<GroupId, Share> of(double limit, Map<GroupId, Usage> wishes) {
         ServiceShares divided = new ServiceShares(limit);
-        Map<Integer, Map<GroupId, Wish>> byPriority = new TreeMap<>(Comparator.reverseOrder());
+        Map<Integer, Map<GroupId, Usage>> byPriority = new TreeMap<>(Comparator.reverseOrder());
         wishes.forEach(
                 (id, wish) ->
                         byPriority
@@ -65,9 +65,9 @@ final class ServiceShares {
         return divided.shares;
     }
 
-    private void divide(Map<GroupId, Wish> equals) {
-        double basic = equals.values().stream().mapToDouble(Wish::basic).sum();
-        double extra = equals.values().stream().mapToDouble(Wish::extra).sum();
+    private void divide(Map<GroupId, Usage> equals) {
+        double basic = equals.values().stream().mapToDouble(Usage::basic).sum();
+        double extra = equals.values().stream().mapToDouble(Usage::extra).sum();
         if (left <= 0) {
             equals.forEach(
                     (id, wish) -> {
@@ -96,14 +96,14 @@ final class ServiceShares {
      * Divides the remaining rate in proportion to the fill rates. Groups with the lowest
      * utilization go first, so that their unused share passes to the others.
      */
-    private void divideRates(Map<GroupId, Wish> equals) {
-        List<Map.Entry<GroupId, Wish>> modestFirst = new ArrayList<>(equals.entrySet());
+    private void divideRates(Map<GroupId, Usage> equals) {
+        List<Map.Entry<GroupId, Usage>> modestFirst = new ArrayList<>(equals.entrySet());
         modestFirst.sort(
                 Comparator.comparingDouble(
                         each -> each.getValue().basic() / each.getValue().limit().fillRate()));
         double rates = equals.values().stream().mapToDouble(wish -> wish.limit().fillRate()).sum();
-        for (Map.Entry<GroupId, Wish> each : modestFirst) {
-            Wish wish = each.getValue();
+        for (Map.Entry<GroupId, Usage> each : modestFirst) {
+            Usage wish = each.getValue();
             // The comparison avoids a division by zero if all remaining groups have a rate of 0.
             double own = wish.limit().fillRate();
             double part = own < rates ? left * own / rates : left;
@@ -114,10 +114,10 @@ final class ServiceShares {
         }
     }
 
-    private void divideExtra(Map<GroupId, Wish> equals, double extra) {
+    private void divideExtra(Map<GroupId, Usage> equals, double extra) {
         double whole = left;
-        for (Map.Entry<GroupId, Wish> each : equals.entrySet()) {
-            Wish wish = each.getValue();
+        for (Map.Entry<GroupId, Usage> each : equals.entrySet()) {
+            Usage wish = each.getValue();
             double own = wish.limit().fillRate();
             double burst = own + whole * wish.extra() / extra;
             if (wish.limit().burst() > 0) {

@@ -3,8 +3,8 @@ package org.pdtoolkit.cluster.resource;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import java.util.Map;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.DataErrors;
-import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.resource_manager.TokenBucket;
 
 /**
@@ -33,18 +33,18 @@ final class TokenAmounts {
     /**
      * Checks that a value is between {@code min} and {@link #MAX}.
      *
-     * @throws Refusal if the value is out of range
+     * @throws ApiException if the value is out of range
      */
     static void check(String name, double value, double min) {
         if (!(value >= min && value <= MAX)) {
-            throw new Refusal(DataErrors.TOKEN_AMOUNT_INVALID, name, value, min, MAX);
+            throw new ApiException(DataErrors.TOKEN_AMOUNT_INVALID, name, value, min, MAX);
         }
     }
 
     /**
      * Checks every floating-point field of a resource group.
      *
-     * @throws Refusal if a value is out of range
+     * @throws ApiException if a value is out of range
      */
     static void check(Message message) {
         for (Map.Entry<FieldDescriptor, Object> field : message.getAllFields().entrySet()) {

@@ -22,7 +22,7 @@ record TokenLimit(double fillRate, long burst) {
     private static final double RATE_MAX = Integer.MAX_VALUE;
 
     /** Returns this limit with {@link #MODERATED} resolved to a concrete fill rate and burst. */
-    TokenLimit plain() {
+    TokenLimit resolved() {
         if (burst != MODERATED) {
             return this;
         }
@@ -31,7 +31,7 @@ record TokenLimit(double fillRate, long burst) {
     }
 
     /** Returns whether the group keeps a token balance under this limit. */
-    boolean counted() {
+    boolean tracksBalance() {
         return burst != UNLIMITED && burst != NONE;
     }
 }

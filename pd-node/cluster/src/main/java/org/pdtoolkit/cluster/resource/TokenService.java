@@ -2,8 +2,8 @@ package org.pdtoolkit.cluster.resource;
 
 import java.util.HashMap;
 import java.util.Map;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.DataErrors;
-import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.resource_manager.GrantedRUTokenBucket;
 import org.pdtoolkit.wire.resource_manager.RequestUnitItem;
 import org.pdtoolkit.wire.resource_manager.RequestUnitType;
@@ -43,10 +43,10 @@ public final class TokenService {
      * NaN, infinite or negative counts as 0, because an error would end the stream for all of the
      * client's groups.
      *
-     * @throws Refusal if an item is marked both background and TiFlash, or a group has too many
-     *     requests
+     * @throws ApiException if an item is marked both background and TiFlash, or a group has too
+     *     many requests
      */
-    public TokenBucketsResponse answer(TokenBucketsRequest request) {
+    public TokenBucketsResponse acquire(TokenBucketsRequest request) {
         checkRepetitions(request);
         TokenBucketsResponse.Builder response = TokenBucketsResponse.newBuilder();
         for (TokenBucketRequest item : request.getRequestsList()) {
@@ -56,9 +56,9 @@ public final class TokenService {
                 continue;
             }
             if (item.getIsBackground() && item.getIsTiflash()) {
-                throw new Refusal(DataErrors.BACKGROUND_TIFLASH);
+                throw new ApiException(DataErrors.BACKGROUND_TIFLASH);
             }
-            group.consumed(item.getConsumptionSinceLastRequest());
+            group.addConsumption(item.getConsumptionSinceLastRequest());
             if (!item.getIsBackground()) {
                 response.addResponses(granted(id, group, item, request));
             }
@@ -77,7 +77,7 @@ public final class TokenService {
         for (TokenBucketRequest item : request.getRequestsList()) {
             int count = counts.merge(id(item), item.getRuItems().getRequestRUCount(), Integer::sum);
             if (count > GROUP_REQUESTS_MAX) {
-                throw new Refusal(
+                throw new ApiException(
                         DataErrors.TOKEN_AMOUNT_INVALID,
                         "number of requests for one group",
                         count,

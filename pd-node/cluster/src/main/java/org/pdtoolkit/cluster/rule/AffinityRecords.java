@@ -51,7 +51,7 @@ public final class AffinityRecords implements RecordReader {
             }
             into.cluster()
                     .affinity()
-                    .follow(path.substring(KeyPath.AFFINITY_GROUPS.length()), group);
+                    .applyStored(path.substring(KeyPath.AFFINITY_GROUPS.length()), group);
         }
     }
 

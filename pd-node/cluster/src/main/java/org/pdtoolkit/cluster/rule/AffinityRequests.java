@@ -25,12 +25,12 @@ import org.pdtoolkit.schedule.rule.LabelRule;
 import org.pdtoolkit.schedule.rule.RegionLabels;
 import org.pdtoolkit.schedule.rule.RuleLimits;
 import org.pdtoolkit.schedule.rule.RuleRefused;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.GroupErrors;
-import org.pdtoolkit.wire.Refusal;
 
 /**
- * Reads and changes affinity groups. Each change is atomic, and fails with a {@link Refusal} if the
- * request is invalid.
+ * Reads and changes affinity groups. Each change is atomic, and fails with a {@link ApiException}
+ * if the request is invalid.
  *
  * <p>Source: PD's {@code pkg/schedule/affinity/txn.go}.
  *
@@ -51,12 +51,12 @@ public final class AffinityRequests {
     }
 
     public CompletableFuture<List<AffinityGroups.View>> all() {
-        return cluster.ask(state -> state.cluster().affinity().all());
+        return cluster.query(state -> state.cluster().affinity().all());
     }
 
     /** Returns the groups with the given ids. Unknown ids are skipped. */
     public CompletableFuture<List<AffinityGroups.View>> find(Collection<String> ids) {
-        return cluster.ask(
+        return cluster.query(
                 state ->
                         ids.stream()
                                 .map(state.cluster().affinity()::get)
@@ -95,33 +95,33 @@ public final class AffinityRequests {
     }
 
     /**
-     * @throws Refusal if the string is not a valid group id
+     * @throws ApiException if the string is not a valid group id
      */
     public static void checkId(String id) {
         if (!ID.matcher(id).matches()) {
-            throw new Refusal(GroupErrors.AFFINITY_ID, id);
+            throw new ApiException(GroupErrors.AFFINITY_ID, id);
         }
     }
 
-    private static Refusal content(String text) {
-        return new Refusal(GroupErrors.AFFINITY_CONTENT, text);
+    private static ApiException invalidContent(String text) {
+        return new ApiException(GroupErrors.AFFINITY_CONTENT, text);
     }
 
     private static void requireKnown(Cluster cluster, String id) {
         if (cluster.affinity().get(id) == null) {
-            throw new Refusal(GroupErrors.AFFINITY_UNKNOWN, id);
+            throw new ApiException(GroupErrors.AFFINITY_UNKNOWN, id);
         }
     }
 
     private static void checkSpans(Collection<KeySpan> spans) {
         for (KeySpan span : spans) {
             if (span.start().isEmpty() != span.end().isEmpty()) {
-                throw content(
+                throw invalidContent(
                         "key range must have both start_key and end_key, or both empty for entire"
                                 + " key space");
             }
             if (!span.start().isEmpty() && span.start().compareTo(span.end()) >= 0) {
-                throw content("start_key must be less than end_key");
+                throw invalidContent("start_key must be less than end_key");
             }
         }
     }
@@ -132,7 +132,7 @@ public final class AffinityRequests {
     }
 
     /** Checks that the new key ranges of some groups overlap no range of any group. */
-    private static void requireApart(Cluster cluster, Map<String, List<KeySpan>> changed) {
+    private static void requireNoOverlap(Cluster cluster, Map<String, List<KeySpan>> changed) {
         record Owned(String group, KeySpan span) {}
         List<Owned> all = new ArrayList<>();
         changed.forEach((id, spans) -> spans.forEach(span -> all.add(new Owned(id, span))));
@@ -148,7 +148,7 @@ public final class AffinityRequests {
             Owned one = all.get(i - 1);
             Owned next = all.get(i);
             if (one.span().overlaps(next.span())) {
-                throw content(
+                throw invalidContent(
                         one.group().equals(next.group())
                                 ? "key ranges overlap within group " + one.group()
                                 : "key range overlaps between groups: %s and %s"
@@ -176,9 +176,9 @@ public final class AffinityRequests {
                     }
                 });
         try {
-            return LabelRecords.write(cluster, deleted, set, writes).answer(null);
+            return LabelRecords.write(cluster, deleted, set, writes).returning(null);
         } catch (RuleRefused e) {
-            throw content(e.getMessage());
+            throw invalidContent(e.getMessage());
         }
     }
 
@@ -192,12 +192,12 @@ public final class AffinityRequests {
                     checkId(id);
                     if (cluster.affinity().get(id) != null) {
                         if (!skipExisting) {
-                            throw new Refusal(GroupErrors.AFFINITY_EXISTS, id);
+                            throw new ApiException(GroupErrors.AFFINITY_EXISTS, id);
                         }
                         return;
                     }
                     if (spans.isEmpty()) {
-                        throw content("no key ranges provided for group " + id);
+                        throw invalidContent("no key ranges provided for group " + id);
                     }
                     checkSpans(spans);
                     created.put(id, spans);
@@ -205,10 +205,10 @@ public final class AffinityRequests {
                     AffinityRecords.write(
                             List.of(new AffinityGroup(id, seconds, 0, List.of())), writes);
                 });
-        requireApart(cluster, created);
+        requireNoOverlap(cluster, created);
         int before = cluster.affinity().size();
         if (!created.isEmpty() && before + created.size() > RuleLimits.RULES_MAX) {
-            throw content(
+            throw invalidContent(
                     "the number of affinity groups is %d, expected at most %d"
                             .formatted(before + created.size(), RuleLimits.RULES_MAX));
         }
@@ -220,7 +220,8 @@ public final class AffinityRequests {
         Change.Writes writes = new Change.Writes();
         for (String id : ids) {
             if (!force && !spans(state.cluster(), id).isEmpty()) {
-                throw content("affinity group " + id + " has key ranges, use force=true to delete");
+                throw invalidContent(
+                        "affinity group " + id + " has key ranges, use force=true to delete");
             }
         }
         Map<String, List<KeySpan>> emptied = new TreeMap<>();
@@ -245,14 +246,14 @@ public final class AffinityRequests {
                     all.addAll(spans);
                     changed.put(id, all);
                 });
-        requireApart(cluster, changed);
+        requireNoOverlap(cluster, changed);
         remove.forEach(
                 (id, spans) -> {
                     checkChange(cluster, id, spans);
                     Set<KeySpan> removed = new TreeSet<>(BY_KEYS);
                     removed.addAll(spans);
                     if (removed.size() < spans.size()) {
-                        throw new Refusal(GroupErrors.AFFINITY_EXISTS, id);
+                        throw new ApiException(GroupErrors.AFFINITY_EXISTS, id);
                     }
                     List<KeySpan> left = new ArrayList<>();
                     for (KeySpan span : spans(cluster, id)) {
@@ -261,7 +262,7 @@ public final class AffinityRequests {
                         }
                     }
                     if (!removed.isEmpty()) {
-                        throw new Refusal(GroupErrors.AFFINITY_UNKNOWN, id);
+                        throw new ApiException(GroupErrors.AFFINITY_UNKNOWN, id);
                     }
                     changed.put(id, left);
                 });
@@ -272,7 +273,7 @@ public final class AffinityRequests {
         checkId(id);
         requireKnown(cluster, id);
         if (spans.isEmpty()) {
-            throw content("no key ranges provided");
+            throw invalidContent("no key ranges provided");
         }
         checkSpans(spans);
     }
@@ -281,18 +282,19 @@ public final class AffinityRequests {
             Scheduling state, String id, long leader, List<Long> voters) {
         checkId(id);
         if (leader == 0 || voters.isEmpty()) {
-            throw content("leader_store_id and voter_store_ids are required");
+            throw invalidContent("leader_store_id and voter_store_ids are required");
         }
         if (new HashSet<>(voters).size() < voters.size()) {
-            throw content("duplicate voter store ID");
+            throw invalidContent("duplicate voter store ID");
         }
         if (!voters.contains(leader)) {
-            throw content("leader must be in voter stores");
+            throw invalidContent("leader must be in voter stores");
         }
         Cluster cluster = state.cluster();
         for (long store : voters) {
             if (cluster.stores().get(store) == null) {
-                throw content("store %s does not exist".formatted(Long.toUnsignedString(store)));
+                throw invalidContent(
+                        "store %s does not exist".formatted(Long.toUnsignedString(store)));
             }
         }
         AffinityGroups.View view = cluster.affinity().get(id);
@@ -300,10 +302,10 @@ public final class AffinityRequests {
                 new AffinityGroup(
                         id, view == null ? 0 : view.group().createdSeconds(), leader, voters);
         cluster.affinity()
-                .troubles(placed)
+                .unavailableStores(placed)
                 .forEach(
                         (store, reason) -> {
-                            throw content(
+                            throw invalidContent(
                                     "store %s is %s"
                                             .formatted(Long.toUnsignedString(store), text(reason)));
                         });
@@ -311,7 +313,7 @@ public final class AffinityRequests {
         return AffinityRecords.write(List.of(placed), new Change.Writes())
                 .then(
                         after -> {
-                            after.cluster().affinity().trust(id);
+                            after.cluster().affinity().markAvailable(id);
                             return after.cluster().affinity().get(id);
                         });
     }

@@ -60,7 +60,8 @@ public final class LabelRecords implements RecordReader {
     }
 
     private LabelRule rule(String path, Bytes record) {
-        LabelRule rule = LabelForm.input(StoredJson.object(record)).stored(wallMillis.getAsLong());
+        LabelRule rule =
+                LabelRuleJson.parse(StoredJson.object(record)).stored(wallMillis.getAsLong());
         StoredJson.requirePath(path, KeyPath.REGION_LABELS + rule.id());
         return rule;
     }
@@ -93,7 +94,7 @@ public final class LabelRecords implements RecordReader {
 
     /** Adds the writes that remove expired labels, and the rules that have no other label. */
     public static void removeExpired(Cluster cluster, Change.Writes writes) {
-        long now = cluster.unix();
+        long now = cluster.unixMillis();
         for (LabelRule rule : cluster.labels().expired(now)) {
             rule.at(now)
                     .ifPresentOrElse(
@@ -103,6 +104,6 @@ public final class LabelRecords implements RecordReader {
     }
 
     private static void put(LabelRule rule, Change.Writes writes) {
-        writes.put(KeyPath.REGION_LABELS + rule.id(), JsonTree.encode(LabelForm.toJson(rule)));
+        writes.put(KeyPath.REGION_LABELS + rule.id(), JsonTree.encode(LabelRuleJson.toJson(rule)));
     }
 }

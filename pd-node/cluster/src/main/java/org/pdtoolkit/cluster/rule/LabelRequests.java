@@ -7,7 +7,7 @@ import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.rule.LabelRule;
 import org.pdtoolkit.schedule.rule.RegionLabels;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
 
 /**
@@ -26,7 +26,7 @@ public final class LabelRequests {
      * Returns an immutable snapshot of all label rules. It may include labels that have expired.
      */
     public CompletableFuture<RegionLabels> labels() {
-        return cluster.ask(state -> state.cluster().labels());
+        return cluster.query(state -> state.cluster().labels());
     }
 
     /**
@@ -36,7 +36,7 @@ public final class LabelRequests {
         return cluster.change(
                 state ->
                         LabelRecords.write(state.cluster(), deleted, set, new Change.Writes())
-                                .answer(null));
+                                .returning(null));
     }
 
     /** Deletes a rule; fails if it does not exist. */
@@ -44,9 +44,9 @@ public final class LabelRequests {
         return cluster.change(
                 state -> {
                     if (!LabelRecords.exists(state.cluster(), id)) {
-                        throw new Refusal(RequestErrors.LABEL_RULE_UNKNOWN, id);
+                        throw new ApiException(RequestErrors.LABEL_RULE_UNKNOWN, id);
                     }
-                    return new Change.Writes().delete(KeyPath.REGION_LABELS + id).answer(null);
+                    return new Change.Writes().delete(KeyPath.REGION_LABELS + id).returning(null);
                 });
     }
 }

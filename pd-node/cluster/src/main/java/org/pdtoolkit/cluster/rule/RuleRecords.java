@@ -33,7 +33,7 @@ import org.pdtoolkit.wire.JsonTree;
  */
 public final class RuleRecords implements RecordReader {
 
-    private static final String DEFAULT_RULE = path(RuleSet.STANDARD_RULE);
+    private static final String DEFAULT_RULE = path(RuleSet.DEFAULT_RULE);
 
     @Override
     public List<String> paths() {
@@ -72,7 +72,7 @@ public final class RuleRecords implements RecordReader {
                 String id = path.substring(KeyPath.RULE_GROUPS.length());
                 RuleGroup group = StoredJson.orReport(cluster, path, record, RuleRecords::group);
                 groups.put(id, group == null ? RuleGroup.plain(id) : group);
-                unchecked |= group == null && cluster.rules().groupOrPlain(id).plain();
+                unchecked |= group == null && cluster.rules().groupOrDefault(id).plain();
             } else {
                 Rule.Key key = key(path);
                 Rule rule = StoredJson.orReport(cluster, path, record, RuleRecords::rule);
@@ -84,7 +84,7 @@ public final class RuleRecords implements RecordReader {
             }
         }
         if (stored == 0) {
-            rules.put(RuleSet.STANDARD_RULE, RuleSet.standardRule(cluster.settings()));
+            rules.put(RuleSet.DEFAULT_RULE, RuleSet.defaultRule(cluster.settings()));
         }
         cluster.rules(cluster.rules().with(rules, groups));
         if (unchecked) {
@@ -110,13 +110,13 @@ public final class RuleRecords implements RecordReader {
     }
 
     private static Rule rule(String path, Bytes record) {
-        Rule rule = RuleForm.input(StoredJson.object(record)).stored();
+        Rule rule = RuleJson.parseRule(StoredJson.object(record)).stored();
         StoredJson.requirePath(path, path(rule.key()));
         return rule;
     }
 
     private static RuleGroup group(String path, Bytes record) {
-        RuleGroup group = RuleForm.group(StoredJson.object(record));
+        RuleGroup group = RuleJson.parseGroup(StoredJson.object(record));
         String id = RuleLimits.wellFormed(group.id());
         StoredJson.requirePath(path, KeyPath.RULE_GROUPS + id);
         return new RuleGroup(id, group.index(), group.override());
@@ -138,22 +138,22 @@ public final class RuleRecords implements RecordReader {
 
     /**
      * Adds the writes that turn the stored rules into {@code changed}, a result of {@link
-     * RuleChange#done}.
+     * RuleChange#build}.
      */
     public static void write(RuleSet changed, Records records, Change.Writes writes) {
         Set<Rule.Key> keys = new TreeSet<>(changed.editedRules());
         if (records.under(KeyPath.RULES).isEmpty()) {
-            keys.add(RuleSet.STANDARD_RULE);
+            keys.add(RuleSet.DEFAULT_RULE);
         }
         for (Rule.Key key : keys) {
             Rule rule = changed.get(key.groupId(), key.id());
-            write(path(key), rule == null ? null : RuleForm.toJson(rule), records, writes);
+            write(path(key), rule == null ? null : RuleJson.toJson(rule), records, writes);
         }
         for (String id : changed.editedGroups()) {
-            RuleGroup group = changed.groupOrPlain(id);
+            RuleGroup group = changed.groupOrDefault(id);
             write(
                     KeyPath.RULE_GROUPS + id,
-                    group.plain() ? null : RuleForm.toJson(group),
+                    group.plain() ? null : RuleJson.toJson(group),
                     records,
                     writes);
         }

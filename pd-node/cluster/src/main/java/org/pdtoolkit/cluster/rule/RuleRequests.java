@@ -21,7 +21,7 @@ import org.pdtoolkit.schedule.rule.RuleChange;
 import org.pdtoolkit.schedule.rule.RuleGroup;
 import org.pdtoolkit.schedule.rule.RuleInput;
 import org.pdtoolkit.schedule.rule.RuleSet;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
 
 /**
@@ -56,17 +56,17 @@ public final class RuleRequests {
 
     /** Returns an immutable snapshot of all rules. */
     public CompletableFuture<RuleSet> rules() {
-        return cluster.ask(state -> enabled(state).rules());
+        return cluster.query(state -> enabled(state).rules());
     }
 
     /** Returns the rules that apply to a region. */
     public CompletableFuture<List<Rule>> rulesOf(long regionId) {
-        return cluster.ask(state -> enabled(state).rules().of(region(state, regionId)));
+        return cluster.query(state -> enabled(state).rules().of(region(state, regionId)));
     }
 
     /** Returns how the peers of a region fit its rules. */
     public CompletableFuture<RegionFit> fit(long regionId) {
-        return cluster.ask(state -> Replicas.fit(enabled(state), region(state, regionId)));
+        return cluster.query(state -> Replicas.fit(enabled(state), region(state, regionId)));
     }
 
     /**
@@ -82,7 +82,7 @@ public final class RuleRequests {
         long before = current.settings().count(Setting.MAX_REPLICAS);
         long after = before;
         for (Rule rule : rules) {
-            after = rule.key().equals(RuleSet.STANDARD_RULE) ? rule.count() : after;
+            after = rule.key().equals(RuleSet.DEFAULT_RULE) ? rule.count() : after;
         }
         Change.Writes writes = new Change.Writes();
         if (after != before) {
@@ -167,8 +167,8 @@ public final class RuleRequests {
     }
 
     private Change<Void> plan(RuleChange change, Change.Writes writes) {
-        RuleRecords.write(change.done(unixMillis.getAsLong() / 1_000), cluster.records(), writes);
-        return writes.answer(null);
+        RuleRecords.write(change.build(unixMillis.getAsLong() / 1_000), cluster.records(), writes);
+        return writes.returning(null);
     }
 
     private static List<Rule> validate(Cluster current, List<RuleInput> inputs, String groupId) {
@@ -179,8 +179,8 @@ public final class RuleRequests {
 
     /** Returns the cluster state, or throws if placement rules are disabled. */
     private static Cluster enabled(Scheduling state) {
-        if (!state.cluster().settings().on(Setting.ENABLE_PLACEMENT_RULES)) {
-            throw new Refusal(RequestErrors.RULES_DISABLED);
+        if (!state.cluster().settings().enabled(Setting.ENABLE_PLACEMENT_RULES)) {
+            throw new ApiException(RequestErrors.RULES_DISABLED);
         }
         return state.cluster();
     }
@@ -188,7 +188,7 @@ public final class RuleRequests {
     private static Region region(Scheduling state, long id) {
         Region region = state.cluster().regions().get(id);
         if (region == null) {
-            throw new Refusal(RequestErrors.REGION_NOT_THERE, Long.toUnsignedString(id));
+            throw new ApiException(RequestErrors.REGION_NOT_THERE, Long.toUnsignedString(id));
         }
         return region;
     }

@@ -12,8 +12,8 @@ import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.ConfigTable.Row;
 import org.pdtoolkit.cluster.record.ScheduleRows;
 import org.pdtoolkit.cluster.record.ServerRows;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.ConfigErrors;
-import org.pdtoolkit.wire.Refusal;
 
 /**
  * Rules that involve more than one setting, with PD's messages. A rule is checked only if one of
@@ -28,31 +28,31 @@ public final class ConfigChecks {
     /**
      * Validates a change.
      *
-     * @throws Refusal if the changed settings contradict each other
+     * @throws ApiException if the changed settings contradict each other
      */
     public static void check(ConfigDocument before, ConfigDocument after) {
         if (changed(before, after, LOW_SPACE_RATIO, HIGH_SPACE_RATIO)
                 && after.get(LOW_SPACE_RATIO) <= after.get(HIGH_SPACE_RATIO)) {
-            throw new Refusal(ConfigErrors.SPACE_RATIOS);
+            throw new ApiException(ConfigErrors.SPACE_RATIOS);
         }
         for (Row<?> row : ScheduleRows.DEPRECATED) {
             if (changed(before, after, row) && changed(ConfigDocument.EMPTY, after, row)) {
-                throw new Refusal(ConfigErrors.DEPRECATED, row.name());
+                throw new ApiException(ConfigErrors.DEPRECATED, row.name());
             }
         }
         String level = after.get(ISOLATION_LEVEL);
         if (changed(before, after, LOCATION_LABELS, ISOLATION_LEVEL)
                 && !level.isEmpty()
                 && !after.get(LOCATION_LABELS).contains(level)) {
-            throw new Refusal(ConfigErrors.ISOLATION_LEVEL);
+            throw new ApiException(ConfigErrors.ISOLATION_LEVEL);
         }
         if (changed(before, after, CHECK_REGION_SPLIT_INTERVAL, WAIT_REGION_SPLIT_TIMEOUT)
                 && after.get(CHECK_REGION_SPLIT_INTERVAL) >= after.get(WAIT_REGION_SPLIT_TIMEOUT)) {
-            throw new Refusal(ConfigErrors.SPLIT_WAIT);
+            throw new ApiException(ConfigErrors.SPLIT_WAIT);
         }
         int bytes = after.encode().size();
         if (bytes > RECORD_BYTES_MAX && bytes > before.encode().size()) {
-            throw new Refusal(ConfigErrors.TOO_LARGE, bytes, RECORD_BYTES_MAX);
+            throw new ApiException(ConfigErrors.TOO_LARGE, bytes, RECORD_BYTES_MAX);
         }
     }
 
@@ -61,7 +61,7 @@ public final class ConfigChecks {
         check(before, after);
         Row<Boolean> fixed = ServerRows.ENABLE_RESOURCE_MANAGER_FALLBACK;
         if (changed(before, after, fixed)) {
-            throw new Refusal(ConfigErrors.NOT_WHILE_RUNNING, fixed.name());
+            throw new ApiException(ConfigErrors.NOT_WHILE_RUNNING, fixed.name());
         }
     }
 

@@ -6,17 +6,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.pdtoolkit.cluster.record.BadValue;
 import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.ConfigTable;
 import org.pdtoolkit.cluster.record.ConfigTable.Entry;
 import org.pdtoolkit.cluster.record.ConfigTable.Group;
 import org.pdtoolkit.cluster.record.ConfigTable.Row;
+import org.pdtoolkit.cluster.record.InvalidSettingException;
 import org.pdtoolkit.cluster.record.ServerRows;
 import org.pdtoolkit.cluster.record.ValueForm;
 import org.pdtoolkit.cluster.record.ValueRange;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.ConfigErrors;
-import org.pdtoolkit.wire.Refusal;
 
 /**
  * Applies the values of a request to the settings. Each value is checked for its type and range;
@@ -28,7 +28,7 @@ public final class ConfigEdit {
     /**
      * Applies a JSON object to a section. Unknown names are ignored, as in PD.
      *
-     * @throws BadValue if a value has the wrong JSON type
+     * @throws InvalidSettingException if a value has the wrong JSON type
      */
     static ConfigDocument merge(ConfigDocument config, String section, Map<?, ?> values) {
         return merge(config, ConfigTable.section(section), values);
@@ -38,15 +38,15 @@ public final class ConfigEdit {
      * Sets one setting by its path.
      *
      * @param path starts with the section
-     * @throws Refusal if there is no such setting
-     * @throws BadValue if the value has the wrong JSON type
+     * @throws ApiException if there is no such setting
+     * @throws InvalidSettingException if the value has the wrong JSON type
      */
     static ConfigDocument set(ConfigDocument config, List<String> path, Object value) {
         Group group = ConfigTable.section(path.get(0));
         for (String name : path.subList(1, path.size() - 1)) {
             Entry entry = group.entries().get(name);
             if (!(entry instanceof Group inner)) {
-                throw new Refusal(ConfigErrors.ITEM_UNKNOWN, String.join(".", path));
+                throw new ApiException(ConfigErrors.ITEM_UNKNOWN, String.join(".", path));
             }
             group = inner;
         }
@@ -54,7 +54,7 @@ public final class ConfigEdit {
         ConfigDocument after = merge(config, group, Collections.singletonMap(last, value));
         // PD checks that the name exists only if the request changed nothing.
         if (after == config && !group.entries().containsKey(last)) {
-            throw new Refusal(ConfigErrors.ITEM_UNKNOWN, last);
+            throw new ApiException(ConfigErrors.ITEM_UNKNOWN, last);
         }
         return after;
     }
@@ -90,7 +90,7 @@ public final class ConfigEdit {
                 config = set(config, row, value);
             } else if (entry instanceof Group part && value != null) {
                 if (!(value instanceof Map<?, ?> fields)) {
-                    throw new BadValue(
+                    throw new InvalidSettingException(
                             "json: cannot unmarshal "
                                     + ValueForm.kind(value)
                                     + " into Go struct field "
@@ -106,7 +106,7 @@ public final class ConfigEdit {
     /**
      * Parses a boolean that PD expects as a JSON string.
      *
-     * @throws BadValue if the value is not {@code "true"} or {@code "false"}
+     * @throws InvalidSettingException if the value is not {@code "true"} or {@code "false"}
      */
     public static boolean flag(Object json) {
         return ValueForm.SWITCH.read(json, "", "false").equals("true");
@@ -125,14 +125,14 @@ public final class ConfigEdit {
     /**
      * Adds a label to a label property, or removes it.
      *
-     * @throws Refusal if a label is added to an unknown property, or is malformed
+     * @throws ApiException if a label is added to an unknown property, or is malformed
      */
     static ConfigDocument labelProperty(
             ConfigDocument config, String type, String key, String value, boolean add) {
         Row<List<String>> row = ServerRows.REJECT_LEADER_LABELS;
         boolean known = type.equals(row.name());
         if (add && !known) {
-            throw new Refusal(
+            throw new ApiException(
                     ConfigErrors.OUT_OF_RANGE, "type", ValueRange.shown(type), row.name());
         }
         Map<String, Object> label = new LinkedHashMap<>();

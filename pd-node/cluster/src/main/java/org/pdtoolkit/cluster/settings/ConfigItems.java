@@ -12,14 +12,14 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.pdtoolkit.cluster.record.BadValue;
 import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.ConfigTable;
+import org.pdtoolkit.cluster.record.InvalidSettingException;
 import org.pdtoolkit.cluster.record.ServerRows;
 import org.pdtoolkit.cluster.record.StoreVersion;
 import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.ConfigErrors;
-import org.pdtoolkit.wire.Refusal;
 
 /**
  * Handles {@code POST /config}, which sets individual settings by name. A name may include its
@@ -62,7 +62,7 @@ public final class ConfigItems {
     /**
      * Applies the JSON object of a request.
      *
-     * @throws Refusal if a setting is unknown or cannot be changed
+     * @throws ApiException if a setting is unknown or cannot be changed
      */
     public CompletableFuture<Void> set(Map<String, Object> values) {
         Map<List<String>, Object> replicated = new LinkedHashMap<>();
@@ -82,8 +82,8 @@ public final class ConfigItems {
         // The controller's record is written second, so validate it before the first write.
         try {
             ControllerSettings.check(ofController);
-        } catch (Refusal | BadValue e) {
-            throw new Refusal(ConfigErrors.CONTROLLER_FAILED, e.getMessage());
+        } catch (ApiException | InvalidSettingException e) {
+            throw new ApiException(ConfigErrors.CONTROLLER_FAILED, e.getMessage());
         }
         return config.change(document -> edited(document, replicated))
                 .thenCompose(
@@ -104,7 +104,7 @@ public final class ConfigItems {
                 .set(values)
                 .exceptionally(
                         failure -> {
-                            throw new Refusal(
+                            throw new ApiException(
                                     ConfigErrors.CONTROLLER_FAILED,
                                     KvException.unwrapped(failure).getMessage());
                         });
@@ -116,7 +116,7 @@ public final class ConfigItems {
                         ? Arrays.asList(name.split("\\.", -1))
                         : find(name, names.whole(ConfigDocument.EMPTY));
         if (path.isEmpty()) {
-            throw new Refusal(ConfigErrors.ITEM_UNKNOWN, name);
+            throw new ApiException(ConfigErrors.ITEM_UNKNOWN, name);
         }
         String section = path.get(0);
         boolean known =
@@ -124,14 +124,14 @@ public final class ConfigItems {
                         || section.equals("log")
                         || section.equals("cluster-version");
         if (!known) {
-            throw new Refusal(ConfigErrors.PREFIX_UNKNOWN, section);
+            throw new ApiException(ConfigErrors.PREFIX_UNKNOWN, section);
         }
         if (path.size() == 1 && section.equals("replication-mode")) {
-            throw new Refusal(ConfigErrors.PREFIX_ALONE, section);
+            throw new ApiException(ConfigErrors.PREFIX_ALONE, section);
         }
         String full = String.join(".", path);
         if (section.equals("schedule") && config.isTemporary(full)) {
-            throw new Refusal(ConfigErrors.TEMPORARY_LIVES, full);
+            throw new ApiException(ConfigErrors.TEMPORARY_LIVES, full);
         }
         return path;
     }
@@ -181,10 +181,10 @@ public final class ConfigItems {
 
     private static String level(List<String> path, Object value) {
         if (!path.equals(List.of("log", "level"))) {
-            throw new Refusal(ConfigErrors.ONLY_LOG_LEVEL);
+            throw new ApiException(ConfigErrors.ONLY_LOG_LEVEL);
         }
         if (!(value instanceof String level)) {
-            throw new Refusal(ConfigErrors.ILLEGAL, shown(value));
+            throw new ApiException(ConfigErrors.ILLEGAL, shown(value));
         }
         return checked(level);
     }
@@ -200,7 +200,7 @@ public final class ConfigItems {
             return "warn";
         }
         if (!LOG_LEVELS.contains(word)) {
-            throw new Refusal(ConfigErrors.LOG_LEVEL, level);
+            throw new ApiException(ConfigErrors.LOG_LEVEL, level);
         }
         return word;
     }
@@ -208,7 +208,7 @@ public final class ConfigItems {
     /**
      * Sets the log level of this member.
      *
-     * @throws Refusal if the level is unknown
+     * @throws ApiException if the level is unknown
      */
     public void setLogLevel(String level) {
         logLevel.accept(checked(level));
@@ -221,7 +221,7 @@ public final class ConfigItems {
             Object value = one.getValue();
             if (path.get(0).equals("cluster-version")) {
                 if (!(value instanceof String version)) {
-                    throw new Refusal(ConfigErrors.ILLEGAL, shown(value));
+                    throw new ApiException(ConfigErrors.ILLEGAL, shown(value));
                 }
                 document = document.withClusterVersion(version(version));
                 continue;
@@ -246,7 +246,7 @@ public final class ConfigItems {
         }
         checkDashboard(address);
         if (!clientUrls.get().contains(address)) {
-            throw new Refusal(ConfigErrors.DASHBOARD, address);
+            throw new ApiException(ConfigErrors.DASHBOARD, address);
         }
         return after;
     }
@@ -260,14 +260,14 @@ public final class ConfigItems {
             return;
         }
         if (text.isEmpty()) {
-            throw new Refusal(ConfigErrors.URL_FORM, text, "empty url");
+            throw new ApiException(ConfigErrors.URL_FORM, text, "empty url");
         }
         Matcher scheme = SCHEME.matcher(text);
         if (!text.startsWith("/") && !scheme.matches()) {
-            throw new Refusal(ConfigErrors.URL_FORM, text, "invalid URI for request");
+            throw new ApiException(ConfigErrors.URL_FORM, text, "invalid URI for request");
         }
         if (text.startsWith("/") || !scheme.group(1).matches("//[^/].*")) {
-            throw new Refusal(ConfigErrors.URL_SCHEME, text);
+            throw new ApiException(ConfigErrors.URL_SCHEME, text);
         }
     }
 
@@ -280,7 +280,7 @@ public final class ConfigItems {
         try {
             return StoreVersion.parse(text);
         } catch (IllegalArgumentException e) {
-            throw new Refusal(ConfigErrors.VERSION, e.getMessage());
+            throw new ApiException(ConfigErrors.VERSION, e.getMessage());
         }
     }
 }

@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.cluster.record.BadValue;
 import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.ConfigTable;
+import org.pdtoolkit.cluster.record.InvalidSettingException;
 import org.pdtoolkit.kv.Compare;
 import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.Op;
@@ -15,16 +15,16 @@ import org.pdtoolkit.placement.PdKv;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.keys.KeyPath;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.ConfigErrors;
 import org.pdtoolkit.wire.JsonTree;
-import org.pdtoolkit.wire.Refusal;
 
 /**
  * Reads and writes the configuration of the resource controller, which determines how TiDB servers
  * charge requests to resource groups. TiDB watches the record.
  *
- * <p>Thread: any; never blocks. Futures fail with {@link Refusal}, {@link BadValue} or {@link
- * PlacementException}.
+ * <p>Thread: any; never blocks. Futures fail with {@link ApiException}, {@link
+ * InvalidSettingException} or {@link PlacementException}.
  */
 public final class ControllerSettings {
     /** The key that clients watch. */
@@ -41,7 +41,7 @@ public final class ControllerSettings {
     }
 
     /** Returns the default settings as a {@link JsonTree} value. */
-    public static Map<String, Object> standard() {
+    public static Map<String, Object> defaults() {
         return ConfigView.section(ConfigDocument.EMPTY, SECTION);
     }
 
@@ -63,16 +63,16 @@ public final class ControllerSettings {
     /**
      * Returns the last segment of a path, which must name a top-level controller setting.
      *
-     * @throws Refusal if the name is unknown or nested
+     * @throws ApiException if the name is unknown or nested
      */
     static String topLevel(List<String> path) {
         String name = path.get(path.size() - 1);
         List<String> found = ConfigItems.find(name, ConfigTable.section(SECTION));
         if (found.isEmpty()) {
-            throw new Refusal(ConfigErrors.CONTROLLER_UNKNOWN, name);
+            throw new ApiException(ConfigErrors.CONTROLLER_UNKNOWN, name);
         }
         if (found.size() > 1) {
-            throw new Refusal(ConfigErrors.CONTROLLER_PART, name);
+            throw new ApiException(ConfigErrors.CONTROLLER_PART, name);
         }
         return name;
     }
@@ -85,8 +85,8 @@ public final class ControllerSettings {
     /**
      * Validates what {@link #set} would store.
      *
-     * @throws Refusal if a name is unknown or a value is out of range
-     * @throws BadValue if a value has the wrong type
+     * @throws ApiException if a name is unknown or a value is out of range
+     * @throws InvalidSettingException if a value has the wrong type
      */
     static void check(Map<String, Object> values) {
         edited(ConfigDocument.EMPTY, values);
@@ -108,7 +108,7 @@ public final class ControllerSettings {
     private static List<String> path(Map.Entry<String, Object> one) {
         List<String> path = ConfigItems.find(one.getKey(), ConfigTable.section(SECTION));
         if (path.isEmpty() || !ConfigTable.isSetting(SECTION, path)) {
-            throw new Refusal(ConfigErrors.ITEM_UNKNOWN, one.getKey());
+            throw new ApiException(ConfigErrors.ITEM_UNKNOWN, one.getKey());
         }
         return ConfigItems.below(SECTION, path);
     }

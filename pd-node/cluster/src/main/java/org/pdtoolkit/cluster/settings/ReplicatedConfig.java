@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.cluster.record.BadValue;
 import org.pdtoolkit.cluster.record.ConfigDocument;
+import org.pdtoolkit.cluster.record.InvalidSettingException;
 import org.pdtoolkit.cluster.record.StoreLimitConfig;
 import org.pdtoolkit.cluster.rule.RuleRecords;
 import org.pdtoolkit.cluster.store.StoreRecords;
@@ -34,15 +34,15 @@ import org.pdtoolkit.schedule.rule.RuleRefused;
 import org.pdtoolkit.schedule.rule.RuleSet;
 import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreInfo;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.ConfigErrors;
-import org.pdtoolkit.wire.Refusal;
 
 /**
  * Reads and changes the replicated settings. Every member can read them, and they can be changed
  * before the cluster is bootstrapped.
  *
- * <p>Thread: any; never blocks. Futures fail with {@link Refusal}, {@link BadValue}, {@link
- * RuleRefused} or {@link PlacementException}.
+ * <p>Thread: any; never blocks. Futures fail with {@link ApiException}, {@link
+ * InvalidSettingException}, {@link RuleRefused} or {@link PlacementException}.
  */
 public final class ReplicatedConfig {
     private static final int ATTEMPTS = 5;
@@ -95,12 +95,12 @@ public final class ReplicatedConfig {
      * Applies the values of a request to one section, all or none. Unknown names are ignored.
      *
      * @param values the request's JSON object
-     * @throws Refusal if one of the settings has a temporary value
+     * @throws ApiException if one of the settings has a temporary value
      */
     public CompletableFuture<Void> merge(String section, Map<?, ?> values) {
         for (Object name : values.keySet()) {
             if (section.equals("schedule") && isTemporary("schedule." + name)) {
-                throw new Refusal(ConfigErrors.TEMPORARY_LIVES, "schedule." + name);
+                throw new ApiException(ConfigErrors.TEMPORARY_LIVES, "schedule." + name);
             }
         }
         return change(document -> ConfigEdit.merge(document, section, values));
@@ -131,7 +131,7 @@ public final class ReplicatedConfig {
                             Throwable cause = KvException.unwrapped(failure);
                             return cause instanceof PlacementException refused
                                             && refused.error() == PlacementError.NOT_BOOTSTRAPPED
-                                    ? changeAlone(edit, attempts, refused)
+                                    ? changeBeforeBootstrap(edit, attempts, refused)
                                     : CompletableFuture.<Void>failedFuture(cause);
                         })
                 .thenCompose(result -> result);
@@ -148,12 +148,13 @@ public final class ReplicatedConfig {
                 new Change.Writes().put(KeyPath.CONFIG, keepLimits(before, after, state).encode());
         Settings old = before.settings();
         Settings next = after.settings();
-        if (old.on(Setting.ENABLE_PLACEMENT_RULES) && !next.on(Setting.ENABLE_PLACEMENT_RULES)) {
+        if (old.enabled(Setting.ENABLE_PLACEMENT_RULES)
+                && !next.enabled(Setting.ENABLE_PLACEMENT_RULES)) {
             refuseForTiflash(state);
-        } else if (next.on(Setting.ENABLE_PLACEMENT_RULES)) {
+        } else if (next.enabled(Setting.ENABLE_PLACEMENT_RULES)) {
             changeRule(old, next, state.cluster().rules(), writes);
         }
-        return writes.answer(null);
+        return writes.returning(null);
     }
 
     /**
@@ -177,7 +178,7 @@ public final class ReplicatedConfig {
     private static void refuseForTiflash(Scheduling state) {
         for (Store store : state.cluster().stores().all()) {
             if (!store.removed() && store.info().tiflash()) {
-                throw new Refusal(ConfigErrors.RULES_FOR_TIFLASH);
+                throw new ApiException(ConfigErrors.RULES_FOR_TIFLASH);
             }
         }
     }
@@ -187,28 +188,28 @@ public final class ReplicatedConfig {
      * the rule was edited and no longer matches the old settings.
      */
     private void changeRule(Settings old, Settings next, RuleSet rules, Change.Writes writes) {
-        Rule before = RuleSet.standardRule(old);
-        Rule after = RuleSet.standardRule(next);
+        Rule before = RuleSet.defaultRule(old);
+        Rule after = RuleSet.defaultRule(next);
         if (after.equals(before)) {
             return;
         }
         Rule rule = rules.get(before.groupId(), before.id());
         if (rule == null || !rule.span().equals(KeySpan.ALL)) {
-            throw new Refusal(ConfigErrors.RULES_DECIDE);
+            throw new ApiException(ConfigErrors.RULES_DECIDE);
         }
         if (rule.count() != before.count()
                 || !rule.locationLabels().equals(before.locationLabels())
                 || !rule.isolationLevel().equals(before.isolationLevel())) {
-            throw new Refusal(ConfigErrors.RULE_DIFFERS);
+            throw new ApiException(ConfigErrors.RULE_DIFFERS);
         }
         RuleSet changed =
                 rules.change()
                         .set(
-                                rule.spread(
+                                rule.withReplicas(
                                         after.count(),
                                         after.locationLabels(),
                                         after.isolationLevel()))
-                        .done(unixMillis.getAsLong() / 1_000);
+                        .build(unixMillis.getAsLong() / 1_000);
         RuleRecords.write(changed, cluster.records(), writes);
     }
 
@@ -217,7 +218,7 @@ public final class ReplicatedConfig {
      *
      * @param reason thrown if the replication settings change or no attempts are left
      */
-    private CompletableFuture<Void> changeAlone(
+    private CompletableFuture<Void> changeBeforeBootstrap(
             UnaryOperator<ConfigDocument> edit, int attempts, PlacementException reason) {
         Bytes key = kv.key(KeyPath.CONFIG);
         return kv.read(Op.Range.of(key))
@@ -258,12 +259,12 @@ public final class ReplicatedConfig {
      * @param values by dotted path
      * @param seconds the TTL; 0 deletes the temporary values
      */
-    public CompletableFuture<Void> changeFor(Map<?, ?> values, long seconds) {
+    public CompletableFuture<Void> setTemporary(Map<?, ?> values, long seconds) {
         return cluster.change(state -> temporary.set(cluster.records(), values, seconds));
     }
 
     /** Returns whether the setting has a temporary value, which blocks a permanent change. */
     boolean isTemporary(String path) {
-        return temporary.holds(cluster.records(), path);
+        return temporary.isActive(cluster.records(), path);
     }
 }

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.ConfigTable;
-import org.pdtoolkit.cluster.record.SalvagedJson;
+import org.pdtoolkit.cluster.record.LenientJson;
 import org.pdtoolkit.cluster.record.ValueRange;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdScheduling;
@@ -24,9 +24,9 @@ import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.ConfigErrors;
 import org.pdtoolkit.wire.JsonTree;
-import org.pdtoolkit.wire.Refusal;
 
 /**
  * Settings with a TTL. Backup and import tools use them to slow scheduling down, and need not clean
@@ -96,7 +96,7 @@ public final class TemporarySettings implements RecordReader {
     @Override
     public void read(Set<String> changed, Records records, Scheduling into) {
         Settings settings = ConfigDocument.of(records).settings();
-        for (Map.Entry<Setting, Object> one : living(records).entrySet()) {
+        for (Map.Entry<Setting, Object> one : unexpired(records).entrySet()) {
             settings = settings.with(one.getKey(), one.getValue());
         }
         into.cluster().settings(settings);
@@ -109,7 +109,7 @@ public final class TemporarySettings implements RecordReader {
         if (record == null) {
             return Optional.empty();
         }
-        SalvagedJson json = SalvagedJson.parse(record);
+        LenientJson json = LenientJson.parse(record);
         if (!json.complete() || !(json.value() instanceof Map<?, ?> entries)) {
             return Optional.of("the record of temporary settings is not a complete JSON object");
         }
@@ -131,7 +131,7 @@ public final class TemporarySettings implements RecordReader {
                         .isPresent();
     }
 
-    private Map<Setting, Object> living(Records records) {
+    private Map<Setting, Object> unexpired(Records records) {
         Map<Setting, Object> living = new TreeMap<>();
         stored(records)
                 .forEach(
@@ -146,7 +146,7 @@ public final class TemporarySettings implements RecordReader {
     }
 
     /** Returns whether the setting at this dotted path has an unexpired temporary value. */
-    boolean holds(Records records, String path) {
+    boolean isActive(Records records, String path) {
         Entry entry = stored(records).get(path);
         return entry != null && entry.until() > unixMillis.getAsLong();
     }
@@ -156,7 +156,7 @@ public final class TemporarySettings implements RecordReader {
      *
      * @param values by dotted path
      * @param seconds the TTL; 0 deletes the temporary values
-     * @throws Refusal if a setting does not support a TTL, or a value is out of range
+     * @throws ApiException if a setting does not support a TTL, or a value is out of range
      */
     Change<Void> set(Records records, Map<?, ?> values, long seconds) {
         SECONDS.check("ttlSecond", seconds);
@@ -165,7 +165,7 @@ public final class TemporarySettings implements RecordReader {
             String path = (String) given.getKey();
             Setting setting = Setting.of(path).filter(SUPPORTED::contains).orElse(null);
             if (setting == null) {
-                throw new Refusal(ConfigErrors.TEMPORARY_UNSUPPORTED, path);
+                throw new ApiException(ConfigErrors.TEMPORARY_UNSUPPORTED, path);
             }
             if (seconds == 0) {
                 stored.remove(path);
@@ -178,7 +178,7 @@ public final class TemporarySettings implements RecordReader {
     }
 
     /** Deletes expired values. Call every few seconds. */
-    public CompletableFuture<Void> clean(PdScheduling cluster) {
+    public CompletableFuture<Void> removeExpired(PdScheduling cluster) {
         long now = unixMillis.getAsLong();
         if (stored(cluster.records()).values().stream().allMatch(entry -> entry.until() > now)) {
             return CompletableFuture.completedFuture(null);
@@ -196,14 +196,14 @@ public final class TemporarySettings implements RecordReader {
         stored.forEach((path, entry) -> json.put(path, entry.toJson()));
         Change.Writes writes = new Change.Writes();
         return stored.isEmpty()
-                ? writes.delete(PATH).answer(null)
-                : writes.put(PATH, JsonTree.encode(json)).answer(null);
+                ? writes.delete(PATH).returning(null)
+                : writes.put(PATH, JsonTree.encode(json)).returning(null);
     }
 
     private static Map<String, Entry> stored(Records records) {
         Map<String, Entry> entries = new TreeMap<>();
         Bytes record = records.get(PATH);
-        if (record != null && SalvagedJson.parse(record).value() instanceof Map<?, ?> all) {
+        if (record != null && LenientJson.parse(record).value() instanceof Map<?, ?> all) {
             all.forEach(
                     (path, entry) -> {
                         if (entry instanceof Map<?, ?> fields) {

@@ -7,7 +7,7 @@ import org.pdtoolkit.cluster.record.ValueRange;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.placement.keys.KeyPath;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.metapb.Cluster;
 
 /**
@@ -51,12 +51,12 @@ public final class ClusterMeta {
     /**
      * Replaces the record.
      *
-     * @throws Refusal if {@code maxPeerCount}, which is unsigned, is out of range
+     * @throws ApiException if {@code maxPeerCount}, which is unsigned, is out of range
      */
     public CompletableFuture<Void> put(long clusterId, int maxPeerCount) {
         PEER_COUNT.check("max_peer_count", Integer.toUnsignedLong(maxPeerCount));
         Bytes record = encode(clusterId, maxPeerCount);
         return cluster.change(
-                state -> new Change.Writes().put(KeyPath.CLUSTER, record).answer(null));
+                state -> new Change.Writes().put(KeyPath.CLUSTER, record).returning(null));
     }
 }

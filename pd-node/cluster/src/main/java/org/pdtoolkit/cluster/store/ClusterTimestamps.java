@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.cluster.record.KeptRecords;
+import org.pdtoolkit.cluster.record.ClusterMetaRecords;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.placement.keys.KeyPath;
@@ -18,8 +18,8 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.StoreRegions;
 import org.pdtoolkit.schedule.region.StoreRegions.Part;
 import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.ClusterErrors;
-import org.pdtoolkit.wire.Refusal;
 
 /**
  * Tracks two cluster-wide timestamps: the min resolved TS, below which every store has resolved its
@@ -49,7 +49,7 @@ public final class ClusterTimestamps {
     }
 
     /** Discards the stores' reports. Called when this member loses the leadership. */
-    public void forget() {
+    public void clear() {
         resolved.clear();
     }
 
@@ -64,12 +64,12 @@ public final class ClusterTimestamps {
 
     /** Returns the persisted min resolved TS of the cluster. */
     public CompletableFuture<Long> minResolved() {
-        return cluster.ask(this::persisted);
+        return cluster.query(this::persisted);
     }
 
     /** Returns the persisted min resolved TS of the cluster, optionally with that of each store. */
     public CompletableFuture<MinResolved> ofCluster(boolean withStores) {
-        return cluster.ask(
+        return cluster.query(
                 state -> {
                     List<Long> ids =
                             withStores
@@ -83,7 +83,7 @@ public final class ClusterTimestamps {
 
     /** Returns the resolved TS of each of the stores, and the minimum of those. */
     public CompletableFuture<MinResolved> ofStores(List<Long> storeIds) {
-        return cluster.ask(
+        return cluster.query(
                 state -> {
                     Map<Long, Long> byStore = byStore(state, storeIds);
                     long min = byStore.values().stream().min(Long::compareUnsigned).orElse(NONE);
@@ -92,7 +92,7 @@ public final class ClusterTimestamps {
     }
 
     private long persisted(Scheduling state) {
-        return complete(state) ? stored(KeyPath.MIN_RESOLVED_TS) : NONE;
+        return isInitialized(state) ? stored(KeyPath.MIN_RESOLVED_TS) : NONE;
     }
 
     private static long interval(Scheduling state) {
@@ -107,7 +107,7 @@ public final class ClusterTimestamps {
 
     private long minResolved(Scheduling state, long storeId) {
         Store store = state.cluster().stores().get(storeId);
-        return store != null && complete(state) && counts(state, store)
+        return store != null && isInitialized(state) && hasResolvedTs(state, store)
                 ? resolved.getOrDefault(storeId, 0L)
                 : NONE;
     }
@@ -125,7 +125,7 @@ public final class ClusterTimestamps {
                     }
                     boolean grown =
                             Long.compareUnsigned(smallest, stored(KeyPath.MIN_RESOLVED_TS)) > 0;
-                    return smallest == NONE || !grown || !complete(state)
+                    return smallest == NONE || !grown || !isInitialized(state)
                             ? Change.none(null)
                             : written(KeyPath.MIN_RESOLVED_TS, smallest);
                 });
@@ -134,8 +134,9 @@ public final class ClusterTimestamps {
     /**
      * Returns whether the store has a resolved TS: it must lead regions and must not be TiFlash.
      */
-    private static boolean counts(Scheduling state, Store store) {
-        return resolves(store) && state.cluster().regions().on(store.id()).count(Part.LEADER) > 0;
+    private static boolean hasResolvedTs(Scheduling state, Store store) {
+        return resolves(store)
+                && state.cluster().regions().onStore(store.id()).count(Part.LEADER) > 0;
     }
 
     private static boolean resolves(Store store) {
@@ -148,20 +149,20 @@ public final class ClusterTimestamps {
      * resolved TS of such a store.
      */
     private static boolean mayLead(Scheduling state, Store store) {
-        StoreRegions regions = state.cluster().regions().on(store.id());
-        boolean awaited = !store.heardInTerm() && !store.silent(state.cluster().now());
+        StoreRegions regions = state.cluster().regions().onStore(store.id());
+        boolean awaited = !store.hasHeartbeatInTerm() && !store.silent(state.cluster().now());
         boolean unknown =
                 regions.reported() < regions.count()
                         || (store.inherited() && (awaited || !state.patrol().prepared()));
-        return counts(state, store) || (resolves(store) && unknown);
+        return hasResolvedTs(state, store) || (resolves(store) && unknown);
     }
 
     public CompletableFuture<Long> external() {
-        return cluster.ask(this::external);
+        return cluster.query(this::external);
     }
 
     private long external(Scheduling state) {
-        return complete(state) ? stored(KeyPath.EXTERNAL_TIMESTAMP) : NONE;
+        return isInitialized(state) ? stored(KeyPath.EXTERNAL_TIMESTAMP) : NONE;
     }
 
     /**
@@ -171,12 +172,12 @@ public final class ClusterTimestamps {
      */
     public CompletableFuture<Void> external(long timestamp, long global) {
         if (Long.compareUnsigned(timestamp, global) > 0) {
-            throw new Refusal(ClusterErrors.EXTERNAL_TIMESTAMP_AHEAD);
+            throw new ApiException(ClusterErrors.EXTERNAL_TIMESTAMP_AHEAD);
         }
         return cluster.change(
                 state -> {
                     if (Long.compareUnsigned(timestamp, external(state)) <= 0) {
-                        throw new Refusal(ClusterErrors.EXTERNAL_TIMESTAMP_BACKWARDS);
+                        throw new ApiException(ClusterErrors.EXTERNAL_TIMESTAMP_BACKWARDS);
                     }
                     return written(KeyPath.EXTERNAL_TIMESTAMP, timestamp);
                 });
@@ -184,19 +185,19 @@ public final class ClusterTimestamps {
 
     private static Change<Void> written(String path, long timestamp) {
         return new Change.Writes()
-                .put(path, Bytes.utf8(Long.toUnsignedString(timestamp, KeptRecords.HEX)))
-                .answer(null);
+                .put(path, Bytes.utf8(Long.toUnsignedString(timestamp, ClusterMetaRecords.HEX)))
+                .returning(null);
     }
 
     private long stored(String path) {
-        return KeptRecords.timestamp(cluster.records(), path);
+        return ClusterMetaRecords.timestamp(cluster.records(), path);
     }
 
     /**
      * Returns whether the cluster is initialized: it has several regions, or its only region has
      * all its replicas.
      */
-    private static boolean complete(Scheduling state) {
+    private static boolean isInitialized(Scheduling state) {
         Cluster cluster = state.cluster();
         if (cluster.regions().size() > 1) {
             return true;

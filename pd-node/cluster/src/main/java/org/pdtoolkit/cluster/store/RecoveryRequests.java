@@ -14,8 +14,8 @@ import org.pdtoolkit.schedule.recovery.RecoveryRefused;
 import org.pdtoolkit.schedule.recovery.UnsafeRecovery;
 import org.pdtoolkit.schedule.recovery.UnsafeRecovery.Event;
 import org.pdtoolkit.schedule.recovery.UnsafeRecovery.Request;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.Redaction;
-import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.RequestErrors;
 import org.pdtoolkit.wire.metapb.NodeState;
 import org.pdtoolkit.wire.metapb.Store;
@@ -52,7 +52,7 @@ public final class RecoveryRequests {
     }
 
     private Change<Void> decided(Scheduling state, Request request) {
-        refusing(() -> state.recovery().check(request));
+        translateRefusal(() -> state.recovery().check(request));
         Change.Writes writes = new Change.Writes();
         for (long id : request.lostStores()) {
             Store gone =
@@ -64,7 +64,7 @@ public final class RecoveryRequests {
         }
         return writes.then(
                 then -> {
-                    refusing(() -> then.recovery().start(request, unixNanos.getAsLong()));
+                    translateRefusal(() -> then.recovery().start(request, unixNanos.getAsLong()));
                     LOG.warn("unsafe recovery started; failed stores: {}", request.lostStores());
                     return null;
                 });
@@ -72,9 +72,9 @@ public final class RecoveryRequests {
 
     /** Aborts the running recovery. Fails if none is running. */
     public CompletableFuture<Void> abort() {
-        return cluster.ask(
+        return cluster.query(
                 state -> {
-                    refusing(state.recovery()::abort);
+                    translateRefusal(state.recovery()::abort);
                     LOG.warn("unsafe recovery was aborted");
                     return null;
                 });
@@ -82,20 +82,21 @@ public final class RecoveryRequests {
 
     /** Returns the events of the current or last recovery; empty if there was none. */
     public CompletableFuture<List<Event>> show() {
-        return cluster.ask(state -> state.recovery().show());
+        return cluster.query(state -> state.recovery().show());
     }
 
-    private static void refusing(Runnable request) {
+    private static void translateRefusal(Runnable request) {
         try {
             request.run();
         } catch (RecoveryRefused e) {
             String store = Long.toUnsignedString(e.storeId());
             throw switch (e.problem()) {
-                case RUNNING -> new Refusal(RequestErrors.RECOVERY_RUNNING);
-                case NOT_RUNNING -> new Refusal(RequestErrors.RECOVERY_NOT_RUNNING);
-                case NO_STORE -> new Refusal(RequestErrors.RECOVERY_NO_STORE);
-                case STORE_UNKNOWN -> new Refusal(RequestErrors.RECOVERY_STORE_UNKNOWN, store);
-                case STORE_CONNECTED -> new Refusal(RequestErrors.RECOVERY_STORE_CONNECTED, store);
+                case RUNNING -> new ApiException(RequestErrors.RECOVERY_RUNNING);
+                case NOT_RUNNING -> new ApiException(RequestErrors.RECOVERY_NOT_RUNNING);
+                case NO_STORE -> new ApiException(RequestErrors.RECOVERY_NO_STORE);
+                case STORE_UNKNOWN -> new ApiException(RequestErrors.RECOVERY_STORE_UNKNOWN, store);
+                case STORE_CONNECTED ->
+                        new ApiException(RequestErrors.RECOVERY_STORE_CONNECTED, store);
             };
         }
     }

@@ -21,7 +21,7 @@ import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.DrainCheck;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.store.StoreInfo;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
 import org.pdtoolkit.wire.metapb.NodeState;
 import org.pdtoolkit.wire.metapb.Store;
@@ -30,7 +30,7 @@ import org.pdtoolkit.wire.metapb.StoreState;
 
 /**
  * Administrative changes to stores: removal, labels, weights and limits. A future fails with a
- * {@link Refusal} if the change is not allowed.
+ * {@link ApiException} if the change is not allowed.
  *
  * <p>Source: {@code RemoveStore}, {@code UpStore} and their neighbours in PD's {@code
  * server/cluster/cluster.go}.
@@ -58,7 +58,7 @@ public final class StoreChanges {
      */
     public CompletableFuture<Void> markFirstStore(long id) {
         CompletableFuture<Void> marked =
-                cluster.ask(
+                cluster.query(
                         state -> {
                             Optional.ofNullable(state.cluster().stores().get(id))
                                     .ifPresent(store -> store.markNew());
@@ -71,7 +71,7 @@ public final class StoreChanges {
     private Store present(long id) {
         Store store = stores.stored(id);
         if (store == null) {
-            throw new Refusal(RequestErrors.STORE_NOT_THERE, Long.toUnsignedString(id));
+            throw new ApiException(RequestErrors.STORE_NOT_THERE, Long.toUnsignedString(id));
         }
         return store;
     }
@@ -93,7 +93,7 @@ public final class StoreChanges {
         }
         refuseIfGone(store);
         if (!offline && !destroyed) {
-            checkOthers(state, id);
+            checkRemainingStores(state, id);
         }
         StoreLimit before = limitOf(store);
         if (!offline) {
@@ -121,7 +121,7 @@ public final class StoreChanges {
         return configWrites(
                         config, limits.with(all, one -> one.id() == id ? limit : limits.of(one)))
                 .put(KeyPath.storePath(id), Bytes.wrap(store.toByteArray()))
-                .answer(null);
+                .returning(null);
     }
 
     private StoreLimit limitOf(Store store) {
@@ -132,17 +132,17 @@ public final class StoreChanges {
     private static void refuseIfGone(Store store) {
         String id = Long.toUnsignedString(store.getId());
         if (StoreDirectory.removed(store)) {
-            throw new Refusal(RequestErrors.STORE_GONE, id);
+            throw new ApiException(RequestErrors.STORE_GONE, id);
         }
         if (store.getPhysicallyDestroyed()) {
-            throw new Refusal(RequestErrors.STORE_DESTROYED, id);
+            throw new ApiException(RequestErrors.STORE_DESTROYED, id);
         }
     }
 
     /**
      * Checks that the other stores can hold all replicas, and that at least one accepts leaders.
      */
-    private void checkOthers(Scheduling state, long id) {
+    private void checkRemainingStores(Scheduling state, long id) {
         org.pdtoolkit.schedule.store.Store leaving = state.cluster().stores().get(id);
         if (leaving.info().tiflash()) {
             return;
@@ -158,10 +158,10 @@ public final class StoreChanges {
         long wanted = state.cluster().settings().count(Setting.MAX_REPLICAS);
         String text = Long.toUnsignedString(id);
         if (others < wanted) {
-            throw new Refusal(RequestErrors.STORES_NOT_ENOUGH, text, others, wanted);
+            throw new ApiException(RequestErrors.STORES_NOT_ENOUGH, text, others, wanted);
         }
         if (leading == 0) {
-            throw new Refusal(RequestErrors.NO_STORE_FOR_LEADERS, text);
+            throw new ApiException(RequestErrors.NO_STORE_FOR_LEADERS, text);
         }
     }
 
@@ -207,7 +207,7 @@ public final class StoreChanges {
     private Store known(long id) {
         Store store = stores.stored(id);
         if (store == null) {
-            throw new Refusal(RequestErrors.STORE_INVALID_ID, Long.toUnsignedString(id));
+            throw new ApiException(RequestErrors.STORE_INVALID_ID, Long.toUnsignedString(id));
         }
         return store;
     }
@@ -230,7 +230,7 @@ public final class StoreChanges {
                         .filter(label -> !label.getKey().equals(key))
                         .toList();
         if (left.size() == store.getLabelsCount()) {
-            throw new Refusal(RequestErrors.LABEL_MISSING, key);
+            throw new ApiException(RequestErrors.LABEL_MISSING, key);
         }
         return labelled(state, store, left);
     }
@@ -245,19 +245,19 @@ public final class StoreChanges {
         return new Change.Writes()
                 .put(KeyPath.storeWeightPath(id, true), Bytes.utf8(String.valueOf(leaders)))
                 .put(KeyPath.storeWeightPath(id, false), Bytes.utf8(String.valueOf(regions)))
-                .answer(null);
+                .returning(null);
     }
 
-    /** Throws a {@link Refusal} if the store is unknown. */
+    /** Throws a {@link ApiException} if the store is unknown. */
     public void checkExists(long id) {
-        if (!stores.knows(id)) {
-            throw new Refusal(RequestErrors.STORE_UNKNOWN, Long.toUnsignedString(id));
+        if (!stores.contains(id)) {
+            throw new ApiException(RequestErrors.STORE_UNKNOWN, Long.toUnsignedString(id));
         }
     }
 
     /** Limits to set, in peers per minute. A null component keeps its current value. */
     public record NewLimit(Double addPeer, Double removePeer) {
-        private StoreLimit instead(StoreLimit old) {
+        private StoreLimit applyTo(StoreLimit old) {
             return new StoreLimit(
                     addPeer == null ? old.addPeer() : addPeer,
                     removePeer == null ? old.removePeer() : removePeer);
@@ -268,12 +268,12 @@ public final class StoreChanges {
      * Checks that rate limits are in use.
      *
      * @param attempt "get" or "set", for the error message
-     * @throws Refusal if {@code store-limit-version} is not v1
+     * @throws ApiException if {@code store-limit-version} is not v1
      */
     public void checkLimitVersion(String attempt) {
         String version = ConfigDocument.of(cluster.records()).get(ScheduleRows.STORE_LIMIT_VERSION);
         if (!version.equals("v1")) {
-            throw new Refusal(RequestErrors.LIMIT_VERSION, version, attempt);
+            throw new ApiException(RequestErrors.LIMIT_VERSION, version, attempt);
         }
     }
 
@@ -314,10 +314,10 @@ public final class StoreChanges {
                 limits.with(
                         limited,
                         store ->
-                                limit.instead(
+                                limit.applyTo(
                                         Objects.requireNonNullElse(
                                                 limits.of(store), limits.defaultLimit())));
-        return configWrites(config, changed).answer(null);
+        return configWrites(config, changed).returning(null);
     }
 
     private static Change.Writes configWrites(ConfigDocument before, ConfigDocument after) {
@@ -333,7 +333,7 @@ public final class StoreChanges {
     private Change<Void> limitAll(NewLimit limit) {
         ConfigDocument config = ConfigDocument.of(cluster.records());
         StoreLimitConfig before = new StoreLimitConfig(config);
-        StoreLimit byDefault = limit.instead(before.defaultLimit());
+        StoreLimit byDefault = limit.applyTo(before.defaultLimit());
         StoreLimitConfig after =
                 new StoreLimitConfig(
                         config.with(ScheduleRows.DEFAULT_ADD_PEER_LIMIT, byDefault.addPeer())
@@ -345,8 +345,8 @@ public final class StoreChanges {
                         .map(StoreRecords::info)
                         .filter(store -> before.of(store) != null)
                         .toList();
-        return configWrites(config, after.with(limited, store -> limit.instead(before.of(store))))
-                .answer(null);
+        return configWrites(config, after.with(limited, store -> limit.applyTo(before.of(store))))
+                .returning(null);
     }
 
     /** Returns the limits by store id. */
@@ -356,7 +356,7 @@ public final class StoreChanges {
                         .expanded(stores.all().stream().map(StoreRecords::info).toList());
         Map<Long, StoreLimit> limits = config.get(ScheduleRows.STORE_LIMIT);
         limits.keySet()
-                .removeIf(id -> !includeTombstones && (!stores.knows(id) || stores.removed(id)));
+                .removeIf(id -> !includeTombstones && (!stores.contains(id) || stores.removed(id)));
         return limits;
     }
 
@@ -382,11 +382,12 @@ public final class StoreChanges {
         }
         ConfigDocument config = ConfigDocument.of(cluster.records());
         Change.Writes writes = configWrites(config, config.withStoreLimits(forgotten));
-        forgotten.keySet().forEach(id -> StoreRecords.forget(writes, id));
+        forgotten.keySet().forEach(id -> StoreRecords.delete(writes, id));
         return writes.then(
                 done -> {
                     if (!left.isEmpty()) {
-                        throw new Refusal(RequestErrors.TOMBSTONES_LEFT, String.join(", ", left));
+                        throw new ApiException(
+                                RequestErrors.TOMBSTONES_LEFT, String.join(", ", left));
                     }
                     return null;
                 });

@@ -49,7 +49,7 @@ public final class StoreConfigUpdater {
      * @return empty if no store is eligible, or if one was returned within {@code intervalMillis}
      */
     public CompletableFuture<Optional<StoreInfo>> nextSource(long firstId, long intervalMillis) {
-        return cluster.ask(state -> nextSource(state.cluster(), firstId, intervalMillis));
+        return cluster.query(state -> nextSource(state.cluster(), firstId, intervalMillis));
     }
 
     private Optional<StoreInfo> nextSource(Cluster state, long firstId, long intervalMillis) {

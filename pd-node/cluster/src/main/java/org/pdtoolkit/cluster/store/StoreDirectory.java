@@ -22,11 +22,11 @@ import org.pdtoolkit.wire.pdpb.StoreStats;
  */
 public final class StoreDirectory {
     private final PdScheduling cluster;
-    private final Map<Long, Report> reports = new ConcurrentHashMap<>();
+    private final Map<Long, Heartbeat> reports = new ConcurrentHashMap<>();
     private volatile Decoded decoded = new Decoded(Records.NONE, Map.of(), new IdentityHashMap<>());
 
     /** A store's last heartbeat, with its arrival time in Unix nanoseconds. */
-    private record Report(StoreStats stats, long atNanos) {}
+    private record Heartbeat(StoreStats stats, long atNanos) {}
 
     /**
      * The stores decoded from one version of the records.
@@ -65,7 +65,7 @@ public final class StoreDirectory {
         return store != null && removed(store);
     }
 
-    public boolean knows(long id) {
+    public boolean contains(long id) {
         return decoded().byId().containsKey(id);
     }
 
@@ -75,22 +75,22 @@ public final class StoreDirectory {
 
     /** Returns the store's last heartbeat in this term, or an empty message if there was none. */
     public StoreStats stats(long id) {
-        Report report = reports.get(id);
+        Heartbeat report = reports.get(id);
         return report == null ? StoreStats.getDefaultInstance() : report.stats();
     }
 
     /** Records a heartbeat. */
-    public void heard(StoreStats stats, long unixNanos) {
-        reports.put(stats.getStoreId(), new Report(stats, unixNanos));
+    public void onHeartbeat(StoreStats stats, long unixNanos) {
+        reports.put(stats.getStoreId(), new Heartbeat(stats, unixNanos));
     }
 
     /** Discards all heartbeats. Called when this member loses the leadership. */
-    public void forget() {
+    public void clearHeartbeats() {
         reports.clear();
     }
 
     private Store withHeartbeat(Store store) {
-        Report report = reports.get(store.getId());
+        Heartbeat report = reports.get(store.getId());
         return report == null
                 ? store
                 : store.toBuilder().setLastHeartbeat(report.atNanos()).build();

@@ -22,9 +22,9 @@ import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.recovery.UnsafeRecovery;
 import org.pdtoolkit.schedule.store.SlowTrend;
 import org.pdtoolkit.schedule.store.Store;
-import org.pdtoolkit.schedule.store.StoreReads;
+import org.pdtoolkit.schedule.store.StoreReadStats;
 import org.pdtoolkit.schedule.store.StoreStats;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.metapb.NodeState;
 import org.pdtoolkit.wire.pdpb.AwakenRegions;
 import org.pdtoolkit.wire.pdpb.PeerStat;
@@ -70,7 +70,7 @@ public final class StoreHeartbeats {
 
     /** Receives the time that each heartbeat took to handle. */
     public interface Listener {
-        void answered(long storeId, long nanos);
+        void onHandled(long storeId, long nanos);
     }
 
     public StoreHeartbeats(PdScheduling cluster, StoreDirectory stores, LongSupplier unixNanos) {
@@ -87,18 +87,18 @@ public final class StoreHeartbeats {
      * Handles a heartbeat of a known store, and returns the response without the replication
      * status.
      */
-    public CompletableFuture<StoreHeartbeatResponse.Builder> heard(StoreHeartbeatRequest request) {
+    public CompletableFuture<StoreHeartbeatResponse.Builder> handle(StoreHeartbeatRequest request) {
         long begin = System.nanoTime();
         long id = request.getStats().getStoreId();
         // A heartbeat with an unsafe recovery report is an extra one and has no new statistics.
         CompletableFuture<StoreHeartbeatResponse.Builder> answer =
                 request.hasStoreReport()
-                        ? cluster.ask(StoreHeartbeats::answer)
-                        : heard(request.getStats());
+                        ? cluster.query(StoreHeartbeats::response)
+                        : handle(request.getStats());
         return answer.thenCombine(
-                cluster.ask(state -> recoveryPlan(state, id, request)),
+                cluster.query(state -> recoveryPlan(state, id, request)),
                 (message, plan) -> {
-                    listener.answered(id, System.nanoTime() - begin);
+                    listener.onHandled(id, System.nanoTime() - begin);
                     return plan == null ? message : message.setRecoveryPlan(plan);
                 });
     }
@@ -112,7 +112,7 @@ public final class StoreHeartbeats {
         int known = recovery.events().size();
         StoreReport report = request.getStoreReport();
         var plan =
-                recovery.heard(
+                recovery.onStoreHeartbeat(
                         id,
                         report.getStep(),
                         request.hasStoreReport() ? RecoveryMessages.reports(id, report) : null);
@@ -120,14 +120,14 @@ public final class StoreHeartbeats {
         return plan == null ? null : RecoveryMessages.message(plan);
     }
 
-    private CompletableFuture<StoreHeartbeatResponse.Builder> heard(
+    private CompletableFuture<StoreHeartbeatResponse.Builder> handle(
             org.pdtoolkit.wire.pdpb.StoreStats stats) {
         long now = unixNanos.getAsLong();
         long id = stats.getStoreId();
-        stores.heard(stats, now);
+        stores.onHeartbeat(stats, now);
         persist(id, now);
         StoreStats load = load(stats);
-        return cluster.ask(
+        return cluster.query(
                 state -> {
                     for (SnapshotStat snapshot : stats.getSnapshotStatsList()) {
                         state.cluster()
@@ -140,7 +140,7 @@ public final class StoreHeartbeats {
                     }
                     state.storeHeartbeat(id, load);
                     removeDamaged(state, id, stats.getDamagedRegionsIdList());
-                    return answer(state, id);
+                    return response(state, id);
                 });
     }
 
@@ -153,7 +153,7 @@ public final class StoreHeartbeats {
             try {
                 new OperatorRequests.RemovePeer(regionId, storeId).start(state);
                 LOG.info("region={} is damaged on store={}; removing its peer", regionId, storeId);
-            } catch (Refusal | OperatorRefused e) {
+            } catch (ApiException | OperatorRefused e) {
                 LOG.warn(
                         "region={} is damaged on store={}, but its peer cannot be removed: {}",
                         regionId,
@@ -163,17 +163,17 @@ public final class StoreHeartbeats {
         }
     }
 
-    private static StoreHeartbeatResponse.Builder answer(Scheduling state) {
+    private static StoreHeartbeatResponse.Builder response(Scheduling state) {
         return StoreHeartbeatResponse.newBuilder()
                 .setClusterVersion(state.cluster().settings().text(Setting.CLUSTER_VERSION));
     }
 
-    private StoreHeartbeatResponse.Builder answer(Scheduling state, long id) {
-        StoreHeartbeatResponse.Builder answer = answer(state);
+    private StoreHeartbeatResponse.Builder response(Scheduling state, long id) {
+        StoreHeartbeatResponse.Builder answer = response(state);
         Store store = state.cluster().stores().get(id);
         if (store != null) {
             answer.setState(NodeState.forNumber(store.info().state().ordinal()));
-            List<Long> slow = toldToAwaken(state, store);
+            List<Long> slow = slowStoresToReport(state, store);
             if (!slow.isEmpty()) {
                 answer.setAwakenRegions(AwakenRegions.newBuilder().addAllAbnormalStores(slow));
             }
@@ -185,7 +185,7 @@ public final class StoreHeartbeats {
      * Returns the slow stores if this store should wake its hibernating regions, or else an empty
      * list. Leaders may have to move off the slow stores, and a hibernating follower does not vote.
      */
-    private List<Long> toldToAwaken(Scheduling state, Store store) {
+    private List<Long> slowStoresToReport(Scheduling state, Store store) {
         if (slow(store)) {
             slowStores.add(store.id());
             return List.of();
@@ -234,7 +234,7 @@ public final class StoreHeartbeats {
             return Change.none(null);
         }
         Bytes record = Bytes.wrap(stored.toBuilder().setLastHeartbeat(now).build().toByteArray());
-        return new Change.Writes().put(KeyPath.storePath(id), record).answer(null);
+        return new Change.Writes().put(KeyPath.storePath(id), record).returning(null);
     }
 
     static StoreStats load(org.pdtoolkit.wire.pdpb.StoreStats stats) {
@@ -268,18 +268,18 @@ public final class StoreHeartbeats {
                 trend.getResultRate());
     }
 
-    private static StoreReads reads(org.pdtoolkit.wire.pdpb.StoreStats stats) {
-        List<StoreReads.PeerReads> hottest = new ArrayList<>(stats.getPeerStatsCount());
+    private static StoreReadStats reads(org.pdtoolkit.wire.pdpb.StoreStats stats) {
+        List<StoreReadStats.PeerReads> hottest = new ArrayList<>(stats.getPeerStatsCount());
         for (PeerStat peer : stats.getPeerStatsList()) {
             hottest.add(
-                    new StoreReads.PeerReads(
+                    new StoreReadStats.PeerReads(
                             peer.getRegionId(),
                             peer.getReadBytes(),
                             peer.getReadKeys(),
                             RegionMessages.reads(peer.getQueryStats()),
                             peer.getCpuStats().getUnifiedRead()));
         }
-        return new StoreReads(
+        return new StoreReadStats(
                 RegionMessages.reads(stats.getQueryStats()), cpu(stats, READ_THREADS), hottest);
     }
 

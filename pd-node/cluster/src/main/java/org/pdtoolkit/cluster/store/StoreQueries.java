@@ -9,12 +9,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.cluster.Cluster;
-import org.pdtoolkit.schedule.cluster.Scores;
 import org.pdtoolkit.schedule.cluster.StoreProgress;
+import org.pdtoolkit.schedule.cluster.StoreScores;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.StoreRegions;
 import org.pdtoolkit.schedule.region.StoreRegions.Part;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
 import org.pdtoolkit.wire.metapb.Store;
 import org.pdtoolkit.wire.metapb.StoreLabel;
@@ -40,13 +40,14 @@ public final class StoreQueries {
         this.unixNanos = unixNanos;
     }
 
-    /** Returns the status of a store. Fails with a {@link Refusal} if the store is unknown. */
+    /** Returns the status of a store. Fails with a {@link ApiException} if the store is unknown. */
     public CompletableFuture<StoreStatus> status(long id) {
-        return cluster.ask(
+        return cluster.query(
                 state -> {
                     Store store = stores.get(id);
                     if (store == null) {
-                        throw new Refusal(RequestErrors.STORE_NOT_THERE, Long.toUnsignedString(id));
+                        throw new ApiException(
+                                RequestErrors.STORE_NOT_THERE, Long.toUnsignedString(id));
                     }
                     return status(state.cluster(), store);
                 });
@@ -54,7 +55,7 @@ public final class StoreQueries {
 
     /** Returns the status of all stores, including tombstones, sorted by id. */
     public CompletableFuture<List<StoreStatus>> all() {
-        return cluster.ask(
+        return cluster.query(
                 state ->
                         stores.all().stream()
                                 .map(store -> status(state.cluster(), store))
@@ -63,7 +64,7 @@ public final class StoreQueries {
 
     private StoreStatus status(Cluster state, Store meta) {
         org.pdtoolkit.schedule.store.Store store = state.stores().get(meta.getId());
-        StoreRegions regions = state.regions().on(meta.getId());
+        StoreRegions regions = state.regions().onStore(meta.getId());
         return new StoreStatus(
                 meta,
                 stateName(state, meta),
@@ -72,12 +73,12 @@ public final class StoreQueries {
                         regions.count(Part.LEADER),
                         regions.sizeMib(Part.LEADER),
                         store.leaderWeight(),
-                        Scores.leader(state, store, 0)),
+                        StoreScores.leader(state, store, 0)),
                 new StoreStatus.Load(
                         regions.count(),
                         regions.sizeMib(),
                         store.regionWeight(),
-                        Scores.region(state, store, 0)),
+                        StoreScores.region(state, store, 0)),
                 regions.count(Part.LEARNER),
                 regions.count(Part.WITNESS),
                 regions.count(Part.PENDING),
@@ -103,7 +104,7 @@ public final class StoreQueries {
 
     /** Returns the distinct labels of all stores, compared case-insensitively. */
     public CompletableFuture<List<StoreLabel>> labels() {
-        return cluster.ask(
+        return cluster.query(
                 state -> {
                     Map<String, StoreLabel> distinct = new LinkedHashMap<>();
                     for (Store store : stores.all()) {
@@ -118,11 +119,11 @@ public final class StoreQueries {
 
     /** Returns the progress of a store that is Preparing or Removing; empty for any other store. */
     public CompletableFuture<Optional<StoreProgress>> progress(long id) {
-        return cluster.ask(state -> Optional.ofNullable(state.storeLife().progress(id)));
+        return cluster.query(state -> Optional.ofNullable(state.storeLifecycle().progress(id)));
     }
 
     /** Returns the average progress of the stores with this action; empty if there are none. */
     public CompletableFuture<Optional<StoreProgress>> progress(StoreProgress.Action action) {
-        return cluster.ask(state -> Optional.ofNullable(state.storeLife().progress(action)));
+        return cluster.query(state -> Optional.ofNullable(state.storeLifecycle().progress(action)));
     }
 }

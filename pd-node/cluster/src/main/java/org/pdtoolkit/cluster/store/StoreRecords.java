@@ -43,7 +43,7 @@ public final class StoreRecords implements RecordReader {
     }
 
     /** Adds deletes for a store's record and weights to {@code writes}. */
-    static Change.Writes forget(Change.Writes writes, long storeId) {
+    static Change.Writes delete(Change.Writes writes, long storeId) {
         return writes.delete(KeyPath.storePath(storeId))
                 .delete(KeyPath.storeWeightPath(storeId, true))
                 .delete(KeyPath.storeWeightPath(storeId, false));
@@ -89,7 +89,8 @@ public final class StoreRecords implements RecordReader {
             store.inherit(cluster.now());
             if (info.lastHeartbeatNanos() > 0) {
                 long heard = info.lastHeartbeatNanos() / NANOS_PER_MILLI;
-                store.heardBefore(cluster.now() - Math.max(0, unixMillis.getAsLong() - heard));
+                store.restoreLastHeartbeat(
+                        cluster.now() - Math.max(0, unixMillis.getAsLong() - heard));
             }
             cluster.stores().put(store);
         } else {

@@ -17,10 +17,10 @@ import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.store.StoreInfo;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.ClusterErrors;
 import org.pdtoolkit.wire.ErrorRow;
 import org.pdtoolkit.wire.GoText;
-import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.metapb.Store;
 import org.pdtoolkit.wire.metapb.StoreLabel;
 
@@ -48,8 +48,8 @@ public final class StoreRegistration {
     }
 
     /**
-     * Registers a new store or updates a known one. Fails with a {@link Refusal} if the store may
-     * not join.
+     * Registers a new store or updates a known one. Fails with a {@link ApiException} if the store
+     * may not join.
      *
      * @param store null if the request has no store
      */
@@ -59,7 +59,7 @@ public final class StoreRegistration {
 
     private Change<Void> decide(Store store) {
         if (store != null && stores.removed(store.getId())) {
-            throw new Refusal(ClusterErrors.STORE_REMOVED);
+            throw new ApiException(ClusterErrors.STORE_REMOVED);
         }
         ConfigDocument config = ConfigDocument.of(cluster.records());
         Settings settings = config.settings();
@@ -67,7 +67,7 @@ public final class StoreRegistration {
             checkEngine(store, settings);
         }
         if (store == null || store.getId() == 0) {
-            throw new Refusal(
+            throw new ApiException(
                     ClusterErrors.STORE_INVALID, store == null ? "<nil>" : GoText.of(store));
         }
         checkVersion(store, config.clusterVersion());
@@ -95,12 +95,12 @@ public final class StoreRegistration {
     private static void checkEngine(Store store, Settings settings) {
         String engine = label(store, ENGINE);
         if (!ENGINES.contains(engine)) {
-            throw new Refusal(
+            throw new ApiException(
                     ClusterErrors.STORE_ENGINE,
                     '"' + engine.replace("\\", "\\\\").replace("\"", "\\\"") + '"');
         }
-        if (engine.equals(TIFLASH) && !settings.on(Setting.ENABLE_PLACEMENT_RULES)) {
-            throw new Refusal(ClusterErrors.STORE_NEEDS_RULES);
+        if (engine.equals(TIFLASH) && !settings.enabled(Setting.ENABLE_PLACEMENT_RULES)) {
+            throw new ApiException(ClusterErrors.STORE_NEEDS_RULES);
         }
     }
 
@@ -109,11 +109,11 @@ public final class StoreRegistration {
         try {
             version = StoreVersion.parse(store.getVersion());
         } catch (IllegalArgumentException e) {
-            throw new Refusal(
+            throw new ApiException(
                     ClusterErrors.STORE_VERSION_INVALID, GoText.of(store), e.getMessage());
         }
         if (!ofCluster.admits(version)) {
-            throw new Refusal(ClusterErrors.STORE_VERSION_TOO_OLD, ofCluster, version);
+            throw new ApiException(ClusterErrors.STORE_VERSION_TOO_OLD, ofCluster, version);
         }
     }
 
@@ -142,8 +142,8 @@ public final class StoreRegistration {
                 || (!store.getPeerAddress().isEmpty() && address.equals(store.getPeerAddress()));
     }
 
-    private static Refusal taken(ErrorRow row, Store store, Store by) {
-        return new Refusal(row, GoText.of(store), GoText.of(by));
+    private static ApiException taken(ErrorRow row, Store store, Store by) {
+        return new ApiException(row, GoText.of(store), GoText.of(by));
     }
 
     /**
@@ -198,21 +198,21 @@ public final class StoreRegistration {
     /**
      * Checks the labels against {@code location-labels} if {@code strictly-match-label} is on.
      *
-     * @throws Refusal if a location label is missing, or another label is present
+     * @throws ApiException if a location label is missing, or another label is present
      */
     public static void checkLabels(Store store, Settings settings) {
-        if (!settings.on(Setting.STRICTLY_MATCH_LABEL)) {
+        if (!settings.enabled(Setting.STRICTLY_MATCH_LABEL)) {
             return;
         }
-        List<String> wanted = settings.words(Setting.LOCATION_LABELS);
+        List<String> wanted = settings.strings(Setting.LOCATION_LABELS);
         for (String key : wanted) {
             if (label(store, key).isEmpty()) {
-                throw new Refusal(ClusterErrors.STORE_LABEL_MISSING, key);
+                throw new ApiException(ClusterErrors.STORE_LABEL_MISSING, key);
             }
         }
         for (StoreLabel label : store.getLabelsList()) {
             if (!ENGINE_LABELS.contains(label.getKey()) && !wanted.contains(label.getKey())) {
-                throw new Refusal(ClusterErrors.STORE_LABEL_UNKNOWN, label.getKey());
+                throw new ApiException(ClusterErrors.STORE_LABEL_UNKNOWN, label.getKey());
             }
         }
     }

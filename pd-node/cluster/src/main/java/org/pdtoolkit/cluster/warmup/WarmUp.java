@@ -8,9 +8,9 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.cluster.region.RegionFields;
+import org.pdtoolkit.cluster.region.RegionCodec;
+import org.pdtoolkit.cluster.region.RegionHeartbeatDecoder;
 import org.pdtoolkit.cluster.region.RegionMessages;
-import org.pdtoolkit.cluster.region.RegionReport;
 import org.pdtoolkit.schedule.RegionChange;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Cluster;
@@ -20,7 +20,7 @@ import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionIndex;
-import org.pdtoolkit.schedule.region.RegionReads;
+import org.pdtoolkit.schedule.region.RegionReader;
 import org.pdtoolkit.wire.pdpb.QueryStats;
 import org.pdtoolkit.wire.pdpb.RegionHeartbeatRequest;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
@@ -46,16 +46,16 @@ public final class WarmUp implements Runnable {
 
     private final Scheduling scheduling =
             new Scheduling(new Cluster(() -> PeerIds.NONE, new SplittableRandom(1)));
-    private final RegionReport report = new RegionReport();
+    private final RegionHeartbeatDecoder report = new RegionHeartbeatDecoder();
     private final BooleanSupplier stopped;
-    private final Supplier<RegionReads> real;
+    private final Supplier<RegionReader> real;
     private final long pauseMillis;
     private int reports;
 
     /** The latest snapshot, as clients would see it. */
-    private RegionReads shown;
+    private RegionReader snapshot;
 
-    WarmUp(BooleanSupplier stopped, Supplier<RegionReads> real, long pauseMillis) {
+    WarmUp(BooleanSupplier stopped, Supplier<RegionReader> real, long pauseMillis) {
         this.real = real;
         this.stopped = stopped;
         this.pauseMillis = pauseMillis;
@@ -66,7 +66,7 @@ public final class WarmUp implements Runnable {
      *
      * @param real returns the member's regions; the snapshot differs after each change
      */
-    public static void start(BooleanSupplier stopped, Supplier<RegionReads> real) {
+    public static void start(BooleanSupplier stopped, Supplier<RegionReader> real) {
         Thread thread = new Thread(new WarmUp(stopped, real, 10), "warm-up");
         thread.setDaemon(true);
         thread.start();
@@ -78,11 +78,11 @@ public final class WarmUp implements Runnable {
             fromDisk();
             while (reports < REPORTS && !stopped.getAsBoolean()) {
                 for (int i = 0; i < AT_ONCE; i++) {
-                    takeIn(message(number(reports), reports / REGIONS));
+                    handleHeartbeat(message(number(reports), reports / REGIONS));
                     reports++;
                 }
-                shown = scheduling.cluster().regions().snapshot();
-                rest();
+                snapshot = scheduling.cluster().regions().snapshot();
+                pause();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -91,8 +91,8 @@ public final class WarmUp implements Runnable {
         }
     }
 
-    private void rest() throws InterruptedException {
-        RegionReads before = real.get();
+    private void pause() throws InterruptedException {
+        RegionReader before = real.get();
         Thread.sleep(pauseMillis);
         if (real.get() != before) {
             Thread.sleep(BUSY_PAUSES * pauseMillis);
@@ -101,9 +101,9 @@ public final class WarmUp implements Runnable {
 
     /** Adds some regions without a leader, as if they were loaded from disk. */
     private void fromDisk() throws IOException {
-        RegionFields fields = new RegionFields();
+        RegionCodec fields = new RegionCodec();
         for (int number = 0; number < REGIONS && !stopped.getAsBoolean(); number += 50) {
-            regions().put(fields.decode(Bytes.wrap(RegionFields.encode(region(number, 0)))));
+            regions().put(fields.decode(Bytes.wrap(RegionCodec.encode(region(number, 0)))));
         }
     }
 
@@ -117,12 +117,12 @@ public final class WarmUp implements Runnable {
         return scheduling.cluster().regions();
     }
 
-    private void takeIn(byte[] message) throws InvalidProtocolBufferException {
+    private void handleHeartbeat(byte[] message) throws InvalidProtocolBufferException {
         report.read(message);
-        Region known = shown == null ? null : shown.get(report.regionId());
+        Region known = snapshot == null ? null : snapshot.get(report.regionId());
         RegionChange change = scheduling.regionHeartbeat(report.region(known));
-        if (change.ofMetadata()) {
-            RegionFields.encode(change.region());
+        if (change.metadataChanged()) {
+            RegionCodec.encode(change.region());
         }
     }
 
@@ -152,7 +152,7 @@ public final class WarmUp implements Runnable {
                     .setKeysRead(round)
                     .setQueryStats(QueryStats.newBuilder().setPut(round).setGet(round));
         }
-        return withRegion(rest.build().toByteArray(), RegionFields.encode(region));
+        return withRegion(rest.build().toByteArray(), RegionCodec.encode(region));
     }
 
     private static Region region(int number, int round) {

@@ -17,7 +17,7 @@ class GcRulesPropertyTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
-    void whatCanBeReadStaysReadable(long seed) {
+    void protectedTimestampsStayReadable(long seed) {
         SplittableRandom chance = new SplittableRandom(seed);
         GcState state = GcState.ofSafePoints(0, 0);
         int moves = 0;
@@ -28,7 +28,7 @@ class GcRulesPropertyTest {
             GcState after;
             try {
                 after = request(before, chance).get().next();
-            } catch (GcRefused refused) {
+            } catch (GcRuleException refused) {
                 refusals++;
                 continue;
             }

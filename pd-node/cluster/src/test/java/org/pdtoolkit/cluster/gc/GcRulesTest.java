@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.cluster.gc.GcRefused.Reason;
+import org.pdtoolkit.cluster.gc.GcRuleException.Reason;
 
 class GcRulesTest {
     private static final long NOW = 1_000_500;
@@ -42,7 +42,7 @@ class GcRulesTest {
     }
 
     private static void refused(Reason reason, String arguments, Runnable request) {
-        GcRefused refused = assertThrows(GcRefused.class, request::run);
+        GcRuleException refused = assertThrows(GcRuleException.class, request::run);
         assertEquals(reason, refused.reason());
         assertEquals(arguments, String.join(" ", refused.arguments()));
     }
@@ -72,7 +72,7 @@ class GcRulesTest {
                     # Timestamps are unsigned: this is the largest.
                     100 | ''              | ''     | 0       | -1     | -1      | ''
                     """)
-    void theTxnSafePointMovesAsFarAsNothingStandsInTheWay(
+    void theTxnSafePointAdvancesToTheOldestBlocker(
             String txn,
             String barriers,
             String global,
@@ -89,14 +89,14 @@ class GcRulesTest {
                         Optional.of(new GcState.Session(Bytes.utf8("tidb"), session)));
         GcChange<GcRules.TxnAdvance> change =
                 GcRules.advanceTxnSafePoint(before, Long.parseLong(target), NOW);
-        assertEquals(Long.parseLong(reached), change.answer().reached());
-        assertEquals(change.answer().reached(), change.next().txnSafePoint());
+        assertEquals(Long.parseLong(reached), change.result().reached());
+        assertEquals(change.result().reached(), change.next().txnSafePoint());
         assertEquals(
-                blocker, change.answer().blocker().map(b -> b.kind() + " " + b.id()).orElse(""));
+                blocker, change.result().blocker().map(b -> b.kind() + " " + b.id()).orElse(""));
     }
 
     @Test
-    void barriersThatHaveRunOutGoWhenTheSafePointMoves() {
+    void anAdvanceRemovesExpiredBarriers() {
         GcState before =
                 new GcState(1, 1, barriers("a:5:9 b:5"), barriers("g:5:9 h:6"), Optional.empty());
         GcState after = GcRules.advanceTxnSafePoint(before, 9, NOW).next();
@@ -105,12 +105,12 @@ class GcRulesTest {
     }
 
     @Test
-    void theCollectorsBarrierOfAnOlderServerFollows() {
+    void theGcWorkerBarrierFollowsTheTxnSafePoint() {
         GcState after =
                 GcRules.advanceTxnSafePoint(state(100, 0, "a:120 gc_worker:90"), 150, NOW).next();
         assertEquals(
-                new Barrier(GcRules.COLLECTOR, 120, Barrier.NEVER),
-                after.barriers().get(GcRules.COLLECTOR));
+                new Barrier(GcRules.GC_WORKER, 120, Barrier.NEVER),
+                after.barriers().get(GcRules.GC_WORKER));
     }
 
     @Test
@@ -132,9 +132,9 @@ class GcRulesTest {
     }
 
     @Test
-    void oldClientsAreToldThePresentValueInstead() {
+    void aSmallerLegacyTargetReturnsTheCurrentSafePoint() {
         GcState state = state(100, 80, "");
-        assertEquals(80, GcRules.raiseGcSafePoint(state, 70).answer().reached());
+        assertEquals(80, GcRules.raiseGcSafePoint(state, 70).result().reached());
         assertEquals(state, GcRules.raiseGcSafePoint(state, 70).next());
         assertEquals(90, GcRules.raiseGcSafePoint(state, 90).next().gcSafePoint());
         refused(
@@ -145,7 +145,7 @@ class GcRulesTest {
 
     @Test
     void aBarrierLivesAtLeastAsLongAsAskedFor() {
-        Barrier barrier = GcRules.setBarrier(state(0, 0, ""), Bytes.utf8("a"), 5, 10, NOW).answer();
+        Barrier barrier = GcRules.setBarrier(state(0, 0, ""), Bytes.utf8("a"), 5, 10, NOW).result();
         assertEquals(1_011, barrier.expirySeconds());
         assertEquals(10, barrier.ttlSeconds(NOW));
         assertFalse(barrier.expired(NOW + 10_000));
@@ -153,14 +153,14 @@ class GcRulesTest {
         assertEquals(0, barrier.ttlSeconds(NOW + 99_000));
         Barrier eternal =
                 GcRules.setBarrier(state(0, 0, ""), Bytes.utf8("a"), 5, 9_223_372_037L, NOW)
-                        .answer();
+                        .result();
         assertEquals(Barrier.NEVER, eternal.expirySeconds());
         assertEquals(Barrier.NEVER, eternal.ttlSeconds(NOW));
         assertFalse(eternal.expired(Long.MAX_VALUE));
     }
 
     @Test
-    void barriersThatMakeNoSenseAreRefused() {
+    void invalidBarriersAreRejected() {
         GcState state = state(100, 0, "a:150");
         refused(
                 Reason.BARRIER_TOO_LATE,
@@ -177,7 +177,7 @@ class GcRulesTest {
         refused(
                 Reason.BARRIER_ID_RESERVED,
                 "gc_worker",
-                () -> GcRules.deleteBarrier(state, GcRules.COLLECTOR));
+                () -> GcRules.deleteBarrier(state, GcRules.GC_WORKER));
         GcRules.OwnedTxnSafePoint newest = new GcRules.OwnedTxnSafePoint(120, "shop");
         refused(
                 Reason.GLOBAL_BARRIER_TOO_LATE,
@@ -192,12 +192,12 @@ class GcRulesTest {
     }
 
     @Test
-    void aBarrierMayBeSetAnewAndDeletedTwice() {
+    void aBarrierCanBeReplacedAndDeletedTwice() {
         GcState state = state(100, 0, "a:150");
         GcState older = GcRules.setBarrier(state, Bytes.utf8("a"), 110, 1, NOW).next();
         assertEquals(110, older.barriers().get(Bytes.utf8("a")).ts());
         GcChange<Optional<Barrier>> deleted = GcRules.deleteBarrier(older, Bytes.utf8("a"));
-        assertEquals(110, deleted.answer().orElseThrow().ts());
+        assertEquals(110, deleted.result().orElseThrow().ts());
         assertEquals(
                 new GcChange<>(deleted.next(), Optional.empty()),
                 GcRules.deleteBarrier(deleted.next(), Bytes.utf8("a")));

@@ -23,7 +23,7 @@ import org.pdtoolkit.cluster.record.UnreadableKeys;
 import org.pdtoolkit.cluster.support.MemoryKv;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.Records;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
 
@@ -54,12 +54,12 @@ class SafePointsTest {
     private static String refusal(Supplier<CompletableFuture<?>> call) {
         RuntimeException thrown = assertThrows(RuntimeException.class, () -> call.get().join());
         Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
-        assertEquals(Refusal.class, cause.getClass());
+        assertEquals(ApiException.class, cause.getClass());
         return cause.getMessage();
     }
 
     @Test
-    void everythingStandsWhereOthersLookForIt() {
+    void keysAndValuesMatchPd() {
         safePoints.advanceTxnSafePoint(SHARED, 255).join();
         safePoints.advanceGcSafePoint(SHARED, 254).join();
         safePoints.setBarrier(SHARED, Bytes.utf8("cdc"), 300, 60).join();
@@ -76,7 +76,7 @@ class SafePointsTest {
     }
 
     @Test
-    void aKeyspaceMayManageItsOwn() {
+    void keyspaceLevelGcHasItsOwnSafePoints() {
         safePoints.advanceTxnSafePoint(5, 20).join();
         safePoints.advanceGcSafePoint(5, 10).join();
         safePoints.setBarrier(5, Bytes.utf8("cdc"), -2, 60).join();
@@ -89,7 +89,7 @@ class SafePointsTest {
                         + "\"keyspace_id\":5}",
                 kv.get("/pd/7/keyspaces/service_safe_point/00000005/cdc"));
         assertNull(kv.get("/tidb/store/gcworker/saved_safe_point"));
-        SafePoints.Scoped state = safePoints.state(5, true).join();
+        SafePoints.KeyspaceGcState state = safePoints.state(5, true).join();
         assertEquals(10, state.state().gcSafePoint());
         assertEquals(-2, state.state().barriers().get(Bytes.utf8("cdc")).ts());
     }
@@ -141,7 +141,7 @@ class SafePointsTest {
     }
 
     @Test
-    void whoBlocksIsToldInThePresentWords() {
+    void blockersAreDescribedInPdsFormat() {
         safePoints.setBarrier(SHARED, Bytes.utf8("c\u00e9"), 50, 60).join();
         assertEquals(
                 "GCBarrier { BarrierID: \"c\\u00e9\", BarrierTS: 50, ExpirationTime:"
@@ -150,7 +150,7 @@ class SafePointsTest {
     }
 
     @Test
-    void manyAtOnceAreDecidedOneAfterTheOther() {
+    void concurrentChangesAreSerialized() {
         List<CompletableFuture<Barrier>> barriers = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
             barriers.add(safePoints.setBarrier(SHARED, Bytes.utf8("b" + i), 100 + i, 60));
@@ -190,10 +190,10 @@ class SafePointsTest {
     }
 
     @Test
-    void aBarrierThatWouldNotLastIsRefusedWhateverItsKeyspace() {
-        Refusal refused =
+    void theTtlIsValidatedBeforeTheKeyspace() {
+        ApiException refused =
                 assertThrows(
-                        Refusal.class,
+                        ApiException.class,
                         () -> safePoints.setBarrier(99, Bytes.utf8(""), 2, -1).join());
         assertEquals(
                 "[PD:common:ErrInvalidArgument]invalid argument for ttl: 0s", refused.getMessage());
@@ -207,8 +207,8 @@ class SafePointsTest {
         services.update(keyspace, first, 6_000, 60).join();
         services.update(keyspace, Bytes.wrap(new byte[] {'b', (byte) 0xfe}), 9_000, 60).join();
         assertEquals(
-                new ServiceSafePoints.Smallest(first, 6_000),
-                services.update(keyspace, GcRules.COLLECTOR, 8_000, Barrier.NEVER).join());
+                new ServiceSafePoints.MinSafePoint(first, 6_000),
+                services.update(keyspace, GcRules.GC_WORKER, 8_000, Barrier.NEVER).join());
         services.update(keyspace, first, 0, 0).join();
         assertEquals(9_000, safePoints.advanceTxnSafePoint(keyspace, 10_000).join().reached());
     }
@@ -304,7 +304,7 @@ class SafePointsTest {
     }
 
     private static String updated(ServiceSafePoints services, String id, long ts, long ttl) {
-        ServiceSafePoints.Smallest smallest =
+        ServiceSafePoints.MinSafePoint smallest =
                 services.update(SHARED, Bytes.utf8(id), ts, ttl).join();
         return smallest.service() + " " + smallest.ts();
     }

@@ -31,7 +31,7 @@ import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.region.Epoch;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
 
@@ -70,7 +70,7 @@ class KeyspacesTest {
     private static String refusal(Supplier<CompletableFuture<?>> call) {
         RuntimeException thrown = assertThrows(RuntimeException.class, () -> call.get().join());
         Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
-        assertEquals(Refusal.class, cause.getClass());
+        assertEquals(ApiException.class, cause.getClass());
         return cause.getMessage();
     }
 
@@ -92,7 +92,7 @@ class KeyspacesTest {
     }
 
     private CompletableFuture<KeyspaceMeta> setGcMode(String name, Optional<String> mode) {
-        return keyspaces.configure(name, Map.of("gc_management_type", mode), Map.of());
+        return keyspaces.updateConfig(name, Map.of("gc_management_type", mode), Map.of());
     }
 
     @Test
@@ -131,7 +131,7 @@ class KeyspacesTest {
     }
 
     @Test
-    void aClusterBeginsWithOne() {
+    void aNewClusterHasTheDefaultKeyspace() {
         KeyspaceMeta keyspace = directory.get(0).orElseThrow();
         assertEquals("DEFAULT", keyspace.getName());
         assertEquals(KeyspaceState.ENABLED, keyspace.getState());
@@ -140,7 +140,7 @@ class KeyspacesTest {
     }
 
     @Test
-    void everythingStandsWhereAnOriginalLooksForIt() {
+    void keysAndValuesMatchPd() {
         assertEquals(1, create("shop").getId());
         assertEquals("1", text("keyspaces/id/shop"));
         assertEquals(1, cluster.records().get("keyspaces/alloc_id").toLong());
@@ -184,7 +184,7 @@ class KeyspacesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "a b", "DEFAULT", "123456789012345678901", "a/b", "ü"})
-    void namesThatMakeNoSenseAreRefused(String name) {
+    void invalidNamesAreRejected(String name) {
         assertTrue(
                 refusal(() -> keyspaces.create(OptionalLong.empty(), name, Map.of()))
                         .startsWith("illegal keyspace name " + name + ", "));
@@ -201,30 +201,32 @@ class KeyspacesTest {
                     ARCHIVED,  ARCHIVED TOMBSTONE
                     TOMBSTONE, TOMBSTONE
                     """)
-    void aKeyspaceLeavesOneStepAtATime(KeyspaceState from, String next) {
+    void onlyAllowedStateTransitionsSucceed(KeyspaceState from, String next) {
         KeyspaceMeta keyspace = KeyspaceMeta.newBuilder().setId(1).setState(from).build();
         for (int to = 0; to <= 4; to++) {
             KeyspaceState state = KeyspaceState.forNumber(to);
             int number = to;
             if (state != null && List.of(next.split(" ")).contains(state.name())) {
-                assertEquals(state, KeyspaceRules.moved(keyspace, to, 5).getState());
+                assertEquals(state, KeyspaceRules.withState(keyspace, to, 5).getState());
             } else {
                 assertEquals(
                         "cannot change keyspace state from "
                                 + from
                                 + " to "
                                 + (state == null ? "4" : state.name()),
-                        assertThrows(Refusal.class, () -> KeyspaceRules.moved(keyspace, number, 5))
+                        assertThrows(
+                                        ApiException.class,
+                                        () -> KeyspaceRules.withState(keyspace, number, 5))
                                 .getMessage());
             }
         }
     }
 
     @Test
-    void aStateThatStaysIsWrittenForThoseWhoWatch() {
+    void anUnchangedStateIsStillWrittenForWatchers() {
         KeyspaceMeta shop = create("shop");
         int before = cluster.written;
-        assertEquals(shop, keyspaces.move(shop.getId(), KeyspaceState.ENABLED_VALUE).join());
+        assertEquals(shop, keyspaces.updateState(shop.getId(), KeyspaceState.ENABLED_VALUE).join());
         assertEquals(before + 1, cluster.written);
     }
 
@@ -232,34 +234,45 @@ class KeyspacesTest {
     void theDefaultKeyspaceStaysAsItIs() {
         String fixed =
                 "[PD:keyspace:ErrModifyDefaultKeyspace]cannot modify default keyspace's state";
-        assertEquals(fixed, refusal(() -> keyspaces.move(0, KeyspaceState.DISABLED_VALUE)));
-        assertEquals(fixed, refusal(() -> keyspaces.move("DEFAULT", KeyspaceState.DISABLED)));
+        assertEquals(fixed, refusal(() -> keyspaces.updateState(0, KeyspaceState.DISABLED_VALUE)));
+        assertEquals(
+                fixed, refusal(() -> keyspaces.updateState("DEFAULT", KeyspaceState.DISABLED)));
         assertEquals(
                 "[PD:keyspace:ErrKeyspaceNotFound]keyspace does not exist",
-                refusal(() -> keyspaces.move(99, KeyspaceState.DISABLED_VALUE)));
+                refusal(() -> keyspaces.updateState(99, KeyspaceState.DISABLED_VALUE)));
     }
 
     @Test
     void settingsChangeOnlyAsExpected() {
         create("shop");
-        keyspaces.configure("shop", Map.of("c", Optional.of("3"), "x", Optional.empty()), Map.of());
+        keyspaces.updateConfig(
+                "shop", Map.of("c", Optional.of("3"), "x", Optional.empty()), Map.of());
         String lead =
                 "[PD:keyspace:ErrKeyspaceConfigPreconditionFailed]keyspace config precondition"
                         + " failed, ";
         Map<String, Optional<String>> change = Map.of("d", Optional.of("4"));
         assertEquals(
                 lead + "key=c expected=4 actual=3",
-                refusal(() -> keyspaces.configure("shop", change, Map.of("c", Optional.of("4")))));
+                refusal(
+                        () ->
+                                keyspaces.updateConfig(
+                                        "shop", change, Map.of("c", Optional.of("4")))));
         assertEquals(
                 lead + "c must be absent",
-                refusal(() -> keyspaces.configure("shop", change, Map.of("c", Optional.empty()))));
+                refusal(
+                        () ->
+                                keyspaces.updateConfig(
+                                        "shop", change, Map.of("c", Optional.empty()))));
         assertEquals(
                 lead + "e does not exist",
-                refusal(() -> keyspaces.configure("shop", change, Map.of("e", Optional.of("4")))));
+                refusal(
+                        () ->
+                                keyspaces.updateConfig(
+                                        "shop", change, Map.of("e", Optional.of("4")))));
         assertEquals(
                 Map.of("c", "3", "d", "4"),
                 keyspaces
-                        .configure("shop", change, Map.of("c", Optional.of("3")))
+                        .updateConfig("shop", change, Map.of("c", Optional.of("3")))
                         .join()
                         .getConfigMap());
     }
@@ -282,16 +295,16 @@ class KeyspacesTest {
                 keyspaces.create(OptionalLong.empty(), "shop", Map.of());
         assertFalse(created.isDone());
         assertEquals(KeyspaceState.DISABLED, directory.named("shop").orElseThrow().getState());
-        assertFalse(keyspaces.split(directory.named("shop").orElseThrow()));
-        cluster.report(region(1, "", "7800000100000000fb"));
-        cluster.report(region(2, "7800000100000000fb", "7800000200000000fb"));
-        cluster.report(region(3, "7800000200000000fb", ""));
+        assertFalse(keyspaces.isSplit(directory.named("shop").orElseThrow()));
+        cluster.submitHeartbeat(region(1, "", "7800000100000000fb"));
+        cluster.submitHeartbeat(region(2, "7800000100000000fb", "7800000200000000fb"));
+        cluster.submitHeartbeat(region(3, "7800000200000000fb", ""));
         assertEquals(KeyspaceState.ENABLED, created.get(30, TimeUnit.SECONDS).getState());
-        assertTrue(keyspaces.split(directory.named("shop").orElseThrow()));
+        assertTrue(keyspaces.isSplit(directory.named("shop").orElseThrow()));
     }
 
     @Test
-    void aKeyspaceWhoseRegionsAreNotSplitGoesAgain() {
+    void aSplitTimeoutRemovesTheKeyspace() {
         settings(
                 "{\"check-region-split-interval\":\"1ms\",\"wait-region-split-timeout\":\"20ms\"}");
         CompletableFuture<KeyspaceMeta> created =

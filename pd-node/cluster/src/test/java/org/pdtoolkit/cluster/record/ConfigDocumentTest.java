@@ -28,7 +28,7 @@ class ConfigDocumentTest {
         Row<?> row = ConfigTable.row(setting.path());
         ConfigDocument written = withDefault(row);
         Settings read = document(written.encode().toUtf8()).settings();
-        assertEquals(setting.standard(), read.get(setting));
+        assertEquals(setting.defaultValue(), read.get(setting));
     }
 
     private static <T> ConfigDocument withDefault(Row<T> row) {
@@ -46,7 +46,7 @@ class ConfigDocumentTest {
     }
 
     @Test
-    void settingsStandAsPdWritesThem() {
+    void settingsAreStoredInPdsFormat() {
         ConfigDocument document =
                 document("{\"later\":[1.5,null],\"schedule\":{\"x\":18446744073709551615}}")
                         .with(ScheduleRows.SPLIT_MERGE_INTERVAL, 3_600_000L)

@@ -52,7 +52,7 @@ class ReplicationModeTest {
                     .stores()
                     .put(new Store(StoreInfo.of(id, "store" + id, labels)));
         }
-        cluster.report(Region.builder(1).epoch(new Epoch(1, 1)).build());
+        cluster.submitHeartbeat(Region.builder(1).epoch(new Epoch(1, 1)).build());
         cluster.with(KeyPath.CONFIG, Bytes.utf8("{}"));
     }
 
@@ -97,7 +97,7 @@ class ReplicationModeTest {
     }
 
     @Test
-    void aMajorityCountsUntilSomethingElseIsSet() {
+    void majorityIsTheDefaultMode() {
         assertEquals(ReplicationStatus.getDefaultInstance(), mode.status().join());
         minute(1, 2, 3);
         assertEquals(ReplicationStatus.getDefaultInstance(), mode.status().join());
@@ -105,7 +105,7 @@ class ReplicationModeTest {
     }
 
     @Test
-    void theSecondPlaceIsLostAndFoundAgain() {
+    void theDrDatacentreFailsAndRecovers() {
         cluster.with(KeyPath.CONFIG, Bytes.utf8(SETTINGS));
         DRAutoSync first = told();
         assertEquals(DRAutoSyncState.SYNC_RECOVER, first.getState());
@@ -134,7 +134,7 @@ class ReplicationModeTest {
     }
 
     @Test
-    void whatIsStoredIsReadAgain() {
+    void theStatusRoundTrips() {
         cluster.with(KeyPath.CONFIG, Bytes.utf8(SETTINGS));
         cluster.with(
                 KeyPath.DR_STATE,

@@ -22,7 +22,7 @@ class GroupTokensTest {
     }
 
     @Test
-    void whoNeedsMoreThanThereIsGetsAnAdvance() {
+    void aClientBorrowsWhenTokensRunOut() {
         GroupTokens group = new GroupTokens(new TokenLimit(2_000, 20_000_000), 200_000);
         grants(190_000, 0, group.request(CLIENT, 190_000, 10_000, now));
         // 10,000 tokens are left; the rest is borrowed at twice the fill rate.
@@ -37,7 +37,7 @@ class GroupTokensTest {
     }
 
     @Test
-    void whoKeepsAskingForTooMuchComesDownToTheFillRate() {
+    void sustainedExcessDemandIsLimitedToTheFillRate() {
         GroupTokens group = new GroupTokens(new TokenLimit(2_000, 200_000), 0);
         group.restore(new GroupTokens.Saved(50_000, now, true));
         double[] granted = {50_000, 30_000, 15_000, 12_500, 11_250, 10_625, 10_312.5, 10_156.25};
@@ -120,7 +120,7 @@ class GroupTokensTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
-    void inTheLongRunNobodyGetsMoreThanComesIn(long seed) {
+    void longRunGrantsAreBoundedByTheRefill(long seed) {
         SplittableRandom chance = new SplittableRandom(seed);
         double fillRate = 1 + chance.nextInt(5_000);
         long burst = 1 + chance.nextInt(10_000);

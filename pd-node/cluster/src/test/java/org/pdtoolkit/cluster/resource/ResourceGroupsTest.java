@@ -27,7 +27,7 @@ import org.pdtoolkit.kv.Compare;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.election.LeaderWriter;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.resource_manager.ResourceGroup;
 import org.pdtoolkit.wire.resource_manager.TokenBucketRequest;
 import org.pdtoolkit.wire.resource_manager.TokenBucketsRequest;
@@ -83,7 +83,7 @@ class ResourceGroupsTest {
                         + " read_cross_az_traffic_bytes: 3 }"
                         + " ru_items { request_r_u { value: %s } } }";
         return new TokenService(groups)
-                .answer(
+                .acquire(
                         parsed(request.formatted(group, tokens), TokenBucketsRequest.newBuilder())
                                 .build());
     }
@@ -105,7 +105,7 @@ class ResourceGroupsTest {
     }
 
     @Test
-    void whatIsSetIsStoredAndFoundByTheNextLeader() {
+    void theNextLeaderLoadsPersistedGroups() {
         groups.add(SHOP, shop(1_000)).join();
         groups.modify(SHOP, shop(2_000)).join();
         assertEquals(100_000, granted(ask("shop", 100_000)));
@@ -124,10 +124,10 @@ class ResourceGroupsTest {
     @ValueSource(doubles = {Double.NaN, Double.POSITIVE_INFINITY, Double.NEGATIVE_INFINITY, -1e9})
     void invalidAmountsInATokenRequestCountAsZero(double amount) {
         groups.add(SHOP, shop(1_000)).join();
-        groups.limitService(GroupId.NO_KEYSPACE, 1_000).join();
+        groups.setServiceLimit(GroupId.NO_KEYSPACE, 1_000).join();
         for (String name : List.of("shop", "default")) {
             assertEquals(
-                    0, granted(new TokenService(groups).answer(request(name, 1, amount, 5_000))));
+                    0, granted(new TokenService(groups).acquire(request(name, 1, amount, 5_000))));
         }
         assertEquals(0, groups.serviceLimitOf(GroupId.NO_KEYSPACE).orElseThrow().available());
         assertEquals(0, groups.get(SHOP, true).getRUStats().getRRU());
@@ -167,13 +167,13 @@ class ResourceGroupsTest {
                         .setFillRate(count)
                         .setBurstLimit(counts[random.nextInt(counts.length)]);
                 groups.add(new GroupId(GroupId.NO_KEYSPACE, name), group.build()).join();
-                groups.limitService(GroupId.NO_KEYSPACE, TokenAmounts.quantity(amount)).join();
+                groups.setServiceLimit(GroupId.NO_KEYSPACE, TokenAmounts.quantity(amount)).join();
                 groups.save();
             }
             groups.shareLimits();
             TokenBucketsResponse response =
                     new TokenService(groups)
-                            .answer(request(name, random.nextInt(3), amount, count));
+                            .acquire(request(name, random.nextInt(3), amount, count));
             double tokens = response.getResponsesCount() == 0 ? 0 : granted(response);
             assertTrue(tokens >= 0 && tokens <= TokenAmounts.MAX, "step " + step + ": " + tokens);
             groups.list(GroupId.NO_KEYSPACE, true).forEach(TokenAmounts::check);
@@ -183,7 +183,7 @@ class ResourceGroupsTest {
     @Test
     void aLongPeriodDoesNotBorrowTheGroupsFuture() {
         groups.add(SHOP, shop(1_000)).join();
-        new TokenService(groups).answer(request("shop", 1, 1e18, Long.MAX_VALUE));
+        new TokenService(groups).acquire(request("shop", 1, 1e18, Long.MAX_VALUE));
         assertEquals(-60_000, groups.get(SHOP, false).getRUSettings().getRU().getTokens());
     }
 
@@ -199,9 +199,9 @@ class ResourceGroupsTest {
     void invalidNumbersInSettingsAreRefusedButStoredOnesLoad(String fields) {
         groups.add(SHOP, shop(1_000)).join();
         ResourceGroup bad = group("name: 'shop' mode: RUMode " + fields);
-        assertThrows(Refusal.class, () -> groups.add(SHOP, bad));
-        assertThrows(Refusal.class, () -> groups.modify(SHOP, bad));
-        assertThrows(Refusal.class, () -> groups.limitService(7, Double.POSITIVE_INFINITY));
+        assertThrows(ApiException.class, () -> groups.add(SHOP, bad));
+        assertThrows(ApiException.class, () -> groups.modify(SHOP, bad));
+        assertThrows(ApiException.class, () -> groups.setServiceLimit(7, Double.POSITIVE_INFINITY));
         assertNull(kv.get("resource_group/keyspace/settings/7/default"));
         kv.put(Op.Put.of(SHOP.settingsKey(), Bytes.wrap(bad.toByteArray()))).join();
         kv.delete(Op.Delete.of(SHOP.statesKey())).join();
@@ -241,7 +241,7 @@ class ResourceGroupsTest {
         assertEquals("junk", kv.get("resource_group/settings/default"));
 
         groups.delete(new GroupId(9, "bad")).join();
-        groups.limitService(9, 5).join();
+        groups.setServiceLimit(9, 5).join();
         groups.modify(new GroupId(GroupId.NO_KEYSPACE, "default"), Group.defaultSettings()).join();
         assertEquals(Map.of(), unreadable.reasons());
         lead("a");
@@ -300,14 +300,14 @@ class ResourceGroupsTest {
                 assertThrows(CompletionException.class, () -> groups.add(SHOP, shop(1_000)).join())
                         .getCause();
         assertEquals(PlacementException.class, failure.getClass());
-        assertThrows(Refusal.class, () -> groups.get(SHOP, false));
-        groups.leave();
+        assertThrows(ApiException.class, () -> groups.get(SHOP, false));
+        groups.endTerm();
         assertThrows(PlacementException.class, () -> groups.get(SHOP, false));
     }
 
     @Test
     void allGroupsOfAKeyspaceTogetherStayBelowItsLimit() {
-        groups.limitService(GroupId.NO_KEYSPACE, 100).join();
+        groups.setServiceLimit(GroupId.NO_KEYSPACE, 100).join();
         assertEquals("100", kv.get("resource_group/keyspace/service_limits/4294967295"));
         assertEquals(0, granted(ask("default", 1_000)), "nothing is saved up yet");
         now += 2_000;
@@ -323,7 +323,7 @@ class ResourceGroupsTest {
         lead("a");
         now += 60_000;
         assertEquals(500, granted(ask("default", 1_000)), "five seconds are saved up");
-        groups.limitService(GroupId.NO_KEYSPACE, 0).join();
+        groups.setServiceLimit(GroupId.NO_KEYSPACE, 0).join();
         assertEquals(1e9, granted(ask("default", 1e9)));
         assertEquals(Optional.empty(), groups.serviceLimitOf(9));
     }
@@ -331,7 +331,7 @@ class ResourceGroupsTest {
     @Test
     void theMoreImportantGroupGetsItsPartOfTheLimitFirst() {
         groups.add(SHOP, shop(1_000)).join();
-        groups.limitService(GroupId.NO_KEYSPACE, 800).join();
+        groups.setServiceLimit(GroupId.NO_KEYSPACE, 800).join();
         GroupId id = new GroupId(GroupId.NO_KEYSPACE, "night");
         String night = "name: 'night' mode: RUMode priority: 1 r_u_settings { r_u { settings {";
         groups.add(id, group(night + " fill_rate: 1000 burst_limit: 1000 } } }")).join();
@@ -352,7 +352,7 @@ class ResourceGroupsTest {
         GroupId id = new GroupId(5, "shop");
         assertEquals(
                 "[PD:resourcemanager:ErrKeyspaceNotExists]the keyspace does not exist with id 5",
-                assertThrows(Refusal.class, () -> groups.get(id, false)).getMessage());
+                assertThrows(ApiException.class, () -> groups.get(id, false)).getMessage());
         groups.add(id, shop(1_000)).join();
         assertNotNull(kv.get("resource_group/keyspace/settings/5/shop"));
         assertNotNull(kv.get("resource_group/keyspace/settings/5/default"));
@@ -371,12 +371,12 @@ class ResourceGroupsTest {
         assertEquals(0, ask("shop", 5).getResponsesCount());
         assertEquals(
                 "[PD:resourcemanager:ErrKeyspaceNotExists]the keyspace does not exist with id 5",
-                assertThrows(Refusal.class, () -> groups.delete(new GroupId(5, "default")))
+                assertThrows(ApiException.class, () -> groups.delete(new GroupId(5, "default")))
                         .getMessage());
         GroupId everybody = new GroupId(GroupId.NO_KEYSPACE, GroupId.DEFAULT);
         assertEquals(
                 "[PD:resourcemanager:ErrDeleteReservedGroup]cannot delete reserved group",
-                assertThrows(Refusal.class, () -> groups.delete(everybody)).getMessage());
+                assertThrows(ApiException.class, () -> groups.delete(everybody)).getMessage());
     }
 
     @ParameterizedTest
@@ -392,12 +392,12 @@ class ResourceGroupsTest {
                     name: 'g' mode: RawMode                  | the group mode
                     name: '123456789012345678901234567890123' mode: RUMode | the group name
                     """)
-    void groupsThatMakeNoSenseAreRefused(String text, String refusal) {
+    void invalidGroupsAreRejected(String text, String refusal) {
         ResourceGroup wrong = group(text);
         GroupId id = new GroupId(GroupId.NO_KEYSPACE, wrong.getName());
         assertEquals(
                 "[PD:resourcemanager:ErrInvalidGroup]invalid group settings, please check "
                         + refusal,
-                assertThrows(Refusal.class, () -> groups.add(id, wrong)).getMessage());
+                assertThrows(ApiException.class, () -> groups.add(id, wrong)).getMessage());
     }
 }

@@ -13,15 +13,15 @@ class ServiceSharesTest {
     /**
      * Parses groups written as {@code priority:fillRate/burst=demand}, such as {@code 8:50/50=30}.
      */
-    private static Map<GroupId, ServiceShares.Wish> wishes(String text) {
-        Map<GroupId, ServiceShares.Wish> wishes = new TreeMap<>();
+    private static Map<GroupId, ServiceShares.Usage> wishes(String text) {
+        Map<GroupId, ServiceShares.Usage> wishes = new TreeMap<>();
         for (String word : text.split(" ", -1)) {
             String[] parts = word.split("[:/=]", -1);
             TokenLimit limit =
                     new TokenLimit(Double.parseDouble(parts[1]), Long.parseLong(parts[2]));
             wishes.put(
                     new GroupId(1, Character.toString('a' + wishes.size())),
-                    new ServiceShares.Wish(
+                    new ServiceShares.Usage(
                             Integer.parseInt(parts[0]), limit, Double.parseDouble(parts[3])));
         }
         return wishes;

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.cluster.support.MemoryKv;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 
 /** Changes to the resource controller's settings. The expected messages were recorded from PD. */
 class ControllerSettingsTest {
@@ -21,8 +21,8 @@ class ControllerSettingsTest {
     }
 
     @Test
-    void partsAreSetByTheirOwnNames() {
-        assertEquals(ControllerSettings.standard(), settings.read().join());
+    void nestedSettingsAreSetByBareName() {
+        assertEquals(ControllerSettings.defaults(), settings.read().join());
         settings.set(Map.of("ltb-max-wait-duration", "10s", "read-base-cost", 2L)).join();
         Map<String, Object> now = settings.read().join();
         assertEquals("10s", now.get("ltb-max-wait-duration"));
@@ -31,18 +31,18 @@ class ControllerSettingsTest {
     }
 
     @Test
-    void whatDoesNotFitChangesNothing() {
+    void anInvalidValueChangesNothing() {
         assertEquals(
                 "config item nosuch not found",
                 failure(settings.set(Map.of("read-base-cost", 2L, "nosuch", 1L))));
         assertEquals(
                 "time: invalid duration \"x\"",
                 failure(settings.set(Map.of("ltb-max-wait-duration", "x"))));
-        assertEquals(ControllerSettings.standard(), settings.read().join());
+        assertEquals(ControllerSettings.defaults(), settings.read().join());
     }
 
     @Test
-    void thePagesOfSettingsTakeWholeOnesOnly() {
+    void postConfigAcceptsOnlyTopLevelSettings() {
         assertEquals(
                 "push-metrics-address",
                 ControllerSettings.topLevel(List.of("controller", "push-metrics-address")));
@@ -50,6 +50,7 @@ class ControllerSettingsTest {
         assertEquals(
                 "can't update controller child item read-base-cost, only top-level items are"
                         + " allowed",
-                assertThrows(Refusal.class, () -> ControllerSettings.topLevel(part)).getMessage());
+                assertThrows(ApiException.class, () -> ControllerSettings.topLevel(part))
+                        .getMessage());
     }
 }

@@ -44,7 +44,7 @@ class EvictionFailoverTest {
         }
         Change.Writes all = new Change.Writes();
         stored.paths().forEach(path -> all.put(path, stored.get(path)));
-        member.change(state -> all.answer(null)).join();
+        member.change(state -> all.returning(null)).join();
         return member;
     }
 
@@ -53,7 +53,7 @@ class EvictionFailoverTest {
                         state ->
                                 SchedulerRecords.writes(
                                                 request.apply(state.schedulers()), leader.records())
-                                        .answer(null))
+                                        .returning(null))
                 .join();
     }
 
@@ -68,7 +68,7 @@ class EvictionFailoverTest {
                 }
             }
             leader.scheduling.schedulers().tick();
-            new Upkeep(leader, new StoreDirectory(leader)).findings().join();
+            new SchedulingPersister(leader, new StoreDirectory(leader)).persistChanges().join();
         }
     }
 

@@ -42,7 +42,7 @@ class ManyStoreCallsTest {
 
     private StoreHeartbeatResponse.Builder heartbeat(long id, long slowScore) {
         StoreStats.Builder stats = StoreStats.newBuilder().setStoreId(id).setSlowScore(slowScore);
-        return heartbeats.heard(StoreHeartbeatRequest.newBuilder().setStats(stats).build()).join();
+        return heartbeats.handle(StoreHeartbeatRequest.newBuilder().setStats(stats).build()).join();
     }
 
     private static long growth(LongSupplier meter, Runnable work) {

@@ -24,15 +24,15 @@ import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.DrainCheck;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
-import org.pdtoolkit.schedule.cluster.StoreLife;
+import org.pdtoolkit.schedule.cluster.StoreLifecycle;
 import org.pdtoolkit.schedule.recovery.PeerReport;
 import org.pdtoolkit.schedule.recovery.UnsafeRecovery;
 import org.pdtoolkit.schedule.region.Epoch;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
-import org.pdtoolkit.schedule.replication.DrOutlook;
-import org.pdtoolkit.schedule.replication.DrPlaces;
+import org.pdtoolkit.schedule.replication.DrAvailability;
+import org.pdtoolkit.schedule.replication.DrZones;
 import org.pdtoolkit.wire.metapb.NodeState;
 import org.pdtoolkit.wire.metapb.Store;
 import org.pdtoolkit.wire.metapb.StoreLabel;
@@ -53,7 +53,7 @@ class NewLeaderEvidenceTest {
     private final Cluster state = cluster.scheduling.cluster();
     private final StoreDirectory stores = new StoreDirectory(cluster);
     private final StoreChanges changes = new StoreChanges(cluster, stores);
-    private final Upkeep upkeep = new Upkeep(cluster, stores);
+    private final SchedulingPersister upkeep = new SchedulingPersister(cluster, stores);
     private final StoreHeartbeats heartbeats =
             new StoreHeartbeats(cluster, stores, () -> NOW_MILLIS * 1_000_000);
 
@@ -85,7 +85,7 @@ class NewLeaderEvidenceTest {
     private void heartbeat(long id, int regions, boolean busy) {
         StoreStats.Builder stats =
                 StoreStats.newBuilder().setStoreId(id).setRegionCount(regions).setIsBusy(busy);
-        heartbeats.heard(StoreHeartbeatRequest.newBuilder().setStats(stats).build()).join();
+        heartbeats.handle(StoreHeartbeatRequest.newBuilder().setStats(stats).build()).join();
     }
 
     private static Region.Builder region(int i, long... storeIds) {
@@ -105,20 +105,20 @@ class NewLeaderEvidenceTest {
 
     private void report(int from, int until, long... storeIds) {
         for (int i = from; i < until; i++) {
-            cluster.report(region(i, storeIds).reported(true).build());
+            cluster.submitHeartbeat(region(i, storeIds).reported(true).build());
         }
     }
 
     private void checkStores(int times) {
         for (int i = 0; i < times; i++) {
-            state.now(state.now() + StoreLife.TICK_MILLIS);
+            state.now(state.now() + StoreLifecycle.TICK_MILLIS);
             upkeep.stores().join();
         }
     }
 
     private void assertHeld(DrainCheck.Result reason) {
         assertEquals(StoreState.Offline, stores.get(4).getState());
-        assertEquals(Map.of(4L, reason), cluster.scheduling.storeLife().held());
+        assertEquals(Map.of(4L, reason), cluster.scheduling.storeLifecycle().held());
     }
 
     private CompletableFuture<Void> recoverWithout(long id) {
@@ -250,23 +250,24 @@ class NewLeaderEvidenceTest {
         recoverWithout(4).join();
         UnsafeRecovery recovery = cluster.scheduling.recovery();
         Region inverted = region(5, 1).span(new KeySpan(Bytes.utf8("z"), Bytes.utf8("a"))).build();
-        long step = recovery.heard(1, 0, null).step();
-        recovery.heard(1, step, List.of(new PeerReport(1, inverted, 1, 1, 1, 1, false, false)));
+        long step = recovery.onStoreHeartbeat(1, 0, null).step();
+        recovery.onStoreHeartbeat(
+                1, step, List.of(new PeerReport(1, inverted, 1, 1, 1, 1, false, false)));
         String events = recovery.events().toString();
         assertTrue(events.contains("store 1 reported invalid region 1005"), events);
     }
 
     @Test
     void drAutoSyncWaitsUntilEachStoreIsHeardOrTimedOut() {
-        DrPlaces zones = new DrPlaces("zone", "z1", "z2", 300_000, 0);
+        DrZones zones = new DrZones("zone", "z1", "z2", 300_000, 0);
         state.now(299_999);
         for (long id = 1; id <= 3; id++) {
             heartbeat(id, 0, false);
         }
-        assertFalse(DrOutlook.known(state.stores().all(), zones, state.now()));
-        assertTrue(DrOutlook.known(state.stores().all(), zones, 300_000));
+        assertFalse(DrAvailability.known(state.stores().all(), zones, state.now()));
+        assertTrue(DrAvailability.known(state.stores().all(), zones, 300_000));
         heartbeat(4, 0, false);
-        assertTrue(DrOutlook.known(state.stores().all(), zones, state.now()));
+        assertTrue(DrAvailability.known(state.stores().all(), zones, state.now()));
     }
 
     @Test
@@ -312,6 +313,6 @@ class NewLeaderEvidenceTest {
     private static Map<String, Optional<Bytes>> optional(Map<String, Bytes> values) {
         Change.Writes writes = new Change.Writes();
         values.forEach(writes::put);
-        return writes.answer(null).writes();
+        return writes.returning(null).writes();
     }
 }

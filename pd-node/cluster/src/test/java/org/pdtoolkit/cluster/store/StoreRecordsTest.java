@@ -31,7 +31,7 @@ class StoreRecordsTest {
                     # its clock was ahead
                     -5                | false
                     """)
-    void aNewLeaderKnowsWhenAStoreWasHeardLast(long minutes, boolean disconnected) {
+    void aNewLeaderLoadsTheLastHeartbeatTime(long minutes, boolean disconnected) {
         var scheduling = new ScriptedScheduling(new StoreRecords(() -> NOW));
         long heard = (NOW - minutes * 60_000) * 1_000_000;
         Store store = Store.newBuilder().setId(1).setLastHeartbeat(heard).build();

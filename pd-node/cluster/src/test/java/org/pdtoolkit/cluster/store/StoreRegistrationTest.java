@@ -21,7 +21,7 @@ import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.store.NodeState;
 import org.pdtoolkit.schedule.store.StoreLimits;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.metapb.Store;
 import org.pdtoolkit.wire.metapb.StoreLabel;
 
@@ -47,7 +47,7 @@ class StoreRegistrationTest {
 
     private String refusal(Store.Builder store) {
         var thrown = assertThrows(CompletionException.class, () -> put(store));
-        return ((Refusal) thrown.getCause()).getMessage();
+        return ((ApiException) thrown.getCause()).getMessage();
     }
 
     private String clusterVersion() {
@@ -113,7 +113,7 @@ class StoreRegistrationTest {
                     1.x.3   | strconv.ParseInt: parsing "x": invalid syntax
                     1.2.3-_ | failed to validate pre-release: _ is not a valid semver identifier
                     """)
-    void aVersionThatIsNoneIsQuoted(String version, String error) {
+    void anInvalidVersionGetsGosMessage(String version, String error) {
         String text = refusal(store(1, version));
         assertTrue(text.endsWith("[PD:semver:ErrSemverNewVersion]" + error + ": " + error), text);
     }
@@ -137,7 +137,7 @@ class StoreRegistrationTest {
     }
 
     @Test
-    void strictLabelsAreThoseOfTheSettings() {
+    void strictLabelsMustMatchLocationLabels() {
         ConfigDocument strict =
                 ConfigDocument.of(Records.NONE)
                         .with(ReplicationRows.STRICTLY_MATCH_LABEL, true)

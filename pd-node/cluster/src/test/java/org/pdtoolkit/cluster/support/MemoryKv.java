@@ -124,7 +124,7 @@ public final class MemoryKv implements ReplicatedKv, PdKv {
 
     private synchronized <T> T apply(Command command, Function<Outcome, T> result) {
         Outcome outcome = machine.apply(new AppliedState(++index, 1, Bytes.EMPTY), command);
-        if (outcome instanceof Outcome.Refused refused) {
+        if (outcome instanceof Outcome.Rejected refused) {
             throw new KvException(refused.error());
         }
         return result.apply(outcome);

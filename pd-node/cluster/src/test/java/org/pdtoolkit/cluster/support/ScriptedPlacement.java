@@ -14,8 +14,8 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdDatacentres;
-import org.pdtoolkit.placement.PdDatacentres.Introduction;
-import org.pdtoolkit.placement.PdDatacentres.Passed;
+import org.pdtoolkit.placement.PdDatacentres.Registration;
+import org.pdtoolkit.placement.PdDatacentres.SyncResult;
 import org.pdtoolkit.placement.PdIds;
 import org.pdtoolkit.placement.PdLeadership;
 import org.pdtoolkit.placement.PdLeadership.MemberDetails;
@@ -114,9 +114,9 @@ public final class ScriptedPlacement
 
     /** Completes on another thread if Local TSO is enabled. */
     @Override
-    public CompletableFuture<Long> agreeOnTimestamps(long count) {
+    public CompletableFuture<Long> allocateGlobalTimestamps(long count) {
         return allocators.isEmpty()
-                ? PdTimestamps.super.agreeOnTimestamps(count)
+                ? PdTimestamps.super.allocateGlobalTimestamps(count)
                 : CompletableFuture.supplyAsync(() -> timestampSource.applyAsLong(count));
     }
 
@@ -211,7 +211,7 @@ public final class ScriptedPlacement
     }
 
     @Override
-    public boolean localTimestamps() {
+    public boolean localTsoEnabled() {
         return !allocators.isEmpty();
     }
 
@@ -250,15 +250,15 @@ public final class ScriptedPlacement
     }
 
     @Override
-    public CompletableFuture<Passed> passTimestamp(long timestamp) {
+    public CompletableFuture<SyncResult> syncMaxTimestamp(long timestamp) {
         long before = timestamps.getAndAccumulate(timestamp, Math::max);
-        return CompletableFuture.completedFuture(new Passed(OptionalLong.of(before), heldHere));
+        return CompletableFuture.completedFuture(new SyncResult(OptionalLong.of(before), heldHere));
     }
 
     @Override
-    public CompletableFuture<Introduction> introduceAllocator(String datacentre) {
+    public CompletableFuture<Registration> registerAllocator(String datacentre) {
         return allocators.containsKey(datacentre)
-                ? CompletableFuture.completedFuture(new Introduction(1, timestamps.get()))
+                ? CompletableFuture.completedFuture(new Registration(1, timestamps.get()))
                 : CompletableFuture.failedFuture(
                         new PlacementException(PlacementError.DATACENTRE_NOT_FOUND, datacentre));
     }

@@ -18,7 +18,7 @@ import org.pdtoolkit.schedule.RegionChange;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.region.Region;
-import org.pdtoolkit.schedule.region.RegionReads;
+import org.pdtoolkit.schedule.region.RegionReader;
 
 /**
  * A fake running cluster without threads or a KV store. Functions run, and their writes take
@@ -47,12 +47,12 @@ public final class ScriptedScheduling implements PdScheduling {
 
     /** Adds a record without validating it, as if it had been stored earlier. */
     public ScriptedScheduling with(String path, Bytes value) {
-        store(new Change.Writes().put(path, value).answer(true));
+        store(new Change.Writes().put(path, value).returning(true));
         return this;
     }
 
     @Override
-    public synchronized <T> CompletableFuture<T> ask(Function<Scheduling, T> question) {
+    public synchronized <T> CompletableFuture<T> query(Function<Scheduling, T> question) {
         try {
             return CompletableFuture.completedFuture(question.apply(scheduling));
         } catch (RuntimeException e) {
@@ -62,7 +62,7 @@ public final class ScriptedScheduling implements PdScheduling {
 
     @Override
     public synchronized <T> CompletableFuture<T> change(Function<Scheduling, Change<T>> decision) {
-        return ask(state -> write(decision.apply(state)));
+        return query(state -> write(decision.apply(state)));
     }
 
     private <T> T write(Change<T> change) {
@@ -100,7 +100,7 @@ public final class ScriptedScheduling implements PdScheduling {
                 reader.read(new TreeSet<>(its.keySet()), records, scheduling);
             }
         }
-        return change.answer().apply(scheduling);
+        return change.result().apply(scheduling);
     }
 
     @Override
@@ -109,17 +109,17 @@ public final class ScriptedScheduling implements PdScheduling {
     }
 
     @Override
-    public synchronized RegionReads regions() {
+    public synchronized RegionReader regions() {
         return scheduling.cluster().regions().snapshot();
     }
 
     @Override
-    public void whenRoom(Runnable next) {
+    public void whenQueueHasCapacity(Runnable next) {
         next.run();
     }
 
     @Override
-    public synchronized void report(Region region) {
+    public synchronized void submitHeartbeat(Region region) {
         listener.accept(scheduling.regionHeartbeat(region));
     }
 }

@@ -28,7 +28,7 @@ import org.pdtoolkit.wire.v3lockpb.LockGrpc;
 public record GatewayRoute(
         String path, MethodDescriptor<? extends Message, ? extends Message> method) {
     /** Exceeds the nesting of the response to the deepest transaction that the gateway accepts. */
-    private static final int ANSWER_DEPTH_MAX = 1_000;
+    private static final int RESPONSE_DEPTH_MAX = 1_000;
 
     /** The prefix of all gateway paths. */
     public static final String PREFIX = "/v3/";
@@ -110,7 +110,7 @@ public record GatewayRoute(
         return KVGrpc.getTxnMethod().toBuilder()
                 .setResponseMarshaller(
                         ProtoUtils.marshallerWithRecursionLimit(
-                                TxnResponse.getDefaultInstance(), ANSWER_DEPTH_MAX))
+                                TxnResponse.getDefaultInstance(), RESPONSE_DEPTH_MAX))
                 .build();
     }
 

@@ -32,7 +32,7 @@ import org.pdtoolkit.wire.ErrorCatalogue;
 public final class JsonGateway implements HttpHandler {
     static final String JSON = "application/json";
 
-    private static final HttpReply GIVEN_UP =
+    private static final HttpReply CANCELLED_RESPONSE =
             failure(Status.CANCELLED.withDescription("context canceled"));
 
     private static final String AUTHORIZATION = "authorization";
@@ -67,7 +67,7 @@ public final class JsonGateway implements HttpHandler {
         }
         CompletableFuture<HttpReply> reply = new CompletableFuture<>();
         executor.execute(() -> start(route.get().method(), call, reply));
-        return reply.thenApply(answer -> isGone(call) ? GIVEN_UP : answer);
+        return reply.thenApply(answer -> isGone(call) ? CANCELLED_RESPONSE : answer);
     }
 
     /**
@@ -75,7 +75,7 @@ public final class JsonGateway implements HttpHandler {
      * response is ready.
      */
     private static boolean isGone(HttpCall call) {
-        return call.gone().toCompletableFuture().isDone();
+        return call.disconnected().toCompletableFuture().isDone();
     }
 
     private <Q extends Message, A extends Message> void start(
@@ -89,14 +89,14 @@ public final class JsonGateway implements HttpHandler {
                     services.newCall(method, CallOptions.DEFAULT.withExecutor(executor));
             ClientCall.Listener<A> answer =
                     method.getType().serverSendsOneMessage()
-                            ? new SingleAnswer<>(reply)
-                            : new StreamedAnswer<>(onward, reply);
+                            ? new UnaryResponseListener<>(reply)
+                            : new StreamingResponseListener<>(onward, reply);
             onward.start(answer, metadata(call));
             onward.request(1);
             requests.forEach(onward::sendMessage);
             onward.halfClose();
             // Register this last, because sending on a cancelled call throws.
-            call.gone().thenRun(() -> onward.cancel("context canceled", null));
+            call.disconnected().thenRun(() -> onward.cancel("context canceled", null));
         } catch (BadBodyException e) {
             reply.complete(failure(ErrorCatalogue.BAD_JSON.status(e.getMessage())));
         } catch (RuntimeException | Error e) {

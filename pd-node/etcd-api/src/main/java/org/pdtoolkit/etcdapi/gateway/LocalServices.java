@@ -64,6 +64,6 @@ public final class LocalServices implements AutoCloseable {
     public void close() {
         channel.shutdownNow();
         server.shutdownNow();
-        threads.finish();
+        threads.shutdown();
     }
 }

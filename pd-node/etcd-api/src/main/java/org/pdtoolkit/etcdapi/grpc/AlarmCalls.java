@@ -19,19 +19,19 @@ import org.pdtoolkit.wire.etcdserverpb.AlarmType;
  */
 final class AlarmCalls {
     private final EtcdBackend backend;
-    private final Headers headers;
+    private final ResponseHeaders headers;
 
-    AlarmCalls(EtcdBackend backend, Headers headers) {
+    AlarmCalls(EtcdBackend backend, ResponseHeaders headers) {
         this.backend = backend;
         this.headers = headers;
     }
 
-    void answer(AlarmRequest request, StreamObserver<AlarmResponse> client) {
+    void handle(AlarmRequest request, StreamObserver<AlarmResponse> client) {
         Identity identity = CallIdentity.current();
-        Answers.send(client, () -> carryOut(request, identity), this::response);
+        EtcdResponses.send(client, () -> execute(request, identity), this::response);
     }
 
-    private CompletableFuture<List<Alarm>> carryOut(AlarmRequest request, Identity identity) {
+    private CompletableFuture<List<Alarm>> execute(AlarmRequest request, Identity identity) {
         AuthView auth = backend.access().auth().local();
         Caller caller = auth.enabled() ? identity.caller() : Caller.ANONYMOUS;
         if (request.getAction() == AlarmRequest.AlarmAction.GET) {

@@ -61,9 +61,9 @@ import org.pdtoolkit.wire.etcdserverpb.ResponseHeader;
  */
 final class AuthGrpcService extends AuthGrpc.AuthImplBase {
     private final EtcdAccess access;
-    private final Headers headers;
+    private final ResponseHeaders headers;
 
-    AuthGrpcService(EtcdAccess access, Headers headers) {
+    AuthGrpcService(EtcdAccess access, ResponseHeaders headers) {
         this.access = access;
         this.headers = headers;
     }
@@ -87,7 +87,7 @@ final class AuthGrpcService extends AuthGrpc.AuthImplBase {
 
     @Override
     public void authStatus(AuthStatusRequest request, StreamObserver<AuthStatusResponse> client) {
-        show(
+        read(
                 client,
                 (view, caller) ->
                         AuthStatusResponse.newBuilder()
@@ -100,7 +100,7 @@ final class AuthGrpcService extends AuthGrpc.AuthImplBase {
     @Override
     public void authenticate(
             AuthenticateRequest request, StreamObserver<AuthenticateResponse> client) {
-        Answers.send(
+        EtcdResponses.send(
                 client,
                 () -> new LoginCall(access, request.getName(), request.getPassword()).start(),
                 token ->
@@ -116,7 +116,7 @@ final class AuthGrpcService extends AuthGrpc.AuthImplBase {
     public void userAdd(AuthUserAddRequest request, StreamObserver<AuthUserAddResponse> client) {
         String user = request.getName();
         boolean noPassword = request.getOptions().getNoPassword();
-        AuthControl auth = mine();
+        AuthControl auth = callerAuth();
         changeAfter(
                 client,
                 auth,
@@ -131,7 +131,7 @@ final class AuthGrpcService extends AuthGrpc.AuthImplBase {
             StreamObserver<AuthUserChangePasswordResponse> client) {
         changeAfter(
                 client,
-                mine(),
+                callerAuth(),
                 () ->
                         request.getPassword().isEmpty()
                                 ? done(hashGiven(request.getHashedPassword()))
@@ -169,7 +169,7 @@ final class AuthGrpcService extends AuthGrpc.AuthImplBase {
 
     @Override
     public void userGet(AuthUserGetRequest request, StreamObserver<AuthUserGetResponse> client) {
-        show(
+        read(
                 client,
                 (view, caller) -> {
                     if (caller.isAnonymous() || !caller.user().equals(request.getName())) {
@@ -187,7 +187,7 @@ final class AuthGrpcService extends AuthGrpc.AuthImplBase {
 
     @Override
     public void userList(AuthUserListRequest request, StreamObserver<AuthUserListResponse> client) {
-        show(
+        read(
                 client,
                 (view, caller) -> {
                     view.requireRoot(caller);
@@ -223,7 +223,7 @@ final class AuthGrpcService extends AuthGrpc.AuthImplBase {
             StreamObserver<AuthRoleGrantPermissionResponse> client) {
         changeAfter(
                 client,
-                mine(),
+                callerAuth(),
                 () -> {
                     if (!request.hasPerm()) {
                         throw new KvException(KvError.PERMISSION_NOT_GIVEN);
@@ -248,7 +248,7 @@ final class AuthGrpcService extends AuthGrpc.AuthImplBase {
 
     @Override
     public void roleGet(AuthRoleGetRequest request, StreamObserver<AuthRoleGetResponse> client) {
-        show(
+        read(
                 client,
                 (view, caller) -> {
                     String role = request.getRole();
@@ -271,7 +271,7 @@ final class AuthGrpcService extends AuthGrpc.AuthImplBase {
 
     @Override
     public void roleList(AuthRoleListRequest request, StreamObserver<AuthRoleListResponse> client) {
-        show(
+        read(
                 client,
                 (view, caller) -> {
                     view.requireRoot(caller);
@@ -284,15 +284,15 @@ final class AuthGrpcService extends AuthGrpc.AuthImplBase {
 
     // --------------------------------------------------------------------------------------------
 
-    private AuthControl mine() {
+    private AuthControl callerAuth() {
         return access.auth().as(CallIdentity.current());
     }
 
     private <A> void change(
             StreamObserver<A> client, AuthChange change, Function<ResponseHeader, A> answer) {
-        Answers.send(
+        EtcdResponses.send(
                 client,
-                () -> mine().change(change),
+                () -> callerAuth().change(change),
                 changed -> answer.apply(headers.at(changed.storeRevision())));
     }
 
@@ -306,7 +306,7 @@ final class AuthGrpcService extends AuthGrpc.AuthImplBase {
             Supplier<CompletableFuture<T>> work,
             Function<T, AuthChange> change,
             Function<ResponseHeader, A> answer) {
-        Answers.send(
+        EtcdResponses.send(
                 client,
                 () -> {
                     AuthView view = auth.local();
@@ -319,9 +319,9 @@ final class AuthGrpcService extends AuthGrpc.AuthImplBase {
     /**
      * Responds from the auth state after a read barrier. {@code answer} throws to reject the call.
      */
-    private <A> void show(StreamObserver<A> client, BiFunction<AuthView, Caller, A> answer) {
+    private <A> void read(StreamObserver<A> client, BiFunction<AuthView, Caller, A> answer) {
         Identity identity = CallIdentity.current();
-        Answers.send(
+        EtcdResponses.send(
                 client,
                 () -> access.auth().current(),
                 view -> answer.apply(view, caller(view, identity)));

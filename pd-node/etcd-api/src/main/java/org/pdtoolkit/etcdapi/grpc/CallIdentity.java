@@ -4,8 +4,8 @@ import io.grpc.Context;
 import org.pdtoolkit.kv.Identity;
 
 /**
- * The caller's identity, which {@link AccessRule} stores in the gRPC context. A task that continues
- * a call on another thread must carry the identity along, or it runs as anonymous.
+ * The caller's identity, which {@link AuthInterceptor} stores in the gRPC context. A task that
+ * continues a call on another thread must carry the identity along, or it runs as anonymous.
  */
 final class CallIdentity {
     private static final Context.Key<Identity> KEY = Context.key("etcd-identity");

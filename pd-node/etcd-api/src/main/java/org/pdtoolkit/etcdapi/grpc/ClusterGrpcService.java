@@ -22,16 +22,16 @@ import org.pdtoolkit.wire.etcdserverpb.MemberUpdateResponse;
  */
 final class ClusterGrpcService extends ClusterGrpc.ClusterImplBase {
     private final MemberChanges members;
-    private final Headers headers;
+    private final ResponseHeaders headers;
 
-    ClusterGrpcService(MemberChanges members, Headers headers) {
+    ClusterGrpcService(MemberChanges members, ResponseHeaders headers) {
         this.members = members;
         this.headers = headers;
     }
 
     @Override
     public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> client) {
-        Answers.send(
+        EtcdResponses.send(
                 client,
                 () -> members.list(request.getLinearizable()),
                 list ->
@@ -43,7 +43,7 @@ final class ClusterGrpcService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void memberAdd(MemberAddRequest request, StreamObserver<MemberAddResponse> client) {
-        Answers.send(
+        EtcdResponses.send(
                 client,
                 () -> members.add(request.getPeerURLsList(), request.getIsLearner()),
                 changed ->
@@ -57,7 +57,7 @@ final class ClusterGrpcService extends ClusterGrpc.ClusterImplBase {
     @Override
     public void memberRemove(
             MemberRemoveRequest request, StreamObserver<MemberRemoveResponse> client) {
-        Answers.send(
+        EtcdResponses.send(
                 client,
                 () -> members.remove(request.getID()),
                 changed ->
@@ -70,7 +70,7 @@ final class ClusterGrpcService extends ClusterGrpc.ClusterImplBase {
     @Override
     public void memberUpdate(
             MemberUpdateRequest request, StreamObserver<MemberUpdateResponse> client) {
-        Answers.send(
+        EtcdResponses.send(
                 client,
                 () -> members.update(request.getID(), request.getPeerURLsList()),
                 changed ->
@@ -83,7 +83,7 @@ final class ClusterGrpcService extends ClusterGrpc.ClusterImplBase {
     @Override
     public void memberPromote(
             MemberPromoteRequest request, StreamObserver<MemberPromoteResponse> client) {
-        Answers.send(
+        EtcdResponses.send(
                 client,
                 () -> members.promote(request.getID()),
                 changed ->

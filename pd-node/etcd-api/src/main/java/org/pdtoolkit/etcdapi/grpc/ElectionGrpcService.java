@@ -21,10 +21,10 @@ import org.pdtoolkit.wire.v3electionpb.ResignResponse;
 
 /** Implements {@code v3electionpb.Election}: leader election among clients. Thread-safe. */
 final class ElectionGrpcService extends ElectionGrpc.ElectionImplBase {
-    private final LockWaiter.Tools tools;
-    private final Headers headers;
+    private final LockWaiter.Dependencies tools;
+    private final ResponseHeaders headers;
 
-    ElectionGrpcService(LockWaiter.Tools tools, Headers headers) {
+    ElectionGrpcService(LockWaiter.Dependencies tools, ResponseHeaders headers) {
         this.tools = tools;
         this.headers = headers;
     }
@@ -32,9 +32,10 @@ final class ElectionGrpcService extends ElectionGrpc.ElectionImplBase {
     @Override
     public void campaign(CampaignRequest request, StreamObserver<CampaignResponse> client) {
         Bytes value = KvRequests.bytes(request.getValue());
-        LockWaiter entry = new LockWaiter(tools.mine(), KvRequests.bytes(request.getName()), value);
+        LockWaiter entry =
+                new LockWaiter(tools.asCaller(), KvRequests.bytes(request.getName()), value);
         ((ServerCallStreamObserver<CampaignResponse>) client).setOnCancelHandler(entry::cancel);
-        LockCalls.answer(
+        LockCalls.respond(
                 client,
                 entry.enter(request.getLease()),
                 held ->
@@ -58,11 +59,11 @@ final class ElectionGrpcService extends ElectionGrpc.ElectionImplBase {
         ignoreCancellation(client);
         LeaderKey leader = request.getLeader();
         Bytes value = KvRequests.bytes(request.getValue());
-        LockWaiter.Tools mine = tools.mine();
+        LockWaiter.Dependencies mine = tools.asCaller();
         CompletableFuture<OpResult.Txn> done =
                 mine.session(leader.getLease())
                         .thenCompose(session -> proclaim(mine.kv(), leader, value, session));
-        LockCalls.answer(
+        LockCalls.respond(
                 client,
                 done,
                 txn -> {
@@ -86,7 +87,7 @@ final class ElectionGrpcService extends ElectionGrpc.ElectionImplBase {
     public void leader(LeaderRequest request, StreamObserver<LeaderResponse> client) {
         ignoreCancellation(client);
         QueueKeys keys = new QueueKeys(KvRequests.bytes(request.getName()));
-        LockCalls.answer(
+        LockCalls.respond(
                 client,
                 tools.reads().range(keys.first()),
                 found -> {
@@ -101,7 +102,7 @@ final class ElectionGrpcService extends ElectionGrpc.ElectionImplBase {
     public void observe(LeaderRequest request, StreamObserver<LeaderResponse> client) {
         QueueKeys keys = new QueueKeys(KvRequests.bytes(request.getName()));
         new ElectionObserver(
-                        tools.mine(),
+                        tools.asCaller(),
                         keys,
                         (ServerCallStreamObserver<LeaderResponse>) client,
                         this::response)
@@ -117,7 +118,7 @@ final class ElectionGrpcService extends ElectionGrpc.ElectionImplBase {
         ignoreCancellation(client);
         LeaderKey leader = request.getLeader();
         Bytes own = KvRequests.bytes(leader.getKey());
-        LockCalls.answer(
+        LockCalls.respond(
                 client,
                 tools.kv().txn(QueueKeys.leave(own, leader.getRev())),
                 txn -> ResignResponse.newBuilder().setHeader(headers.at(txn.revision())).build());

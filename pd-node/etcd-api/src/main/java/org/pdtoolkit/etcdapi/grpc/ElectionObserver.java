@@ -30,7 +30,7 @@ final class ElectionObserver {
         LeaderResponse of(KeyValue holder, long revision);
     }
 
-    private final LockWaiter.Tools tools;
+    private final LockWaiter.Dependencies tools;
     private final QueueKeys keys;
     private final ServerCallStreamObserver<LeaderResponse> client;
     private final Response response;
@@ -38,7 +38,7 @@ final class ElectionObserver {
     private boolean ended;
 
     ElectionObserver(
-            LockWaiter.Tools tools,
+            LockWaiter.Dependencies tools,
             QueueKeys keys,
             ServerCallStreamObserver<LeaderResponse> client,
             Response response) {
@@ -88,7 +88,7 @@ final class ElectionObserver {
     private void open(WatchRequest request) {
         watch.cancel();
         if (!ended) {
-            watch = tools.kv().watch(request, new Follower(request));
+            watch = tools.kv().watch(request, new LeaderWatch(request));
         }
     }
 
@@ -112,11 +112,11 @@ final class ElectionObserver {
      * Listens to one watch and ignores events after that watch is replaced. Runs on the watch
      * thread.
      */
-    private final class Follower implements WatchListener {
+    private final class LeaderWatch implements WatchListener {
         private final WatchRequest request;
         private boolean over;
 
-        Follower(WatchRequest request) {
+        LeaderWatch(WatchRequest request) {
             this.request = request;
         }
 
@@ -144,14 +144,14 @@ final class ElectionObserver {
                     return;
                 }
                 if (event.type() == EventType.DELETE) {
-                    lookAgain();
+                    restart();
                 } else {
                     client.onNext(response.of(event.pair(), revision));
                 }
             }
         }
 
-        private void lookAgain() {
+        private void restart() {
             over = true;
             watch.cancel();
             poll();
@@ -161,7 +161,7 @@ final class ElectionObserver {
         public void onCompacted(long compactRevision) {
             synchronized (ElectionObserver.this) {
                 if (!over && !ended) {
-                    lookAgain();
+                    restart();
                 }
             }
         }

@@ -9,12 +9,12 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
-import org.pdtoolkit.net.errors.ErrorRows;
+import org.pdtoolkit.net.errors.KvErrorMapping;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
 /**
  * Converts failures to gRPC statuses. Store errors are mapped by {@link
- * ErrorRows#of(org.pdtoolkit.kv.KvError)}, which the HTTP endpoints also use.
+ * KvErrorMapping#of(org.pdtoolkit.kv.KvError)}, which the HTTP endpoints also use.
  */
 final class EtcdErrors {
     private static final Logger LOG = LogManager.getLogger(EtcdErrors.class);
@@ -27,7 +27,7 @@ final class EtcdErrors {
     static Status status(Throwable failure) {
         Throwable cause = KvException.unwrapped(failure);
         if (cause instanceof KvException refused) {
-            return ErrorRows.of(refused.error()).status();
+            return KvErrorMapping.of(refused.error()).status();
         }
         if (cause instanceof StatusRuntimeException refused) {
             return refused.getStatus();
@@ -38,7 +38,7 @@ final class EtcdErrors {
 
     /** Formats an error as Go clients print a gRPC status. */
     static String goText(KvError error) {
-        ErrorCatalogue row = ErrorRows.of(error);
+        ErrorCatalogue row = KvErrorMapping.of(error);
         StringBuilder code = new StringBuilder();
         for (String word : row.grpcCode().name().split("_")) {
             code.append(word.charAt(0)).append(word.substring(1).toLowerCase(Locale.ROOT));

@@ -26,11 +26,11 @@ public final class EtcdServices implements AutoCloseable {
 
     private final ReadPool reads;
     private final BackgroundPool maintenance;
-    private final LeaderRule leader;
+    private final RequireLeaderInterceptor leader;
     private final MemberChannels channels;
     private final PasswordHasher passwords;
     private final EtcdKv store;
-    private final AccessRule access;
+    private final AuthInterceptor access;
     private final List<BindableService> services;
 
     /**
@@ -41,28 +41,29 @@ public final class EtcdServices implements AutoCloseable {
      */
     public EtcdServices(
             EtcdBackend backend, ScheduledExecutorService timer, Optional<TlsFiles> tls) {
-        Headers headers = new Headers(backend.clusterId(), backend.consensus());
-        store = new CallersKv(backend.kv());
+        ResponseHeaders headers = new ResponseHeaders(backend.clusterId(), backend.consensus());
+        store = new CallerScopedKv(backend.kv());
         reads = new ReadPool(store);
         maintenance = new BackgroundPool("maintenance", MAINTENANCE_THREADS, MAINTENANCE_QUEUE_MAX);
-        leader = new LeaderRule(backend.consensus(), backend.electionTimeout(), timer);
+        leader =
+                new RequireLeaderInterceptor(backend.consensus(), backend.electionTimeout(), timer);
         channels = new MemberChannels(tls);
         LeaderCalls toLeader =
                 new LeaderCalls(backend.consensus(), channels, timer, backend.requestTimeout());
-        LeaderOnlyRule leaderOnly = new LeaderOnlyRule(backend.consensus());
-        LearnerRule learner = new LearnerRule(backend::learner);
-        ClientVersionRule version = new ClientVersionRule();
+        ForwardedCallInterceptor leaderOnly = new ForwardedCallInterceptor(backend.consensus());
+        LearnerInterceptor learner = new LearnerInterceptor(backend::learner);
+        ClientVersionInterceptor version = new ClientVersionInterceptor();
         EtcdAccess who = backend.access();
         passwords = who.passwords();
-        access = new AccessRule(who.auth(), who.tokens(), who.certificateNames());
-        MessageRule messages = new MessageRule(backend.messageBytesMax());
+        access = new AuthInterceptor(who.auth(), who.tokens(), who.certificateNames());
+        MessageSizeInterceptor messages = new MessageSizeInterceptor(backend.messageBytesMax());
         KvGrpcService kv = new KvGrpcService(store, reads, headers, backend.requestBytesMax());
         ClusterGrpcService cluster = new ClusterGrpcService(backend.members(), headers);
         LeaseGrpcService leases = new LeaseGrpcService(store, toLeader, headers);
         WatchGrpcService watch =
                 new WatchGrpcService(
                         store, headers, backend.messageBytesMax(), timer, backend.watchProgress());
-        LockWaiter.Tools queues = new LockWaiter.Tools(store, reads, leases, timer);
+        LockWaiter.Dependencies queues = new LockWaiter.Dependencies(store, reads, leases, timer);
         services =
                 List.of(
                                 kv.definition(),
@@ -113,7 +114,7 @@ public final class EtcdServices implements AutoCloseable {
         channels.close();
         reads.close();
         // Do not interrupt threads that are reading a store snapshot.
-        maintenance.finish();
+        maintenance.shutdown();
         passwords.close();
     }
 }

@@ -40,11 +40,11 @@ final class KvGrpcService extends KVGrpc.KVImplBase {
 
     private final EtcdKv kv;
     private final ReadPool reads;
-    private final Headers headers;
+    private final ResponseHeaders headers;
     private final int chunkBytes;
 
     /** Creates the service. {@code chunkBytes} is the target size of a RangeStream chunk. */
-    KvGrpcService(EtcdKv kv, ReadPool reads, Headers headers, int chunkBytes) {
+    KvGrpcService(EtcdKv kv, ReadPool reads, ResponseHeaders headers, int chunkBytes) {
         this.kv = kv;
         this.reads = reads;
         this.headers = headers;
@@ -90,7 +90,7 @@ final class KvGrpcService extends KVGrpc.KVImplBase {
 
     @Override
     public void range(RangeRequest request, StreamObserver<RangeResponse> client) {
-        Answers.send(
+        EtcdResponses.send(
                 client,
                 () -> reads.range(KvRequests.range(request)),
                 found -> KvResponses.range(found, headers.at(found.revision())));
@@ -103,12 +103,12 @@ final class KvGrpcService extends KVGrpc.KVImplBase {
             whole = KvRequests.range(request);
             requireStreamable(whole);
         } catch (RuntimeException e) {
-            Answers.fail(client, e);
+            EtcdResponses.fail(client, e);
             return;
         }
         if (whole.sortTarget() != Op.SortTarget.KEY) {
             // Sorting by another field needs all pairs, so send a single chunk.
-            Answers.send(
+            EtcdResponses.send(
                     client,
                     () -> reads.range(whole),
                     found ->
@@ -143,7 +143,7 @@ final class KvGrpcService extends KVGrpc.KVImplBase {
 
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> client) {
-        Answers.send(
+        EtcdResponses.send(
                 client,
                 () -> kv.put(KvRequests.put(request)),
                 put -> KvResponses.put(put, headers.at(put.revision())));
@@ -152,7 +152,7 @@ final class KvGrpcService extends KVGrpc.KVImplBase {
     @Override
     public void deleteRange(
             DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> client) {
-        Answers.send(
+        EtcdResponses.send(
                 client,
                 () -> kv.delete(KvRequests.delete(request)),
                 deleted -> KvResponses.delete(deleted, headers.at(deleted.revision())));
@@ -160,7 +160,7 @@ final class KvGrpcService extends KVGrpc.KVImplBase {
 
     @Override
     public void txn(TxnRequest request, StreamObserver<TxnResponse> client) {
-        Answers.send(
+        EtcdResponses.send(
                 client,
                 () -> kv.txn(KvRequests.txn(request)),
                 done -> KvResponses.txn(done, headers.at(done.revision())));
@@ -168,7 +168,7 @@ final class KvGrpcService extends KVGrpc.KVImplBase {
 
     @Override
     public void compact(CompactionRequest request, StreamObserver<CompactionResponse> client) {
-        Answers.send(
+        EtcdResponses.send(
                 client,
                 () -> kv.compact(request.getRevision(), request.getPhysical()),
                 revision ->

@@ -57,11 +57,12 @@ final class KvResponses {
     private static ResponseOp inner(OpResult result) {
         ResponseOp.Builder response = ResponseOp.newBuilder();
         if (result instanceof OpResult.Range range) {
-            response.setResponseRange(range(range, Headers.inner(range.revision())));
+            response.setResponseRange(range(range, ResponseHeaders.inner(range.revision())));
         } else if (result instanceof OpResult.Put put) {
-            response.setResponsePut(put(put, Headers.inner(put.revision())));
+            response.setResponsePut(put(put, ResponseHeaders.inner(put.revision())));
         } else if (result instanceof OpResult.Delete delete) {
-            response.setResponseDeleteRange(delete(delete, Headers.inner(delete.revision())));
+            response.setResponseDeleteRange(
+                    delete(delete, ResponseHeaders.inner(delete.revision())));
         } else {
             // As in etcd, a nested transaction has an empty header.
             response.setResponseTxn(

@@ -47,7 +47,7 @@ final class LeaderCalls {
      * @param here handles the request locally; a NOT_LEADER failure causes a retry
      * @param there sends the request over the leader's channel; must be idempotent
      */
-    <T> CompletableFuture<T> ask(
+    <T> CompletableFuture<T> call(
             Supplier<CompletableFuture<T>> here, Function<Channel, CompletableFuture<T>> there) {
         return new Call<>(here, there).start();
     }
@@ -63,14 +63,14 @@ final class LeaderCalls {
         }
 
         CompletableFuture<T> start() {
-            return retry.ask(this::attempt)
+            return retry.call(this::attempt)
                     .thenApply(answer -> answer.orElseThrow(() -> new KvException(lastReason)));
         }
 
         private CompletionStage<Optional<T>> attempt() {
             CompletableFuture<T> asked = null;
             try {
-                asked = asked();
+                asked = send();
             } catch (IllegalArgumentException unusableUrl) {
                 // Treat an invalid leader URL like a missing leader.
             }
@@ -80,13 +80,13 @@ final class LeaderCalls {
                     : asked.thenApply(Optional::of)
                             .exceptionallyCompose(
                                     failure ->
-                                            passes(failure)
+                                            isRetriable(failure)
                                                     ? Retry.again()
                                                     : CompletableFuture.failedFuture(failure));
         }
 
         /** Starts the request, or returns {@code null} if no leader with a client URL is known. */
-        private CompletableFuture<T> asked() {
+        private CompletableFuture<T> send() {
             long leader = consensus.leaderId();
             if (leader == consensus.memberId()) {
                 return here.get();
@@ -101,7 +101,7 @@ final class LeaderCalls {
         }
 
         /** Returns whether a retry may succeed. */
-        private static boolean passes(Throwable failure) {
+        private static boolean isRetriable(Throwable failure) {
             Throwable cause = KvException.unwrapped(failure);
             if (cause instanceof KvException refused) {
                 return refused.error() == KvError.NOT_LEADER;

@@ -37,9 +37,9 @@ final class LeaseGrpcService extends LeaseGrpc.LeaseImplBase {
 
     private final EtcdKv kv;
     private final LeaderCalls leader;
-    private final Headers headers;
+    private final ResponseHeaders headers;
 
-    LeaseGrpcService(EtcdKv kv, LeaderCalls leader, Headers headers) {
+    LeaseGrpcService(EtcdKv kv, LeaderCalls leader, ResponseHeaders headers) {
         this.kv = kv;
         this.leader = leader;
         this.headers = headers;
@@ -47,7 +47,7 @@ final class LeaseGrpcService extends LeaseGrpc.LeaseImplBase {
 
     @Override
     public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> client) {
-        Answers.send(
+        EtcdResponses.send(
                 client,
                 () -> kv.leaseGrant(request.getID(), request.getTTL()),
                 lease ->
@@ -61,7 +61,7 @@ final class LeaseGrpcService extends LeaseGrpc.LeaseImplBase {
     @Override
     public void leaseRevoke(
             LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> client) {
-        Answers.send(
+        EtcdResponses.send(
                 client,
                 () -> kv.leaseRevoke(request.getID()),
                 lease ->
@@ -75,10 +75,10 @@ final class LeaseGrpcService extends LeaseGrpc.LeaseImplBase {
             LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> client) {
         Context caller = Context.current();
         EtcdKv mine = kv.as(CallIdentity.of(caller));
-        Answers.send(
+        EtcdResponses.send(
                 client,
                 () ->
-                        leader.ask(
+                        leader.call(
                                 () ->
                                         mine.leaseTimeToLive(request.getID(), request.getKeys())
                                                 .thenApply(LeaseGrpcService::response),
@@ -99,7 +99,7 @@ final class LeaseGrpcService extends LeaseGrpc.LeaseImplBase {
     @Override
     public void leaseLeases(
             LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> client) {
-        Answers.send(
+        EtcdResponses.send(
                 client,
                 () -> CompletableFuture.completedFuture(kv.leases()),
                 ids -> {
@@ -119,7 +119,7 @@ final class LeaseGrpcService extends LeaseGrpc.LeaseImplBase {
     /** Renews a lease and returns its TTL in seconds, or 0 if the lease does not exist. */
     CompletableFuture<Long> renew(Context caller, long id) {
         LeaseKeepAliveRequest request = LeaseKeepAliveRequest.newBuilder().setID(id).build();
-        return leader.ask(
+        return leader.call(
                 () ->
                         kv.as(CallIdentity.of(caller))
                                 .leaseKeepAlive(id)
@@ -156,17 +156,17 @@ final class LeaseGrpcService extends LeaseGrpc.LeaseImplBase {
             }
             long revision = kv.revision();
             long id = request.getID();
-            renew(caller, id).whenComplete((ttl, failure) -> answer(id, revision, ttl, failure));
+            renew(caller, id).whenComplete((ttl, failure) -> respond(id, revision, ttl, failure));
         }
 
-        private synchronized void answer(long id, long revision, Long ttl, Throwable failure) {
+        private synchronized void respond(long id, long revision, Long ttl, Throwable failure) {
             renewing = false;
             if (ended) {
                 return;
             }
             if (failure != null) {
                 ended = true;
-                Answers.fail(client, failure);
+                EtcdResponses.fail(client, failure);
                 return;
             }
             client.onNext(
@@ -203,14 +203,14 @@ final class LeaseGrpcService extends LeaseGrpc.LeaseImplBase {
 
     private static CompletableFuture<LeaseTimeToLiveResponse> forward(
             Context caller, Channel channel, LeaseTimeToLiveRequest request) {
-        OneAnswer<LeaseTimeToLiveResponse> answer = new OneAnswer<>();
+        FirstResponse<LeaseTimeToLiveResponse> answer = new FirstResponse<>();
         caller.run(() -> stub(channel).leaseTimeToLive(request, answer));
         return answer.future();
     }
 
     private static CompletableFuture<Long> forward(
             Context caller, Channel channel, LeaseKeepAliveRequest request) {
-        OneAnswer<LeaseKeepAliveResponse> answer = new OneAnswer<>();
+        FirstResponse<LeaseKeepAliveResponse> answer = new FirstResponse<>();
         caller.run(
                 () -> {
                     StreamObserver<LeaseKeepAliveRequest> requests =
@@ -224,11 +224,11 @@ final class LeaseGrpcService extends LeaseGrpc.LeaseImplBase {
     private static LeaseGrpc.LeaseStub stub(Channel channel) {
         return LeaseGrpc.newStub(channel)
                 .withDeadlineAfter(FORWARD_SECONDS_MAX, TimeUnit.SECONDS)
-                .withInterceptors(LeaderOnlyRule.mark());
+                .withInterceptors(ForwardedCallInterceptor.mark());
     }
 
     /** Completes a future with the first response of a call, or with its failure. */
-    private static final class OneAnswer<T> implements StreamObserver<T> {
+    private static final class FirstResponse<T> implements StreamObserver<T> {
         private final CompletableFuture<T> future = new CompletableFuture<>();
 
         CompletableFuture<T> future() {

@@ -6,16 +6,16 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.pdtoolkit.kv.KvException;
-import org.pdtoolkit.net.grpc.UnaryEnd;
+import org.pdtoolkit.net.grpc.UnaryResponses;
 
 /** Completes calls of the Election and Lock services. Stateless and thread-safe. */
 final class LockCalls {
     private LockCalls() {}
 
     /** Sends the result of {@code call} to the client. */
-    static <T, A> void answer(
+    static <T, A> void respond(
             StreamObserver<A> client, CompletableFuture<T> call, Function<T, A> response) {
-        UnaryEnd.send(
+        UnaryResponses.send(
                 client,
                 () -> call.thenApply(response),
                 failure -> client.onError(status(failure).asRuntimeException()));

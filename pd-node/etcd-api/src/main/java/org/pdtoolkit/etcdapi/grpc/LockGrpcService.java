@@ -21,20 +21,20 @@ final class LockGrpcService extends LockGrpc.LockImplBase {
     private static final Status SESSION_EXPIRED =
             Status.UNKNOWN.withDescription("mutex: session is expired");
 
-    private final LockWaiter.Tools tools;
-    private final Headers headers;
+    private final LockWaiter.Dependencies tools;
+    private final ResponseHeaders headers;
 
-    LockGrpcService(LockWaiter.Tools tools, Headers headers) {
+    LockGrpcService(LockWaiter.Dependencies tools, ResponseHeaders headers) {
         this.tools = tools;
         this.headers = headers;
     }
 
     @Override
     public void lock(LockRequest request, StreamObserver<LockResponse> client) {
-        LockWaiter.Tools mine = tools.mine();
+        LockWaiter.Dependencies mine = tools.asCaller();
         LockWaiter entry = new LockWaiter(mine, KvRequests.bytes(request.getName()), null);
         ((ServerCallStreamObserver<LockResponse>) client).setOnCancelHandler(entry::cancel);
-        LockCalls.answer(
+        LockCalls.respond(
                 client,
                 entry.enter(request.getLease()).thenCompose(held -> confirm(mine, held)),
                 header -> header);
@@ -43,7 +43,8 @@ final class LockGrpcService extends LockGrpc.LockImplBase {
     /**
      * Checks that the lock key still exists, because the lease may have expired during the wait.
      */
-    private CompletableFuture<LockResponse> confirm(LockWaiter.Tools mine, LockWaiter.Held held) {
+    private CompletableFuture<LockResponse> confirm(
+            LockWaiter.Dependencies mine, LockWaiter.Held held) {
         return mine.kv()
                 .range(Op.Range.of(held.key()))
                 .thenApply(
@@ -62,7 +63,7 @@ final class LockGrpcService extends LockGrpc.LockImplBase {
     @Override
     public void unlock(UnlockRequest request, StreamObserver<UnlockResponse> client) {
         ((ServerCallStreamObserver<UnlockResponse>) client).setOnCancelHandler(() -> {});
-        LockCalls.answer(
+        LockCalls.respond(
                 client,
                 tools.kv().delete(Op.Delete.of(KvRequests.bytes(request.getKey()))),
                 deleted -> {

@@ -26,12 +26,12 @@ final class LockWaiter {
     record Held(Bytes key, long lease, long createRevision, long revision) {}
 
     /** The dependencies shared by all waiters. */
-    record Tools(
+    record Dependencies(
             EtcdKv kv, ReadPool reads, LeaseGrpcService leases, ScheduledExecutorService timer) {
         /** Returns a copy bound to the current caller's identity, for use on any thread. */
-        Tools mine() {
+        Dependencies asCaller() {
             EtcdKv callers = kv.as(CallIdentity.current());
-            return new Tools(callers, reads.of(callers), leases, timer);
+            return new Dependencies(callers, reads.of(callers), leases, timer);
         }
 
         CompletableFuture<LockSession> session(long lease) {
@@ -39,19 +39,19 @@ final class LockWaiter {
         }
     }
 
-    private final Tools tools;
+    private final Dependencies tools;
     private final QueueKeys keys;
     private final Bytes value;
     private LockSession session;
-    private LockTurn turn;
+    private PredecessorWaiter turn;
     private Held held;
-    private boolean over;
+    private boolean cancelled;
 
     /**
      * Creates a waiter. {@code value} is stored under the key, or is {@code null} if the value is
      * irrelevant.
      */
-    LockWaiter(Tools tools, Bytes name, Bytes value) {
+    LockWaiter(Dependencies tools, Bytes name, Bytes value) {
         this.tools = tools;
         this.keys = new QueueKeys(name);
         this.value = value;
@@ -79,9 +79,9 @@ final class LockWaiter {
 
     /** Cancels the attempt. Has no effect if the lock is already held. */
     void cancel() {
-        LockTurn waiting;
+        PredecessorWaiter waiting;
         synchronized (this) {
-            over = true;
+            cancelled = true;
             waiting = turn;
         }
         if (waiting != null) {
@@ -93,7 +93,7 @@ final class LockWaiter {
         synchronized (this) {
             session = opened;
         }
-        requireWanted();
+        checkNotCancelled();
         Bytes own = keys.own(opened.lease());
         Bytes first = Objects.requireNonNullElse(value, Bytes.EMPTY);
         return tools.kv().txn(QueueKeys.enter(own, first, opened.lease()));
@@ -126,17 +126,17 @@ final class LockWaiter {
     }
 
     private CompletableFuture<Held> waitForTurn(Held mine) {
-        LockTurn waiting;
+        PredecessorWaiter waiting;
         synchronized (this) {
-            requireWanted();
-            waiting = new LockTurn(tools.kv(), tools.reads(), keys, mine.createRevision());
+            checkNotCancelled();
+            waiting = new PredecessorWaiter(tools.kv(), tools.reads(), keys, mine.createRevision());
             turn = waiting;
         }
         return waiting.await().thenApply(done -> mine);
     }
 
-    private synchronized void requireWanted() {
-        if (over) {
+    private synchronized void checkNotCancelled() {
+        if (cancelled) {
             throw new CancellationException("the client cancelled the call");
         }
     }

@@ -43,7 +43,7 @@ final class LoginCall {
         return token.handle((issued, failure) -> failure)
                 .thenCompose(
                         failure ->
-                                isOvertaken(failure) && number < ATTEMPTS_MAX
+                                isStaleAuthRevision(failure) && number < ATTEMPTS_MAX
                                         ? attempt(auth.local(), number + 1)
                                         : token);
     }
@@ -70,7 +70,7 @@ final class LoginCall {
                 new AuthChange.Login(user, checkedRevision, access.tokens().newPrefix()));
     }
 
-    private static boolean isOvertaken(Throwable failure) {
+    private static boolean isStaleAuthRevision(Throwable failure) {
         return failure != null
                 && KvException.unwrapped(failure) instanceof KvException refused
                 && refused.error() == KvError.AUTH_OLD_REVISION;

@@ -42,10 +42,10 @@ final class MaintenanceGrpcService extends MaintenanceGrpc.MaintenanceImplBase {
             Version.ETCD_CLUSTER.substring(0, Version.ETCD_CLUSTER.lastIndexOf('.'));
 
     private final EtcdBackend backend;
-    private final Headers headers;
+    private final ResponseHeaders headers;
     private final BackgroundPool pool;
 
-    MaintenanceGrpcService(EtcdBackend backend, Headers headers, BackgroundPool pool) {
+    MaintenanceGrpcService(EtcdBackend backend, ResponseHeaders headers, BackgroundPool pool) {
         this.backend = backend;
         this.headers = headers;
         this.pool = pool;
@@ -53,7 +53,7 @@ final class MaintenanceGrpcService extends MaintenanceGrpc.MaintenanceImplBase {
 
     @Override
     public void moveLeader(MoveLeaderRequest request, StreamObserver<MoveLeaderResponse> client) {
-        Answers.send(
+        EtcdResponses.send(
                 client,
                 () -> backend.consensus().transferLeader(request.getTargetID()),
                 done -> MoveLeaderResponse.getDefaultInstance());
@@ -61,7 +61,7 @@ final class MaintenanceGrpcService extends MaintenanceGrpc.MaintenanceImplBase {
 
     @Override
     public void status(StatusRequest request, StreamObserver<StatusResponse> client) {
-        Answers.send(
+        EtcdResponses.send(
                 client,
                 () -> CompletableFuture.completedFuture(backend.maintenance().progress()),
                 this::status);
@@ -98,15 +98,15 @@ final class MaintenanceGrpcService extends MaintenanceGrpc.MaintenanceImplBase {
 
     @Override
     public void defragment(DefragmentRequest request, StreamObserver<DefragmentResponse> client) {
-        Answers.send(
+        EtcdResponses.send(
                 client,
-                backend.maintenance()::reclaim,
+                backend.maintenance()::defragment,
                 done -> DefragmentResponse.getDefaultInstance());
     }
 
     @Override
     public void hash(HashRequest request, StreamObserver<HashResponse> client) {
-        answer(
+        scanStore(
                 client,
                 backend.maintenance()::hashAll,
                 crc ->
@@ -118,7 +118,7 @@ final class MaintenanceGrpcService extends MaintenanceGrpc.MaintenanceImplBase {
 
     @Override
     public void hashKV(HashKVRequest request, StreamObserver<HashKVResponse> client) {
-        answer(
+        scanStore(
                 client,
                 () -> backend.maintenance().hash(request.getRevision()),
                 hash ->
@@ -131,9 +131,9 @@ final class MaintenanceGrpcService extends MaintenanceGrpc.MaintenanceImplBase {
     }
 
     /** Runs a call that scans the whole store on the maintenance pool. */
-    private <T, A> void answer(
+    private <T, A> void scanStore(
             StreamObserver<A> client, Supplier<T> read, Function<T, A> response) {
-        Answers.send(
+        EtcdResponses.send(
                 client,
                 () -> {
                     CompletableFuture<T> answer = new CompletableFuture<>();
@@ -196,6 +196,6 @@ final class MaintenanceGrpcService extends MaintenanceGrpc.MaintenanceImplBase {
 
     @Override
     public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> client) {
-        new AlarmCalls(backend, headers).answer(request, client);
+        new AlarmCalls(backend, headers).handle(request, client);
     }
 }

@@ -23,7 +23,7 @@ final class RangeStreamCall {
     private static final Bytes SUCCESSOR = KeyRange.OPEN_END;
 
     private final ReadPool reads;
-    private final Headers headers;
+    private final ResponseHeaders headers;
     private final ServerCallStreamObserver<RangeStreamResponse> client;
     private final Op.Range whole;
     private final long limit;
@@ -46,7 +46,7 @@ final class RangeStreamCall {
      */
     RangeStreamCall(
             ReadPool reads,
-            Headers headers,
+            ResponseHeaders headers,
             ServerCallStreamObserver<RangeStreamResponse> client,
             Op.Range whole,
             int chunkBytes) {
@@ -62,8 +62,8 @@ final class RangeStreamCall {
 
     void start() {
         client.setOnCancelHandler(this::end);
-        client.setOnReadyHandler(this::readOn);
-        readOn();
+        client.setOnReadyHandler(this::readNextChunk);
+        readNextChunk();
     }
 
     private synchronized void end() {
@@ -71,7 +71,7 @@ final class RangeStreamCall {
     }
 
     /** Reads the next chunk, unless a read is in progress or the client is not ready. */
-    private synchronized void readOn() {
+    private synchronized void readNextChunk() {
         if (reading || ended || !client.isReady()) {
             return;
         }
@@ -100,7 +100,7 @@ final class RangeStreamCall {
 
     private void onChunk(OpResult.Range chunk, Throwable failure) {
         if (failure != null) {
-            finish(() -> Answers.fail(client, failure));
+            finish(() -> EtcdResponses.fail(client, failure));
             return;
         }
         if (shownRevision == 0) {
@@ -132,7 +132,7 @@ final class RangeStreamCall {
         synchronized (this) {
             reading = false;
         }
-        readOn();
+        readNextChunk();
     }
 
     private void finish(Runnable last) {

@@ -21,7 +21,7 @@ final class SnapshotCall {
     private static final int BLOB_BYTES = 32 << 10;
 
     /** Timeout for a client that stops reading, because the open snapshot pins disk space. */
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final long CLIENT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private final ServerCallStreamObserver<SnapshotResponse> client;
     private final MessageDigest digest;
@@ -75,7 +75,7 @@ final class SnapshotCall {
 
     void fail(Throwable failure) {
         if (!isCancelled()) {
-            Answers.fail(client, failure);
+            EtcdResponses.fail(client, failure);
         }
     }
 
@@ -111,7 +111,7 @@ final class SnapshotCall {
 
     /** Waits until the client is ready, so that unread data does not accumulate in memory. */
     private void awaitClient() {
-        long deadline = System.nanoTime() + PATIENCE_NANOS;
+        long deadline = System.nanoTime() + CLIENT_TIMEOUT_NANOS;
         synchronized (changed) {
             while (!client.isReady() && !client.isCancelled()) {
                 long left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());

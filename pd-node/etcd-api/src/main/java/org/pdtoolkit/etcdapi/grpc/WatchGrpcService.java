@@ -22,7 +22,7 @@ final class WatchGrpcService extends WatchGrpc.WatchImplBase {
     private static final int JITTER_DIVISOR = 10;
 
     private final EtcdKv kv;
-    private final Headers headers;
+    private final ResponseHeaders headers;
     private final int messageBytesMax;
     private final ScheduledExecutorService timer;
     private final long progressNanos;
@@ -37,7 +37,7 @@ final class WatchGrpcService extends WatchGrpc.WatchImplBase {
      */
     WatchGrpcService(
             EtcdKv kv,
-            Headers headers,
+            ResponseHeaders headers,
             int messageBytesMax,
             ScheduledExecutorService timer,
             Duration progressInterval) {

@@ -35,7 +35,7 @@ final class WatchOutbox {
     }
 
     /** Returns whether the queue is at most half full, which is when paused watches resume. */
-    boolean hasMuchRoom() {
+    boolean isBelowLowWatermark() {
         return queue.size() <= RESPONSES_MAX / 2 && bytes <= BYTES_MAX / 2;
     }
 

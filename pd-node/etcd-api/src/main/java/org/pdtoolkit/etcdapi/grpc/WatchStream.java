@@ -38,13 +38,13 @@ final class WatchStream implements StreamObserver<WatchRequest> {
             "mvcc: duplicate watch ID provided on the WatchStream";
 
     private final EtcdKv kv;
-    private final Headers headers;
+    private final ResponseHeaders headers;
     private final WatchOutbox outbox;
     private final ServerCallStreamObserver<WatchResponse> client;
     private final Function<Runnable, Runnable> everyProgressInterval;
     private final Map<Long, OpenWatch> watches = new LinkedHashMap<>();
-    private final Set<OpenWatch> refused = new LinkedHashSet<>();
-    private Runnable endOfTicks;
+    private final Set<OpenWatch> paused = new LinkedHashSet<>();
+    private Runnable cancelTicks;
     private long nextId;
     private boolean requestOwed;
     private boolean ended;
@@ -56,7 +56,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
      */
     WatchStream(
             EtcdKv kv,
-            Headers headers,
+            ResponseHeaders headers,
             WatchOutbox outbox,
             ServerCallStreamObserver<WatchResponse> client,
             Function<Runnable, Runnable> everyProgressInterval) {
@@ -82,7 +82,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
             case CREATE_REQUEST -> create(request.getCreateRequest());
             case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
             case PROGRESS_REQUEST -> {
-                if (askProgress()) {
+                if (requestProgress()) {
                     return;
                 }
             }
@@ -113,7 +113,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
     private void create(WatchCreateRequest create) {
         KeyRange range = WatchMessages.range(create);
         long revision = kv.revision();
-        String refusal = refusal(create, range);
+        String refusal = rejectReason(create, range);
         if (refusal != null) {
             outbox.send(WatchMessages.notCreated(headers.at(revision), refusal));
             return;
@@ -126,13 +126,13 @@ final class WatchStream implements StreamObserver<WatchRequest> {
         outbox.send(WatchMessages.created(headers.at(revision), id));
         long start = create.getStartRevision() == 0 ? revision + 1 : create.getStartRevision();
         watch.inner = kv.watch(WatchMessages.request(create, range, start), watch);
-        if (watch.notify && endOfTicks == null) {
-            endOfTicks = everyProgressInterval.apply(this::tick);
+        if (watch.notify && cancelTicks == null) {
+            cancelTicks = everyProgressInterval.apply(this::tick);
         }
     }
 
     /** Returns the reason to reject the watch, or {@code null} if it is valid. */
-    private String refusal(WatchCreateRequest create, KeyRange range) {
+    private String rejectReason(WatchCreateRequest create, KeyRange range) {
         try {
             kv.requireWatch(range);
         } catch (KvException e) {
@@ -159,7 +159,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
     private void cancel(long id) {
         OpenWatch watch = watches.remove(id);
         if (watch != null) {
-            refused.remove(watch);
+            paused.remove(watch);
             watch.inner.cancel();
             outbox.send(WatchMessages.canceled(headers.at(kv.revision()), id));
         }
@@ -171,16 +171,16 @@ final class WatchStream implements StreamObserver<WatchRequest> {
      * Requests the progress of all watches. Returns true if the result is pending; no request is
      * read until it arrives.
      */
-    private boolean askProgress() {
+    private boolean requestProgress() {
         if (watches.isEmpty()) {
             return false;
         }
         kv.watchProgress(
-                watches.values().stream().map(watch -> watch.inner).toList(), this::answerProgress);
+                watches.values().stream().map(watch -> watch.inner).toList(), this::sendProgress);
         return true;
     }
 
-    private synchronized void answerProgress(long revision) {
+    private synchronized void sendProgress(long revision) {
         if (!ended) {
             if (revision != 0) {
                 outbox.send(WatchMessages.progress(headers.at(revision), WatchMessages.NO_WATCH));
@@ -219,9 +219,9 @@ final class WatchStream implements StreamObserver<WatchRequest> {
             requestOwed = false;
             client.request(1);
         }
-        if (!refused.isEmpty() && outbox.hasMuchRoom()) {
-            List<OpenWatch> resumed = new ArrayList<>(refused);
-            refused.clear();
+        if (!paused.isEmpty() && outbox.isBelowLowWatermark()) {
+            List<OpenWatch> resumed = new ArrayList<>(paused);
+            paused.clear();
             resumed.forEach(watch -> watch.inner.resume());
         }
     }
@@ -233,10 +233,10 @@ final class WatchStream implements StreamObserver<WatchRequest> {
         ended = true;
         watches.values().forEach(watch -> watch.inner.cancel());
         watches.clear();
-        refused.clear();
+        paused.clear();
         outbox.clear();
-        if (endOfTicks != null) {
-            endOfTicks.run();
+        if (cancelTicks != null) {
+            cancelTicks.run();
         }
     }
 
@@ -264,7 +264,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
             synchronized (WatchStream.this) {
                 boolean room = !isOpen() || outbox.hasRoom();
                 if (!room) {
-                    refused.add(this);
+                    paused.add(this);
                 }
                 return room;
             }
@@ -291,7 +291,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
             synchronized (WatchStream.this) {
                 if (isOpen()) {
                     watches.remove(id);
-                    refused.remove(this);
+                    paused.remove(this);
                     outbox.send(
                             WatchMessages.compacted(
                                     headers.withoutRevision(), id, compactRevision));

@@ -18,8 +18,8 @@ import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.GoJson;
 import org.pdtoolkit.net.rest.HttpEndpoint;
 import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Query;
-import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.net.work.BackgroundPool;
 import org.pdtoolkit.wire.Version;
@@ -40,7 +40,7 @@ public final class EtcdEndpoints implements HttpEndpoints, AutoCloseable {
     private final MetricRegistry metrics;
     private final BackgroundPool background;
     private final LongAdder healthy = new LongAdder();
-    private final LongAdder ill = new LongAdder();
+    private final LongAdder unhealthy = new LongAdder();
 
     /** Creates the endpoints. {@code metrics} is exported at {@code /metrics}. */
     public EtcdEndpoints(HealthChecks checks, MetricRegistry metrics) {
@@ -54,7 +54,7 @@ public final class EtcdEndpoints implements HttpEndpoints, AutoCloseable {
                 .counter(
                         "etcd_server_health_failures",
                         "The total number of failed health checks",
-                        ill::sum);
+                        unhealthy::sum);
     }
 
     @Override
@@ -79,9 +79,10 @@ public final class EtcdEndpoints implements HttpEndpoints, AutoCloseable {
     private static HttpEndpoint onlyGet(HttpEndpoint endpoint) {
         return (call, variables) ->
                 call.method().equals("GET")
-                        ? endpoint.answer(call, variables)
+                        ? endpoint.handle(call, variables)
                         : CompletableFuture.completedFuture(
-                                Replies.plain(405, "Method Not Allowed\n").with("Allow", "GET"));
+                                HttpResponses.plain(405, "Method Not Allowed\n")
+                                        .with("Allow", "GET"));
     }
 
     private CompletionStage<HttpReply> health(HttpCall call, List<String> variables) {
@@ -89,7 +90,7 @@ public final class EtcdEndpoints implements HttpEndpoints, AutoCloseable {
         return checks.unhealthyReason(serializable, Query.values(call, "exclude"))
                 .thenApply(
                         reason -> {
-                            (reason.isEmpty() ? healthy : ill).increment();
+                            (reason.isEmpty() ? healthy : unhealthy).increment();
                             return health(reason);
                         });
     }
@@ -98,7 +99,7 @@ public final class EtcdEndpoints implements HttpEndpoints, AutoCloseable {
         String quoted = new String(GoJson.compact(reason.orElse("")), StandardCharsets.UTF_8);
         return HttpReply.of(
                 reason.isPresent() ? 503 : 200,
-                Replies.TEXT,
+                HttpResponses.TEXT,
                 "{\"health\":\"" + reason.isEmpty() + "\",\"reason\":" + quoted + "}");
     }
 
@@ -119,9 +120,9 @@ public final class EtcdEndpoints implements HttpEndpoints, AutoCloseable {
         return lines.thenApply(
                 text -> {
                     if (text.contains("[-]")) {
-                        return Replies.plain(503, text + "\n");
+                        return HttpResponses.plain(503, text + "\n");
                     }
-                    return Replies.plain(200, (verbose ? text : "") + "ok\n");
+                    return HttpResponses.plain(200, (verbose ? text : "") + "ok\n");
                 });
     }
 
@@ -144,7 +145,8 @@ public final class EtcdEndpoints implements HttpEndpoints, AutoCloseable {
     private static HttpReply unlessTooMany(Throwable failure) {
         if (failure instanceof KvException refused
                 && refused.error() == KvError.TOO_MANY_REQUESTS) {
-            return Replies.plain(503, "too many concurrent requests for /metrics; retry later\n");
+            return HttpResponses.plain(
+                    503, "too many concurrent requests for /metrics; retry later\n");
         }
         throw new CompletionException(failure);
     }

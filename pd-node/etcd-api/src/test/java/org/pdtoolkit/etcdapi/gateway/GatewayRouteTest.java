@@ -15,7 +15,7 @@ import org.pdtoolkit.wire.ErrorCatalogue;
 
 class GatewayRouteTest {
     @Test
-    void theTableIsTheOriginals() throws IOException {
+    void routesMatchEtcd() throws IOException {
         List<String> original;
         try (InputStream table = getClass().getResourceAsStream("/gateway/routes.tsv")) {
             original =

@@ -156,13 +156,13 @@ class JsonGatewayTest {
         return port.addresses().get(0);
     }
 
-    private RawHttp.Answer post(String path, String body) throws IOException {
+    private RawHttp.Response post(String path, String body) throws IOException {
         return RawHttp.request(address(), "POST", path, Map.of(), body);
     }
 
     @Test
     void aCallIsTranslatedBothWays() throws IOException {
-        RawHttp.Answer answer =
+        RawHttp.Response answer =
                 post(
                         "/v3/kv/range",
                         "{\"key\":\"Zm9v\",\"range_end\":\"_-8\",\"limit\":\"3\",\"sort_order\":"
@@ -205,8 +205,8 @@ class JsonGatewayTest {
                     {"key":"Zm9v","limit":"x"}            | 400
                     {"key":"Zm9v","limit":99999999999999999999} | 400
                     """)
-    void bodiesAreJudgedAsByTheOriginal(String body, int status) throws IOException {
-        RawHttp.Answer answer = post("/v3/kv/range", body);
+    void bodiesAreValidatedAsInEtcd(String body, int status) throws IOException {
+        RawHttp.Response answer = post("/v3/kv/range", body);
         assertEquals(status, answer.status(), answer.body());
         if (status == 400) {
             assertTrue(answer.body().startsWith("{\"code\":3,\"message\":\""), answer.body());
@@ -216,7 +216,7 @@ class JsonGatewayTest {
     @Test
     void failuresCarryTheirCode() throws IOException {
         for (String body : List.of("", "{}")) {
-            RawHttp.Answer answer = post("/v3/kv/range", body);
+            RawHttp.Response answer = post("/v3/kv/range", body);
             assertEquals(400, answer.status());
             assertEquals(
                     "{\"code\":3,\"message\":\"etcdserver: key is not provided\"}", answer.body());
@@ -232,10 +232,10 @@ class JsonGatewayTest {
 
     @Test
     void unknownPathsAndMethodsAreRefused() throws IOException {
-        RawHttp.Answer unknown = post("/v3/kv/nosuch", "{}");
+        RawHttp.Response unknown = post("/v3/kv/nosuch", "{}");
         assertEquals(404, unknown.status());
         assertEquals("{\"code\":5,\"message\":\"Not Found\"}", unknown.body());
-        RawHttp.Answer get = RawHttp.get(address(), "/v3/kv/range");
+        RawHttp.Response get = RawHttp.get(address(), "/v3/kv/range");
         assertEquals(501, get.status());
         assertEquals("{\"code\":12,\"message\":\"Method Not Allowed\"}", get.body());
         assertEquals("application/json", get.fields().get("content-type"));
@@ -352,7 +352,7 @@ class JsonGatewayTest {
      */
     @ParameterizedTest
     @CsvSource({"/v3/kv/range, '{\"key\":\"d2FpdA==\"}'", "/v3/maintenance/snapshot, '{}'"})
-    void aClientThatWantsNoMoreIsToldSo(String path, String body) throws IOException {
+    void halfClosedClientGetsCancelledStatus(String path, String body) throws IOException {
         for (int i = 0; i < 50; i++) {
             try (Socket socket = new Socket()) {
                 socket.connect(address());

@@ -232,7 +232,8 @@ class KvGrpcServiceTest {
         assertTrue(done.getSucceeded());
         long revision = done.getHeader().getRevision();
         assertEquals(
-                Headers.inner(revision - 1), done.getResponses(0).getResponseRange().getHeader());
+                ResponseHeaders.inner(revision - 1),
+                done.getResponses(0).getResponseRange().getHeader());
         assertEquals(1, done.getResponses(1).getResponseDeleteRange().getDeleted());
         assertEquals(
                 text("1"), done.getResponses(1).getResponseDeleteRange().getPrevKvs(0).getValue());
@@ -240,7 +241,8 @@ class KvGrpcServiceTest {
         assertTrue(innerDone.hasHeader());
         assertEquals(ResponseHeader.getDefaultInstance(), innerDone.getHeader());
         assertEquals(
-                Headers.inner(revision), innerDone.getResponses(0).getResponsePut().getHeader());
+                ResponseHeaders.inner(revision),
+                innerDone.getResponses(0).getResponsePut().getHeader());
     }
 
     @Test
@@ -392,7 +394,7 @@ class KvGrpcServiceTest {
                         + put.formatted(key)
                         + "]}"
                         + "}]}".repeat(levels - 1);
-        RawHttp.Answer answer =
+        RawHttp.Response answer =
                 RawHttp.request(node.address(), "POST", "/v3/kv/txn", Map.of(), body);
         assertEquals(status, answer.status(), answer.body());
         assertEquals(status == 200 ? 1 : 0, kv.range(mine().build()).getCount());
@@ -419,7 +421,7 @@ class KvGrpcServiceTest {
             throws IOException {
         String value = Base64.getEncoder().encodeToString(new byte[bytes]);
         String body = "{\"key\":\"YmlnZ2Vy\",\"value\":\"" + value + "\"}";
-        RawHttp.Answer answer =
+        RawHttp.Response answer =
                 RawHttp.request(node.address(), "POST", "/v3/kv/put", Map.of(), body);
         assertEquals(status, answer.status(), answer.body());
         assertTrue(answer.body().contains(says), answer.body());

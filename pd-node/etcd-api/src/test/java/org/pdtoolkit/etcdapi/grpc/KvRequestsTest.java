@@ -13,7 +13,7 @@ import org.pdtoolkit.kv.KeyRange;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.Op;
-import org.pdtoolkit.net.errors.ErrorRows;
+import org.pdtoolkit.net.errors.KvErrorMapping;
 import org.pdtoolkit.wire.etcdserverpb.TxnRequest;
 
 class KvRequestsTest {
@@ -91,10 +91,10 @@ class KvRequestsTest {
     @EnumSource
     void everyErrorOfTheStoreTravelsWithTheTextOfItsRow(KvError error) {
         assertEquals(
-                ErrorRows.of(error).text(),
+                KvErrorMapping.of(error).text(),
                 EtcdErrors.status(new KvException(error)).getDescription());
         assertEquals(
-                ErrorRows.of(error).grpcCode(),
+                KvErrorMapping.of(error).grpcCode(),
                 EtcdErrors.status(new KvException(error)).getCode());
     }
 }

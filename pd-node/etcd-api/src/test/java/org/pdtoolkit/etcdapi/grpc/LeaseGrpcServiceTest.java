@@ -149,7 +149,7 @@ class LeaseGrpcServiceTest {
     @Test
     void oneStreamRenewsAnyLeaseAndAnswersZeroForUnknownOnes() throws Exception {
         grant(51, 100);
-        Answers answers = new Answers();
+        Responses answers = new Responses();
         StreamObserver<LeaseKeepAliveRequest> requests =
                 LeaseGrpc.newStub(node.channel).leaseKeepAlive(answers);
         for (long id : new long[] {51, 52, 51}) {
@@ -164,7 +164,7 @@ class LeaseGrpcServiceTest {
     }
 
     /** Collects the responses of a stream in order. */
-    private static final class Answers implements StreamObserver<LeaseKeepAliveResponse> {
+    private static final class Responses implements StreamObserver<LeaseKeepAliveResponse> {
         private final LinkedBlockingQueue<String> seen = new LinkedBlockingQueue<>();
 
         String next() throws InterruptedException {

@@ -51,7 +51,7 @@ public record MemberUrl(String scheme, String host, int port) {
     }
 
     /** Normalizes a URL as etcd does: strips surrounding whitespace and lowercases the scheme. */
-    public static String normal(String text) {
+    public static String normalize(String text) {
         String url = text.strip();
         int scheme = url.indexOf("://");
         return scheme < 0

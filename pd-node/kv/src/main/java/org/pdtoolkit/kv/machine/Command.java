@@ -5,7 +5,7 @@ import org.pdtoolkit.kv.Alarm;
 import org.pdtoolkit.kv.AuthChange;
 import org.pdtoolkit.kv.Caller;
 import org.pdtoolkit.kv.Op;
-import org.pdtoolkit.kv.txn.OpCheck;
+import org.pdtoolkit.kv.txn.OpValidator;
 
 /** A replicated command: the payload of a Raft log entry that changes the store. */
 public sealed interface Command {
@@ -124,7 +124,8 @@ public sealed interface Command {
     /**
      * Encodes the command for the Raft log.
      *
-     * @throws IllegalArgumentException if transactions nest deeper than {@link OpCheck#DEPTH_MAX}
+     * @throws IllegalArgumentException if transactions nest deeper than {@link
+     *     OpValidator#DEPTH_MAX}
      */
     default Bytes encode() {
         return CommandCodec.encode(this);

@@ -12,7 +12,7 @@ import org.pdtoolkit.kv.auth.AlarmTable;
 import org.pdtoolkit.kv.auth.AuthChangeCodec;
 import org.pdtoolkit.kv.codec.ByteReader;
 import org.pdtoolkit.kv.codec.ByteWriter;
-import org.pdtoolkit.kv.txn.OpCheck;
+import org.pdtoolkit.kv.txn.OpValidator;
 
 /**
  * Binary encoding of commands: a format byte, a kind byte, then the fields in declaration order.
@@ -187,9 +187,9 @@ final class CommandCodec {
     }
 
     private static void requireDepth(int depth) {
-        if (depth >= OpCheck.DEPTH_MAX) {
+        if (depth >= OpValidator.DEPTH_MAX) {
             throw new IllegalArgumentException(
-                    "transactions nest deeper than " + OpCheck.DEPTH_MAX);
+                    "transactions nest deeper than " + OpValidator.DEPTH_MAX);
         }
     }
 

@@ -28,8 +28,8 @@ import org.pdtoolkit.kv.mvcc.MvccState;
 import org.pdtoolkit.kv.mvcc.MvccStore;
 import org.pdtoolkit.kv.mvcc.RangeReader;
 import org.pdtoolkit.kv.mvcc.WriteTxn;
-import org.pdtoolkit.kv.txn.OpCheck;
 import org.pdtoolkit.kv.txn.OpExecutor;
+import org.pdtoolkit.kv.txn.OpValidator;
 import org.pdtoolkit.kv.watch.WatchHub;
 import org.pdtoolkit.storage.AppliedState;
 import org.pdtoolkit.storage.Batch;
@@ -113,7 +113,7 @@ public final class KvMachine {
         } catch (KvException e) {
             staging.close();
             staging = new Staging(mvcc);
-            outcome = new Outcome.Refused(e.error());
+            outcome = new Outcome.Rejected(e.error());
         }
         commit(staging, at);
         return outcome;
@@ -265,8 +265,8 @@ public final class KvMachine {
     }
 
     /**
-     * Runs a read-only transaction on the locally applied state; see {@link OpCheck#readOnly}. May
-     * block on disk I/O.
+     * Runs a read-only transaction on the locally applied state; see {@link OpValidator#readOnly}.
+     * May block on disk I/O.
      *
      * @throws KvException COMPACTED, FUTURE_REVISION, ANSWER_TOO_LARGE
      * @throws IllegalArgumentException if {@code txn} is not read-only
@@ -298,7 +298,7 @@ public final class KvMachine {
      * @throws KvException KEY_EMPTY, VALUE_PROVIDED, LEASE_PROVIDED, TOO_MANY_OPS, DUPLICATE_KEY
      */
     public void check(Op op) {
-        OpCheck.check(op, limits.txnOpsMax());
+        OpValidator.check(op, limits.txnOpsMax());
     }
 
     /** Returns the current revision, which is 1 in a new store. */

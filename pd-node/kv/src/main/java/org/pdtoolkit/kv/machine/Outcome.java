@@ -33,5 +33,5 @@ public sealed interface Outcome {
     }
 
     /** The command was rejected and changed only the applied index. */
-    record Refused(KvError error) implements Outcome {}
+    record Rejected(KvError error) implements Outcome {}
 }

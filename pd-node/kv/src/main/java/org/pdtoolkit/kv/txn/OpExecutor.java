@@ -55,7 +55,7 @@ public final class OpExecutor {
      * @throws IllegalArgumentException if {@code txn} contains operations other than ranges
      */
     public static OpResult.Txn read(ReadView view, Op.Txn txn) {
-        if (!OpCheck.readOnly(txn)) {
+        if (!OpValidator.readOnly(txn)) {
             throw new IllegalArgumentException("not a read-only transaction");
         }
         TxnPath path = TxnPath.decide(view, txn);

@@ -48,6 +48,6 @@ class MemberUrlTest {
     @ParameterizedTest
     @CsvSource({"' HTTP://H:1 ', http://H:1", "h:1, h:1", "'', ''"})
     void keepsUrlsAsEtcdKeepsThem(String text, String kept) {
-        assertEquals(kept, MemberUrl.normal(text));
+        assertEquals(kept, MemberUrl.normalize(text));
     }
 }

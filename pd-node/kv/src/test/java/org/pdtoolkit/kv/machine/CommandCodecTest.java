@@ -18,7 +18,7 @@ import org.pdtoolkit.kv.Compare;
 import org.pdtoolkit.kv.KeyRange;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.Permission;
-import org.pdtoolkit.kv.txn.OpCheck;
+import org.pdtoolkit.kv.txn.OpValidator;
 
 class CommandCodecTest {
     @Test
@@ -157,9 +157,9 @@ class CommandCodecTest {
 
     @Test
     void nestingIsBounded() {
-        Command.Write deepest = new Command.Write(nested(OpCheck.DEPTH_MAX));
+        Command.Write deepest = new Command.Write(nested(OpValidator.DEPTH_MAX));
         assertEquals(deepest, Command.decode(deepest.encode()));
-        Command.Write deeper = new Command.Write(nested(OpCheck.DEPTH_MAX + 1));
+        Command.Write deeper = new Command.Write(nested(OpValidator.DEPTH_MAX + 1));
         assertThrows(IllegalArgumentException.class, deeper::encode);
 
         byte[] endless = new byte[3_000_000];

@@ -78,7 +78,7 @@ final class Machine {
     }
 
     KvError refusal(Command command) {
-        return assertInstanceOf(Outcome.Refused.class, apply(command)).error();
+        return assertInstanceOf(Outcome.Rejected.class, apply(command)).error();
     }
 
     KvError refusal(Op op) {

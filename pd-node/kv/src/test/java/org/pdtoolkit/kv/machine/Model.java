@@ -41,7 +41,7 @@ final class Model {
         try {
             outcome = execute(command);
         } catch (KvException e) {
-            return new Outcome.Refused(e.error());
+            return new Outcome.Rejected(e.error());
         }
         if (!made.isEmpty()) {
             revision++;

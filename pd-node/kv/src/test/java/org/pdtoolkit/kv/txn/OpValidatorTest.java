@@ -27,7 +27,7 @@ class OpValidatorTest {
 
     private static KvError verdict(Op op, int opsMax) {
         try {
-            OpCheck.check(op, opsMax);
+            OpValidator.check(op, opsMax);
             return null;
         } catch (KvException e) {
             return e.error();
@@ -224,20 +224,20 @@ class OpValidatorTest {
         }
         assertTimeout(
                 Duration.ofSeconds(2),
-                () -> OpCheck.check(new Op.Txn(List.of(), outer, List.of()), OPS_MAX));
+                () -> OpValidator.check(new Op.Txn(List.of(), outer, List.of()), OPS_MAX));
     }
 
     @Test
     void onlyRangesMakeATransactionReadOnly() {
         Op range = Op.Range.of(Bytes.utf8("k"));
         Op local = Op.Range.of(Bytes.utf8("k")).asSerializable();
-        assertEquals(true, OpCheck.readOnly(then()));
-        assertEquals(true, OpCheck.readOnly(then(range)));
-        assertEquals(false, OpCheck.readOnly(then(then(range))));
-        assertEquals(false, OpCheck.readOnly(orElse(put("k"))));
-        assertEquals(true, OpCheck.serializable(then()));
-        assertEquals(true, OpCheck.serializable(then(local)));
-        assertEquals(false, OpCheck.serializable(orElse(local, range)));
+        assertEquals(true, OpValidator.readOnly(then()));
+        assertEquals(true, OpValidator.readOnly(then(range)));
+        assertEquals(false, OpValidator.readOnly(then(then(range))));
+        assertEquals(false, OpValidator.readOnly(orElse(put("k"))));
+        assertEquals(true, OpValidator.serializable(then()));
+        assertEquals(true, OpValidator.serializable(then(local)));
+        assertEquals(false, OpValidator.serializable(orElse(local, range)));
         assertThrows(IllegalArgumentException.class, () -> OpExecutor.read(null, then(put("k"))));
     }
 }

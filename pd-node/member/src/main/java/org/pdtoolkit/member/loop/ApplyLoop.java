@@ -320,7 +320,7 @@ public final class ApplyLoop implements Worker {
                 item.refused() == null ? "" : " refused=" + item.refused());
         complete(
                 carried.request(),
-                item.refused() == null ? DONE : new Outcome.Refused(item.refused()));
+                item.refused() == null ? DONE : new Outcome.Rejected(item.refused()));
     }
 
     private String describe(ConfChange change) {

@@ -27,8 +27,8 @@ import org.pdtoolkit.kv.lease.LeaseIds;
 import org.pdtoolkit.kv.machine.Command;
 import org.pdtoolkit.kv.machine.KvMachine;
 import org.pdtoolkit.kv.machine.Outcome;
-import org.pdtoolkit.kv.txn.OpCheck;
 import org.pdtoolkit.kv.txn.OpCost;
+import org.pdtoolkit.kv.txn.OpValidator;
 import org.pdtoolkit.member.group.GroupState;
 import org.pdtoolkit.member.group.MemberChange;
 import org.pdtoolkit.raft.ChangeType;
@@ -159,10 +159,11 @@ public final class KvService implements EtcdKv {
 
     @Override
     public CompletableFuture<OpResult.Txn> txn(Op.Txn txn) {
-        if (!OpCheck.readOnly(txn)) {
+        if (!OpValidator.readOnly(txn)) {
             return checked(() -> write(txn).thenApply(OpResult.Txn.class::cast), txn);
         }
-        return checked(() -> read(OpCheck.serializable(txn), txn, () -> machine.read(txn)), txn);
+        return checked(
+                () -> read(OpValidator.serializable(txn), txn, () -> machine.read(txn)), txn);
     }
 
     @Override
@@ -477,7 +478,7 @@ public final class KvService implements EtcdKv {
     }
 
     private static Outcome accepted(Outcome outcome) {
-        if (outcome instanceof Outcome.Refused refused) {
+        if (outcome instanceof Outcome.Rejected refused) {
             throw new KvException(refused.error());
         }
         return outcome;

@@ -75,7 +75,7 @@ public final class NodeMaintenance implements Maintenance {
     }
 
     @Override
-    public CompletableFuture<Void> reclaim() {
+    public CompletableFuture<Void> defragment() {
         return apply.reclaim();
     }
 

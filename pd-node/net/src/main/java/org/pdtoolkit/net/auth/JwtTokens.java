@@ -153,19 +153,19 @@ public final class JwtTokens implements TokenService {
 
     private void requireMatch() {
         try {
-            recognise(issue("", new AuthControl.Changed(0, 0, "")));
+            authenticate(issue("", new AuthControl.Changed(0, 0, "")));
         } catch (KvException | JwtException e) {
             throw new IllegalArgumentException("auth-token: pub-key and priv-key do not match", e);
         }
     }
 
     @Override
-    public CompletableFuture<Void> settled(String token) {
+    public CompletableFuture<Void> awaitLoginApplied(String token) {
         return CompletableFuture.completedFuture(null);
     }
 
     @Override
-    public Caller recognise(String token) {
+    public Caller authenticate(String token) {
         try {
             Claims claims = parser.parseSignedClaims(token).getPayload();
             String user = claims.get(USER, String.class);

@@ -74,7 +74,7 @@ public final class SimpleTokens implements TokenService {
     }
 
     @Override
-    public CompletableFuture<Void> settled(String token) {
+    public CompletableFuture<Void> awaitLoginApplied(String token) {
         long index = indexOf(token);
         long ahead = index - appliedIndex.getAsLong();
         return index > 0 && ahead > 0 && ahead <= AHEAD_MAX
@@ -93,7 +93,7 @@ public final class SimpleTokens implements TokenService {
     }
 
     @Override
-    public synchronized Caller recognise(String token) {
+    public synchronized Caller authenticate(String token) {
         Login login = logins.get(token);
         long now = nanoTime.getAsLong();
         if (login == null || now - login.endNanos > 0) {
@@ -124,9 +124,9 @@ public final class SimpleTokens implements TokenService {
             sweep(now);
             logins.put(changed.token(), new Login(login.user(), now + ttlNanos));
         } else if (change instanceof AuthChange.UserDelete delete) {
-            forget(delete.user());
+            invalidateUser(delete.user());
         } else if (change instanceof AuthChange.UserPassword password) {
-            forget(password.user());
+            invalidateUser(password.user());
         } else if (change instanceof AuthChange.Disable) {
             logins.clear();
         }
@@ -137,7 +137,7 @@ public final class SimpleTokens implements TokenService {
         logins.clear();
     }
 
-    private void forget(String user) {
+    private void invalidateUser(String user) {
         logins.values().removeIf(login -> login.user.equals(user));
     }
 

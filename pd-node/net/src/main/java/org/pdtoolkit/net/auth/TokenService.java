@@ -11,14 +11,14 @@ public interface TokenService extends AuthListener {
      * Completes, normally or exceptionally, when this member can validate {@code token}. The member
      * may first have to apply the log entry of the login.
      */
-    CompletableFuture<Void> settled(String token);
+    CompletableFuture<Void> awaitLoginApplied(String token);
 
     /**
      * Returns the user that the token identifies.
      *
      * @throws org.pdtoolkit.kv.KvException INVALID_AUTH_TOKEN if the token is invalid or expired
      */
-    Caller recognise(String token);
+    Caller authenticate(String token);
 
     /** Returns the random token prefix for {@link org.pdtoolkit.kv.AuthChange.Login}. */
     String newPrefix();

@@ -16,7 +16,7 @@ import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.kv.group.Member;
-import org.pdtoolkit.net.errors.ErrorRows;
+import org.pdtoolkit.net.errors.KvErrorMapping;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
 /**
@@ -129,7 +129,7 @@ public final class HealthChecks {
             return ErrorCatalogue.ETCD_TIMEOUT.text();
         }
         return cause instanceof KvException refused
-                ? ErrorRows.of(refused.error()).text()
+                ? KvErrorMapping.of(refused.error()).text()
                 : String.valueOf(cause.getMessage());
     }
 }

@@ -24,16 +24,16 @@ public final class MetricRegistry {
     }
 
     /** Writes all samples of one metric family. */
-    private interface Lines {
+    private interface SampleWriter {
         void scrape(String name, StringBuilder out);
     }
 
-    private record Family(Type type, String help, Lines lines) {}
+    private record Family(Type type, String help, SampleWriter lines) {}
 
     /**
      * The samples of one family, keyed by what follows its name: a summary suffix and the labels.
      */
-    private static final class Figures implements Lines {
+    private static final class SuppliedSamples implements SampleWriter {
         private final Map<String, DoubleSupplier> byRest = new ConcurrentSkipListMap<>();
 
         @Override
@@ -59,7 +59,7 @@ public final class MetricRegistry {
      *
      * @param readings supplies the current samples; only those named {@code name} are exported
      */
-    public MetricRegistry gauges(String name, String help, Supplier<Readings> readings) {
+    public MetricRegistry gauges(String name, String help, Supplier<MetricSamples> readings) {
         return add(name, Type.GAUGE, help, (as, out) -> readings.get().scrape(as, out));
     }
 
@@ -95,7 +95,7 @@ public final class MetricRegistry {
     }
 
     /** Registers counters that are kept elsewhere and read at each scrape. */
-    public MetricRegistry counters(String name, String help, Supplier<Readings> readings) {
+    public MetricRegistry counters(String name, String help, Supplier<MetricSamples> readings) {
         return add(name, Type.COUNTER, help, (as, out) -> readings.get().scrape(as, out));
     }
 
@@ -108,7 +108,7 @@ public final class MetricRegistry {
         return add(name, Type.HISTOGRAM, help, histograms::scrape);
     }
 
-    private MetricRegistry add(String name, Type type, String help, Lines lines) {
+    private MetricRegistry add(String name, Type type, String help, SampleWriter lines) {
         if (families.putIfAbsent(name, new Family(type, help, lines)) != null) {
             throw new IllegalArgumentException(name + " is registered twice");
         }
@@ -118,8 +118,9 @@ public final class MetricRegistry {
     private MetricRegistry add(
             String name, Type type, String help, String rest, DoubleSupplier value) {
         Family family =
-                families.computeIfAbsent(name, absent -> new Family(type, help, new Figures()));
-        if (family.type() != type || !(family.lines() instanceof Figures figures)) {
+                families.computeIfAbsent(
+                        name, absent -> new Family(type, help, new SuppliedSamples()));
+        if (family.type() != type || !(family.lines() instanceof SuppliedSamples figures)) {
             throw new IllegalArgumentException(name + " is already registered as " + family.type());
         }
         if (figures.byRest.putIfAbsent(rest, value) != null) {

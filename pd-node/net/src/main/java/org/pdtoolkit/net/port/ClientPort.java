@@ -97,7 +97,7 @@ public final class ClientPort implements AutoCloseable {
             HttpHandler http,
             PortLimits limits,
             CompletableFuture<?> gate) {
-        return start(listen, tls, PortContent.of(services, http), limits, gate);
+        return start(listen, tls, PortServices.of(services, http), limits, gate);
     }
 
     /**
@@ -107,7 +107,7 @@ public final class ClientPort implements AutoCloseable {
     public static ClientPort start(
             List<InetSocketAddress> listen,
             Optional<TlsFiles> tls,
-            PortContent content,
+            PortServices content,
             PortLimits limits,
             CompletableFuture<?> gate) {
         Optional<SslContext> context = tls.map(files -> context(files, content.traffic()));
@@ -133,7 +133,7 @@ public final class ClientPort implements AutoCloseable {
         return new ClientPort(server, loops, limits, open);
     }
 
-    private static SslContext context(TlsFiles files, Traffic traffic) {
+    private static SslContext context(TlsFiles files, ServedProtocols traffic) {
         try {
             return TlsContexts.clientPort(files, traffic.protocols());
         } catch (TlsFileException e) {
@@ -143,7 +143,7 @@ public final class ClientPort implements AutoCloseable {
 
     private static Server build(
             List<InetSocketAddress> listen,
-            PortContent content,
+            PortServices content,
             ConnectionSetup setup,
             EventLoops loops) {
         PortLimits limits = setup.limits();
@@ -225,7 +225,7 @@ public final class ClientPort implements AutoCloseable {
         boolean interrupted = false;
         try {
             if (!server.awaitTermination(limits.closeGrace().toMillis(), TimeUnit.MILLISECONDS)) {
-                open.forEach(ClientPort::cut);
+                open.forEach(ClientPort::closeAbruptly);
                 server.awaitTermination(limits.closeGrace().toMillis(), TimeUnit.MILLISECONDS);
             }
         } catch (InterruptedException e) {
@@ -243,7 +243,7 @@ public final class ClientPort implements AutoCloseable {
      * cancelled, which etcd clients treat as the end of a watch. After a lost connection they
      * reconnect instead.
      */
-    private static void cut(Channel channel) {
+    private static void closeAbruptly(Channel channel) {
         ChannelHandlerContext outermost = channel.pipeline().firstContext();
         if (outermost == null) {
             channel.close();

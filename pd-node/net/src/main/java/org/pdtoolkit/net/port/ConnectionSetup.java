@@ -16,7 +16,7 @@ record ConnectionSetup(
         Optional<SslContext> tls,
         PortLimits limits,
         HttpHandler http,
-        Traffic traffic,
+        ServedProtocols traffic,
         ChannelGroup open,
         CompletableFuture<?> gate,
         ByteCount bytes) {}

@@ -13,8 +13,8 @@ import java.util.concurrent.CompletionStage;
  * @param body the whole body; must not be modified
  * @param client the client's address
  * @param certificateName common name of the client certificate, or empty if there is none
- * @param gone completes on the event loop if the client disconnects before the response, so that
- *     the handler can cancel its work
+ * @param disconnected completes on the event loop if the client disconnects before the response, so
+ *     that the handler can cancel its work
  */
 public record HttpCall(
         String method,
@@ -23,7 +23,7 @@ public record HttpCall(
         byte[] body,
         InetSocketAddress client,
         String certificateName,
-        CompletionStage<Void> gone) {
+        CompletionStage<Void> disconnected) {
     public HttpCall {
         fields = List.copyOf(fields);
     }
@@ -41,7 +41,7 @@ public record HttpCall(
 
     /** Returns a copy with a different path and query. */
     public HttpCall withTarget(String other) {
-        return new HttpCall(method, other, fields, body, client, certificateName, gone);
+        return new HttpCall(method, other, fields, body, client, certificateName, disconnected);
     }
 
     /** Returns the path without the query, still percent-encoded. */

@@ -78,11 +78,11 @@ final class HttpConnection extends ChannelDuplexHandler {
      */
     private volatile String certificateName = "";
 
-    private boolean underWay;
+    private boolean requestInProgress;
     private boolean inputEnded;
     private CompletableFuture<Void> gone;
     private StreamedBody streaming;
-    private ChannelPromise closeAfterAnswer;
+    private ChannelPromise closeAfterResponse;
 
     /** A complete request and the reservation for its buffered body. */
     private record Request(FullHttpRequest message, RequestBudget.Buffer buffer) {
@@ -127,7 +127,7 @@ final class HttpConnection extends ChannelDuplexHandler {
             request.message()
                     .setDecoderResult(DecoderResult.failure(RequestRefusedException.busy()));
         }
-        if (underWay) {
+        if (requestInProgress) {
             pipelined.add(request);
         } else {
             onRequest(ctx, request);
@@ -146,7 +146,7 @@ final class HttpConnection extends ChannelDuplexHandler {
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof ChannelInputShutdownEvent) {
             inputEnded = true;
-            if (underWay) {
+            if (requestInProgress) {
                 clientLeft();
             } else {
                 ctx.close();
@@ -158,7 +158,7 @@ final class HttpConnection extends ChannelDuplexHandler {
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
         if (streaming != null && ctx.channel().isWritable()) {
-            streaming.more();
+            streaming.requestNextChunk();
         }
         ctx.fireChannelWritabilityChanged();
     }
@@ -174,7 +174,7 @@ final class HttpConnection extends ChannelDuplexHandler {
     }
 
     private void onRequest(ChannelHandlerContext ctx, Request request) {
-        underWay = true;
+        requestInProgress = true;
         deadlines.requestArrived();
         DecoderResult decoded = request.message().decoderResult();
         if (decoded.isFailure()) {
@@ -189,18 +189,18 @@ final class HttpConnection extends ChannelDuplexHandler {
         try {
             answer = handle(ctx, request, gone);
         } catch (RuntimeException failure) {
-            answer(ctx, null, failure);
+            respond(ctx, null, failure);
             return;
         }
         answer.whenComplete(
                 (reply, failure) -> {
                     if (ctx.executor().inEventLoop()) {
-                        answer(ctx, reply, failure);
+                        respond(ctx, reply, failure);
                     } else {
-                        ctx.executor().execute(() -> answer(ctx, reply, failure));
+                        ctx.executor().execute(() -> respond(ctx, reply, failure));
                     }
                 });
-        if (underWay && !inputEnded && pipelined.isEmpty()) {
+        if (requestInProgress && !inputEnded && pipelined.isEmpty()) {
             ctx.read();
         }
     }
@@ -276,7 +276,7 @@ final class HttpConnection extends ChannelDuplexHandler {
         return HttpReply.of(status.code(), TEXT, status.toString());
     }
 
-    private void answer(ChannelHandlerContext ctx, HttpReply reply, Throwable failure) {
+    private void respond(ChannelHandlerContext ctx, HttpReply reply, Throwable failure) {
         if (failure != null && gone != null && gone.isDone()) {
             LOG.debug("request abandoned: the client disconnected", failure);
             write(ctx, HttpReply.of(CLIENT_GONE, TEXT, "context canceled\n"), true);
@@ -296,7 +296,7 @@ final class HttpConnection extends ChannelDuplexHandler {
             ctx.writeAndFlush(head);
             StreamedBody body = new StreamedBody(ctx, deadlines, () -> onWritten(ctx));
             streaming = body;
-            deadlines.answerPending();
+            deadlines.awaitingChunk();
             reply.stream().get().subscribe(body);
             // The client may already be gone. Cancelling has no effect if the body is complete.
             if (inputEnded || !ctx.channel().isActive()) {
@@ -309,7 +309,7 @@ final class HttpConnection extends ChannelDuplexHandler {
                         HttpVersion.HTTP_1_1, status(reply), Unpooled.wrappedBuffer(reply.body()));
         setFields(response, reply, close);
         HttpUtil.setContentLength(response, reply.body().length);
-        deadlines.answering();
+        deadlines.writeStarted();
         ctx.writeAndFlush(response).addListener(written -> onWritten(ctx));
     }
 
@@ -322,7 +322,7 @@ final class HttpConnection extends ChannelDuplexHandler {
             response.headers().add(field.name(), field.value());
         }
         response.headers().set(HttpHeaderNames.DATE, HttpDate.of(Instant.now()));
-        if (close || inputEnded || closeAfterAnswer != null) {
+        if (close || inputEnded || closeAfterResponse != null) {
             HttpUtil.setKeepAlive(response, false);
         }
     }
@@ -330,12 +330,12 @@ final class HttpConnection extends ChannelDuplexHandler {
     private void onWritten(ChannelHandlerContext ctx) {
         streaming = null;
         gone = null;
-        if (closeAfterAnswer != null) {
-            ctx.close(closeAfterAnswer);
+        if (closeAfterResponse != null) {
+            ctx.close(closeAfterResponse);
         } else if (!ctx.channel().isActive()) {
-            underWay = false;
+            requestInProgress = false;
         } else if (pipelined.isEmpty()) {
-            underWay = false;
+            requestInProgress = false;
             deadlines.idle();
             ctx.read();
         } else {
@@ -367,8 +367,8 @@ final class HttpConnection extends ChannelDuplexHandler {
         if (streaming != null) {
             // A streamed body may never end, so do not wait. The client sees a truncated body.
             ctx.close(promise);
-        } else if (underWay && ctx.channel().isActive() && closeAfterAnswer == null) {
-            closeAfterAnswer = promise;
+        } else if (requestInProgress && ctx.channel().isActive() && closeAfterResponse == null) {
+            closeAfterResponse = promise;
         } else {
             ctx.close(promise);
         }

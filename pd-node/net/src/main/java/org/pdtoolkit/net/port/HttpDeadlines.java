@@ -59,12 +59,12 @@ final class HttpDeadlines extends ChannelInboundHandlerAdapter {
     }
 
     /** Starts the write timeout for a response or a chunk of it. */
-    void answering() {
+    void writeStarted() {
         closeIn(idleMillis);
     }
 
     /** Stops the timer while waiting for the next chunk of a streamed response. */
-    void answerPending() {
+    void awaitingChunk() {
         stop();
     }
 

@@ -80,7 +80,7 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
     private static void startGrpc(
             ChannelHandlerContext sniffer, GrpcHttp2ConnectionHandler grpc, ConnectionSetup setup) {
         WireStreams streams =
-                WireStreams.before(grpc, setup.bytes(), setup.limits().messageBytesMax());
+                WireStreams.install(grpc, setup.bytes(), setup.limits().messageBytesMax());
         Attributes.Builder attributes =
                 Attributes.newBuilder()
                         .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, sniffer.channel().remoteAddress())

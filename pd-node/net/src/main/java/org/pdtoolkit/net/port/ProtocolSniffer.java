@@ -89,14 +89,14 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
 
     @Override
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
-        if (setup.traffic() == Traffic.HTTP) {
+        if (setup.traffic() == ServedProtocols.HTTP) {
             startHttp(ctx);
             return;
         }
         int compared = Math.min(in.readableBytes(), PREFACE.length);
         for (int i = 0; i < compared; i++) {
             if (in.getByte(in.readerIndex() + i) != PREFACE[i]) {
-                if (setup.traffic() == Traffic.GRPC) {
+                if (setup.traffic() == ServedProtocols.GRPC) {
                     ctx.writeAndFlush(HTTP_ON_GRPC.duplicate())
                             .addListener(ChannelFutureListener.CLOSE);
                     in.skipBytes(in.readableBytes());

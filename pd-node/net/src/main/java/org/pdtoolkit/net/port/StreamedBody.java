@@ -42,7 +42,7 @@ final class StreamedBody implements Flow.Subscriber<List<ByteBuffer>> {
                     if (cancelled) {
                         made.cancel();
                     } else {
-                        more();
+                        requestNextChunk();
                     }
                 });
     }
@@ -56,26 +56,26 @@ final class StreamedBody implements Flow.Subscriber<List<ByteBuffer>> {
                         return;
                     }
                     unflushed++;
-                    deadlines.answering();
+                    deadlines.writeStarted();
                     ctx.writeAndFlush(
                                     new DefaultHttpContent(
                                             Unpooled.wrappedBuffer(
                                                     piece.toArray(ByteBuffer[]::new))))
                             .addListener(written -> onFlushed());
-                    more();
+                    requestNextChunk();
                 });
     }
 
     private void onFlushed() {
         unflushed--;
         if (unflushed == 0 && !cancelled) {
-            deadlines.answerPending();
+            deadlines.awaitingChunk();
         }
-        more();
+        requestNextChunk();
     }
 
     /** Requests a chunk if the connection is writable and no request is outstanding. */
-    void more() {
+    void requestNextChunk() {
         if (subscription != null && !asked && !cancelled && ctx.channel().isWritable()) {
             asked = true;
             subscription.request(1);
@@ -97,7 +97,7 @@ final class StreamedBody implements Flow.Subscriber<List<ByteBuffer>> {
                 () -> {
                     if (!cancelled) {
                         cancelled = true;
-                        deadlines.answering();
+                        deadlines.writeStarted();
                         ctx.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT)
                                 .addListener(written -> ended.run());
                     }

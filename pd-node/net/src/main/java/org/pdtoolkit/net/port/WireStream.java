@@ -56,16 +56,16 @@ public final class WireStream {
     private final Http2Stream stream;
     private final ByteCount bytes;
     private final int sizeMax;
-    private final Backlog backlog;
+    private final LowPriorityQueue backlog;
 
     private Reader reader;
     private boolean urgent;
 
     /** Whether messages that span frames are reassembled for the reader. */
-    private boolean whole;
+    private boolean reassemble;
 
     /** The start of an incomplete message, or null. */
-    private ByteBuf begun;
+    private ByteBuf partialMessage;
 
     /** Bytes that the reader has queued while the current frame was processed. */
     private int kept;
@@ -87,7 +87,7 @@ public final class WireStream {
         this.stream = stream;
         this.bytes = bytes;
         this.sizeMax = Math.min(sizeMax, TAKEN_BYTES_MAX);
-        this.backlog = Backlog.of(context.executor());
+        this.backlog = LowPriorityQueue.of(context.executor());
     }
 
     /**
@@ -103,12 +103,12 @@ public final class WireStream {
         context.executor().execute(task);
     }
 
-    /** Queues a low-priority task for the event loop; see {@link Backlog}. */
+    /** Queues a low-priority task for the event loop; see {@link LowPriorityQueue}. */
     public void nextTurn(Runnable task) {
-        Backlog.add(context.executor(), task);
+        LowPriorityQueue.add(context.executor(), task);
     }
 
-    /** Makes each response on this stream throttle the event loop's {@link Backlog}. */
+    /** Makes each response on this stream throttle the event loop's {@link LowPriorityQueue}. */
     public void prioritize() {
         urgent = true;
     }
@@ -121,7 +121,7 @@ public final class WireStream {
     public void read(long delivered, Reader taker) {
         if (passed.isAfter(delivered)) {
             reader = taker;
-            whole = false;
+            reassemble = false;
         }
     }
 
@@ -132,14 +132,14 @@ public final class WireStream {
      */
     public void readAll(Reader taker) {
         reader = taker;
-        whole = true;
+        reassemble = true;
     }
 
     /**
      * Marks a message as queued. Its bytes count against the client's flow-control window until
      * {@link #release}.
      */
-    public void keep(int size) {
+    public void retain(int size) {
         kept += size;
     }
 
@@ -170,21 +170,21 @@ public final class WireStream {
     }
 
     /** Allocates a response buffer with space reserved for gRPC's length prefix. */
-    public ByteBuf answer(int sizeMax) {
+    public ByteBuf newResponseBuffer(int sizeMax) {
         return context.alloc().directBuffer(PREFIX_BYTES + sizeMax).writeZero(PREFIX_BYTES);
     }
 
     /**
      * Writes a response, which is flushed at the end of this event loop iteration.
      *
-     * @param message a buffer from {@link #answer}; the stream takes ownership
+     * @param message a buffer from {@link #newResponseBuffer}; the stream takes ownership
      */
     public void send(ByteBuf message) {
         int size = message.readableBytes() - PREFIX_BYTES;
         message.setInt(message.readerIndex() + 1, size);
         bytes.sent().accept(size);
         if (urgent) {
-            backlog.giveWay();
+            backlog.throttle();
         }
 
         encoder.writeData(context, stream.id(), message, 0, false, context.newPromise());
@@ -201,15 +201,15 @@ public final class WireStream {
         }
         int size = data.readableBytes();
         ByteBuf source = data;
-        if (begun != null) {
-            source = begun.discardReadBytes().writeBytes(data);
-            begun = null;
+        if (partialMessage != null) {
+            source = partialMessage.discardReadBytes().writeBytes(data);
+            partialMessage = null;
         }
         while (reader != null && source.isReadable() && takeOne(source)) {
             // takeOne does the work.
         }
         if (reader != null && source.isReadable()) {
-            begun = source == data ? Unpooled.buffer(size).writeBytes(data) : source;
+            partialMessage = source == data ? Unpooled.buffer(size).writeBytes(data) : source;
         } else if (source != data) {
             leaveToGrpc(data, source.readableBytes());
         }
@@ -230,7 +230,7 @@ public final class WireStream {
             data.readerIndex(from + size);
             return true;
         }
-        if (!whole || isForGrpc(data)) {
+        if (!reassemble || isForGrpc(data)) {
             reader = null;
         }
         return false;

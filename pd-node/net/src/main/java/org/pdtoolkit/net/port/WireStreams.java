@@ -58,7 +58,7 @@ final class WireStreams extends Http2FrameListenerDecorator {
      *
      * @param sizeMax gRPC's maximum message size
      */
-    static WireStreams before(Http2ConnectionHandler grpc, ByteCount bytes, int sizeMax) {
+    static WireStreams install(Http2ConnectionHandler grpc, ByteCount bytes, int sizeMax) {
         WireStreams streams = new WireStreams(grpc, bytes, sizeMax);
         grpc.decoder().frameListener(streams);
         return streams;

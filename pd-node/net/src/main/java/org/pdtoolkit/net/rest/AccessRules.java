@@ -29,7 +29,7 @@ public record AccessRules(Set<String> origins, Set<String> hosts, boolean tls) {
         return new AccessRules(Set.of(ALL), Set.of(ALL), false);
     }
 
-    public Optional<HttpReply> refusal(HttpCall call) {
+    public Optional<HttpReply> checkHost(HttpCall call) {
         if (tls || hosts.contains(ALL)) {
             return Optional.empty();
         }
@@ -38,7 +38,7 @@ public record AccessRules(Set<String> origins, Set<String> hosts, boolean tls) {
             return Optional.empty();
         }
         ErrorCatalogue row = ErrorCatalogue.HOST_NOT_ALLOWED;
-        return Optional.of(Replies.plain(row.httpStatus(), row.text(host) + "\n"));
+        return Optional.of(HttpResponses.plain(row.httpStatus(), row.text(host) + "\n"));
     }
 
     /** Strips the port, and the brackets of an IPv6 address. */
@@ -49,7 +49,7 @@ public record AccessRules(Set<String> origins, Set<String> hosts, boolean tls) {
     }
 
     /** Adds the CORS headers to a response if the request's origin is allowed. */
-    public HttpReply withFields(HttpCall call, HttpReply reply) {
+    public HttpReply withCorsHeaders(HttpCall call, HttpReply reply) {
         String allowed = ALL;
         if (!origins.contains(ALL)) {
             allowed = call.field("Origin").filter(origins::contains).orElse("");

@@ -1,7 +1,7 @@
 package org.pdtoolkit.net.rest;
 
 import java.util.Set;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
 
 /**
@@ -15,7 +15,7 @@ public final class GoNumbers {
     private GoNumbers() {}
 
     /** Parses an unsigned 64-bit id. */
-    public static long id(String text) {
+    public static long parseId(String text) {
         if (text.matches("[0-9]+")) {
             try {
                 return Long.parseUnsignedLong(text);
@@ -27,28 +27,28 @@ public final class GoNumbers {
     }
 
     /** Parses an id in the path, for endpoints that return errors as a JSON object with a code. */
-    public static long codedId(String text) {
+    public static long parsePathId(String text) {
         try {
-            return id(text);
-        } catch (Refusal e) {
-            throw new BadBody(e.getMessage(), 0);
+            return parseId(text);
+        } catch (ApiException e) {
+            throw new BadRequestException(e.getMessage(), 0);
         }
     }
 
     /**
-     * Like {@link #codedId}, for a query parameter. The error also has the fields of Go's {@code
-     * NumError}.
+     * Like {@link #parsePathId}, for a query parameter. The error also has the fields of Go's
+     * {@code NumError}.
      */
-    public static long codedQueryId(String text) {
+    public static long parseQueryId(String text) {
         try {
-            return id(text);
-        } catch (Refusal e) {
-            throw BadBody.number("ParseUint", text, e.getMessage());
+            return parseId(text);
+        } catch (ApiException e) {
+            throw BadRequestException.number("ParseUint", text, e.getMessage());
         }
     }
 
-    public static long whole(String text) {
-        return whole(text, "Atoi");
+    public static long parseLong(String text) {
+        return parseLong(text, "Atoi");
     }
 
     /**
@@ -56,7 +56,7 @@ public final class GoNumbers {
      *
      * @param function the strconv function that PD names in its error message
      */
-    public static long whole(String text, String function) {
+    public static long parseLong(String text, String function) {
         if (text.matches("[+-]?[0-9]+")) {
             try {
                 return Long.parseLong(text);
@@ -67,7 +67,7 @@ public final class GoNumbers {
         throw refused(function, text, "invalid syntax");
     }
 
-    public static boolean flag(String text) {
+    public static boolean parseBool(String text) {
         if (TRUE.contains(text)) {
             return true;
         }
@@ -77,7 +77,7 @@ public final class GoNumbers {
         throw refused("ParseBool", text, "invalid syntax");
     }
 
-    private static Refusal refused(String function, String text, String why) {
-        return new Refusal(RequestErrors.NUMBER, function, text, why);
+    private static ApiException refused(String function, String text, String why) {
+        return new ApiException(RequestErrors.NUMBER, function, text, why);
     }
 }

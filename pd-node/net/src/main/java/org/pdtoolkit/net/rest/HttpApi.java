@@ -21,13 +21,14 @@ public final class HttpApi implements HttpHandler {
     public static final String DASHBOARD = "/dashboard";
 
     private static final HttpReply NO_PD =
-            Replies.plain(501, "the PD API is not available: this node runs with --etcd-only\n");
+            HttpResponses.plain(
+                    501, "the PD API is not available: this node runs with --etcd-only\n");
 
     private static final String OLD_GATEWAY = "/v3beta/";
 
     /** Decides whether a PD API request is handled locally or forwarded to another member. */
     public interface Dispatcher {
-        CompletionStage<HttpReply> answer(Router router, HttpCall call, String path);
+        CompletionStage<HttpReply> dispatch(Router router, HttpCall call, String path);
     }
 
     private final AccessRules access;
@@ -54,10 +55,10 @@ public final class HttpApi implements HttpHandler {
 
     @Override
     public CompletionStage<HttpReply> handle(HttpCall call) {
-        Optional<HttpReply> refusal = access.refusal(call);
+        Optional<HttpReply> refusal = access.checkHost(call);
         return refusal.isPresent()
                 ? CompletableFuture.completedFuture(refusal.get())
-                : dispatch(renamed(call)).thenApply(reply -> access.withFields(call, reply));
+                : dispatch(renamed(call)).thenApply(reply -> access.withCorsHeaders(call, reply));
     }
 
     /** Rewrites etcd's former gateway prefix {@code /v3beta/}, which old clients still use. */
@@ -73,7 +74,7 @@ public final class HttpApi implements HttpHandler {
         }
         String path = call.rawPath();
         if (!path.startsWith("/")) {
-            return CompletableFuture.completedFuture(Replies.plain(400, "400 Bad Request"));
+            return CompletableFuture.completedFuture(HttpResponses.plain(400, "400 Bad Request"));
         }
         Optional<HttpReply> redirect = CleanPath.redirect(call, path);
         if (redirect.isPresent()) {
@@ -89,9 +90,9 @@ public final class HttpApi implements HttpHandler {
             return gateway.handle(call);
         }
         if (!path.startsWith("/pd/") && !path.startsWith(Router.RESOURCE_ROOT)) {
-            return router.answer(call, path);
+            return router.route(call, path);
         }
-        return pd.map(part -> part.answer(router, call, path))
+        return pd.map(part -> part.dispatch(router, call, path))
                 .orElseGet(() -> CompletableFuture.completedFuture(NO_PD));
     }
 }

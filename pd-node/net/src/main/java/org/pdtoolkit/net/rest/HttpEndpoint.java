@@ -12,5 +12,5 @@ public interface HttpEndpoint {
      *
      * @param variables decoded values of the route's placeholders, in order
      */
-    CompletionStage<HttpReply> answer(HttpCall call, List<String> variables);
+    CompletionStage<HttpReply> handle(HttpCall call, List<String> variables);
 }

@@ -9,8 +9,8 @@ import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.wire.JsonTree;
 
 /**
- * Parses JSON request bodies. All methods throw {@link BadBody} for invalid JSON or an unexpected
- * type.
+ * Parses JSON request bodies. All methods throw {@link BadRequestException} for invalid JSON or an
+ * unexpected type.
  */
 public final class JsonBody {
     private JsonBody() {}
@@ -21,14 +21,14 @@ public final class JsonBody {
         try {
             return JsonTree.parseRequest(body);
         } catch (JsonTree.LimitException e) {
-            throw new BadBody(e.getMessage(), 0);
+            throw new BadRequestException(e.getMessage(), 0);
         } catch (IllegalArgumentException e) {
             if (e.getCause() instanceof JsonParseException problem
                     && !(problem instanceof JsonEOFException)) {
                 JsonSyntaxError error = JsonSyntaxError.of(problem, body);
-                throw new BadBody(error.text(), error.offset());
+                throw new BadRequestException(error.text(), error.offset());
             }
-            throw new BadBody("unexpected end of JSON input", body.length);
+            throw new BadRequestException("unexpected end of JSON input", body.length);
         }
     }
 
@@ -47,19 +47,19 @@ public final class JsonBody {
         if (value instanceof Map<?, ?> map) {
             map.forEach((name, field) -> fields.put((String) name, field));
         } else if (value != null) {
-            throw unfit(value, type);
+            throw typeMismatch(value, type);
         }
         return fields;
     }
 
     /** Parses a JSON object with string values. */
-    public static Map<String, String> texts(HttpCall call) {
+    public static Map<String, String> stringMap(HttpCall call) {
         Map<String, String> texts = new LinkedHashMap<>();
         object(value(call), "Go value of type map[string]string")
                 .forEach(
                         (name, value) -> {
                             if (value != null && !(value instanceof String)) {
-                                throw unfit(value, "Go value of type string");
+                                throw typeMismatch(value, "Go value of type string");
                             }
                             texts.put(name, value == null ? "" : (String) value);
                         });
@@ -75,11 +75,12 @@ public final class JsonBody {
         if (value == null) {
             return List.of();
         }
-        throw unfit(value, type);
+        throw typeMismatch(value, type);
     }
 
-    public static BadBody unfit(Object value, String type) {
-        return new BadBody("json: cannot unmarshal " + kind(value) + " into " + type, 0);
+    public static BadRequestException typeMismatch(Object value, String type) {
+        return new BadRequestException(
+                "json: cannot unmarshal " + kind(value) + " into " + type, 0);
     }
 
     private static String kind(Object value) {

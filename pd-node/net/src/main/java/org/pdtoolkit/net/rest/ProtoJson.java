@@ -24,7 +24,7 @@ public final class ProtoJson {
     /**
      * Parses the request body into a message, ignoring unknown fields.
      *
-     * @throws BadBody if the body does not match the message type
+     * @throws BadRequestException if the body does not match the message type
      */
     public static void read(HttpCall call, Message.Builder into) {
         Map<String, Object> fields =
@@ -36,7 +36,7 @@ public final class ProtoJson {
                     .ignoringUnknownFields()
                     .merge(JsonTree.encode(known).toUtf8(), into);
         } catch (InvalidProtocolBufferException e) {
-            throw new BadBody(
+            throw new BadRequestException(
                     "invalid resource group JSON: legacy JSON: json: " + e.getMessage(), 0);
         }
     }

@@ -4,7 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.net.port.HttpCall;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
 
 /** Decodes keys in paths and queries: percent-encoded bytes that need not be valid UTF-8. */
@@ -30,7 +30,7 @@ public final class RawQuery {
             if (c == '%') {
                 String digits = encoded.substring(i, Math.min(i + 3, encoded.length()));
                 if (!digits.matches("%[0-9a-fA-F]{2}")) {
-                    throw new Refusal(RequestErrors.URL, digits);
+                    throw new ApiException(RequestErrors.URL, digits);
                 }
                 bytes.write(Integer.parseInt(digits.substring(1), 16));
                 i += 2;

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 
 /**
  * Routes a request to its endpoint, by exact path or by a template with placeholders for whole
@@ -40,21 +40,21 @@ public final class Router {
     }
 
     /** A filter that runs before every endpoint and may respond instead of it. */
-    public interface Gate {
+    public interface Filter {
         /**
          * Filters one request.
          *
          * @param route the endpoint's path template
          * @param endpoint invokes the endpoint
          */
-        CompletionStage<HttpReply> answer(
+        CompletionStage<HttpReply> apply(
                 HttpCall call, String route, Supplier<CompletionStage<HttpReply>> endpoint);
     }
 
-    private static final Gate OPEN = (call, route, endpoint) -> endpoint.get();
+    private static final Filter OPEN = (call, route, endpoint) -> endpoint.get();
 
     private final List<Route> routes = new ArrayList<>();
-    private Gate gate = OPEN;
+    private Filter gate = OPEN;
 
     /**
      * Adds a route.
@@ -67,7 +67,7 @@ public final class Router {
         return this;
     }
 
-    public Router behind(Gate wanted) {
+    public Router withFilter(Filter wanted) {
         gate = wanted;
         return this;
     }
@@ -77,15 +77,21 @@ public final class Router {
      *
      * @param path the path as sent; most routes are matched against its decoded form
      */
-    public CompletionStage<HttpReply> answer(HttpCall call, String path) {
-        return answer(call, path, gate);
+    public CompletionStage<HttpReply> route(HttpCall call, String path) {
+        return route(call, path, gate);
     }
 
     /** Runs an internal GET request on behalf of {@code cause}, bypassing the filter. */
-    public CompletionStage<HttpReply> read(HttpCall cause, String target) {
+    public CompletionStage<HttpReply> internalGet(HttpCall cause, String target) {
         HttpCall call =
-                new HttpCall("GET", target, List.of(), new byte[0], cause.client(), cause.gone());
-        return answer(call, call.rawPath(), OPEN);
+                new HttpCall(
+                        "GET",
+                        target,
+                        List.of(),
+                        new byte[0],
+                        cause.client(),
+                        cause.disconnected());
+        return route(call, call.rawPath(), OPEN);
     }
 
     /** Returns every route as "METHOD path". */
@@ -95,13 +101,13 @@ public final class Router {
                 .toList();
     }
 
-    private CompletionStage<HttpReply> answer(HttpCall call, String path, Gate through) {
+    private CompletionStage<HttpReply> route(HttpCall call, String path, Filter through) {
         List<String> sent = List.of(path.split("/", -1));
         List<String> decoded;
         try {
-            decoded = List.of(PathText.decoded(path).split("/", -1));
-        } catch (Refusal e) {
-            return CompletableFuture.completedFuture(Replies.plain(400, "400 Bad Request"));
+            decoded = List.of(PathDecoder.decode(path).split("/", -1));
+        } catch (ApiException e) {
+            return CompletableFuture.completedFuture(HttpResponses.plain(400, "400 Bad Request"));
         }
         boolean known = false;
         for (Route route : routes) {
@@ -111,17 +117,18 @@ public final class Router {
                 continue;
             }
             if (takes(route, call)) {
-                return through.answer(
+                return through.apply(
                         call,
                         String.join("/", route.segments()),
-                        () -> route.endpoint().answer(call, variables.get()));
+                        () -> route.endpoint().handle(call, variables.get()));
             }
             known = true;
         }
         return CompletableFuture.completedFuture(
                 known && !path.startsWith(Router.V2_ROOT)
                         ? HttpReply.empty(405)
-                        : elsewhere(call, path, decoded).orElseGet(() -> Replies.notFound(path)));
+                        : trailingSlashRedirect(call, path, decoded)
+                                .orElseGet(() -> HttpResponses.notFound(path)));
     }
 
     private static boolean takes(Route route, HttpCall call) {
@@ -132,7 +139,8 @@ public final class Router {
      * Returns a redirect if the path matches with its trailing slash added or removed. Applies only
      * to the v2 and resource manager APIs.
      */
-    private Optional<HttpReply> elsewhere(HttpCall call, String path, List<String> segments) {
+    private Optional<HttpReply> trailingSlashRedirect(
+            HttpCall call, String path, List<String> segments) {
         if (!path.startsWith(Router.V2_ROOT) && !path.startsWith(Router.RESOURCE_ROOT)) {
             return Optional.empty();
         }

@@ -40,7 +40,7 @@ public final class CipherSuites {
                 .toList();
     }
 
-    static List<String> withThoseOfTls13(List<String> names) {
+    static List<String> withTls13Suites(List<String> names) {
         return Stream.concat(supported().stream().filter(CipherSuites::isOfTls13), names.stream())
                 .toList();
     }

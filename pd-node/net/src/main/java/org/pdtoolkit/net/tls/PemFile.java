@@ -127,7 +127,7 @@ public record PemFile(String name, List<Block> blocks) {
      * @throws TlsFileException if there is none, or it is encrypted or of an unsupported type
      */
     public PrivateKey privateKey() {
-        return KeyForms.privateKey(this);
+        return KeyParser.privateKey(this);
     }
 
     /**
@@ -136,6 +136,6 @@ public record PemFile(String name, List<Block> blocks) {
      * @throws TlsFileException if there is none or it is invalid
      */
     public PublicKey publicKey() {
-        return KeyForms.publicKey(this);
+        return KeyParser.publicKey(this);
     }
 }

@@ -28,7 +28,7 @@ public final class TlsContexts {
 
     /** Validates the files without opening a port or a connection. */
     public static void check(TlsFiles files) {
-        naming(files, () -> new RenewedContext(sources(files), PemFile::bytes));
+        withFileNames(files, () -> new ReloadingSslContext(sources(files), PemFile::bytes));
     }
 
     public static boolean canUse(TlsFiles files) {
@@ -57,7 +57,7 @@ public final class TlsContexts {
     /** Returns the client context for connections to peer ports. */
     public static SslContext toPeers(TlsFiles files) {
         return new JdkSslContext(
-                calling(files),
+                jdkClient(files),
                 true,
                 files.rules().suites(),
                 IdentityCipherSuiteFilter.INSTANCE,
@@ -68,8 +68,8 @@ public final class TlsContexts {
     }
 
     /** Returns a client context for the JDK's HTTP clients and blocking sockets. */
-    public static SSLContext calling(TlsFiles files) {
-        return new LiveContext(follow(files)::current, true, files.rules());
+    public static SSLContext jdkClient(TlsFiles files) {
+        return new DelegatingSslContext(follow(files)::current, true, files.rules());
     }
 
     /**
@@ -105,13 +105,13 @@ public final class TlsContexts {
             Optional<Path> authority,
             TlsRules rules,
             boolean trustsAnybody) {
-        RenewedContext context =
-                RenewedContext.of(
-                        new RenewedContext.Sources(
+        ReloadingSslContext context =
+                ReloadingSslContext.of(
+                        new ReloadingSslContext.Sources(
                                 certificate, key, authority, rules, trustsAnybody));
         List<String> suites = rules.suites();
         return new JdkSslContext(
-                new LiveContext(context::current, true, rules),
+                new DelegatingSslContext(context::current, true, rules),
                 true,
                 suites == null ? Http2SecurityUtil.CIPHERS : suites,
                 SupportedCipherSuiteFilter.INSTANCE,
@@ -123,7 +123,7 @@ public final class TlsContexts {
 
     private static SslContext server(TlsFiles files, ApplicationProtocolConfig alpn) {
         return new JdkSslContext(
-                new LiveContext(follow(files)::current, false, files.rules()),
+                new DelegatingSslContext(follow(files)::current, false, files.rules()),
                 false,
                 files.rules().suites(),
                 IdentityCipherSuiteFilter.INSTANCE,
@@ -133,12 +133,12 @@ public final class TlsContexts {
                 false);
     }
 
-    private static RenewedContext follow(TlsFiles files) {
-        return naming(files, () -> RenewedContext.of(sources(files)));
+    private static ReloadingSslContext follow(TlsFiles files) {
+        return withFileNames(files, () -> ReloadingSslContext.of(sources(files)));
     }
 
-    private static RenewedContext.Sources sources(TlsFiles files) {
-        return new RenewedContext.Sources(
+    private static ReloadingSslContext.Sources sources(TlsFiles files) {
+        return new ReloadingSslContext.Sources(
                 Optional.of(files.certificate()),
                 Optional.of(files.key()),
                 files.authority(),
@@ -147,7 +147,8 @@ public final class TlsContexts {
     }
 
     /** Adds all file names to a failure, because the cause may be a mismatch between them. */
-    private static RenewedContext naming(TlsFiles files, Supplier<RenewedContext> context) {
+    private static ReloadingSslContext withFileNames(
+            TlsFiles files, Supplier<ReloadingSslContext> context) {
         try {
             return context.get();
         } catch (TlsFileException e) {

@@ -54,7 +54,7 @@ public record TlsRules(
             return null;
         }
         return protocols.contains(TLS_1_3)
-                ? CipherSuites.withThoseOfTls13(cipherSuites)
+                ? CipherSuites.withTls13Suites(cipherSuites)
                 : cipherSuites;
     }
 }

@@ -82,7 +82,7 @@ public final class BackgroundPool implements AutoCloseable {
     }
 
     /** Rejects new tasks and lets the submitted ones finish. */
-    public void finish() {
+    public void shutdown() {
         threads.shutdown();
     }
 

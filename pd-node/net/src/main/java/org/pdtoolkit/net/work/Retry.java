@@ -22,7 +22,7 @@ public record Retry(ScheduledExecutorService timer, long pauseMillis, long limit
      * @param attempt completes with empty to be retried; a failure stops the retries
      * @return the value, or empty on timeout; fails with STOPPED if the node stops first
      */
-    public <T> CompletableFuture<Optional<T>> ask(Supplier<CompletionStage<Optional<T>>> attempt) {
+    public <T> CompletableFuture<Optional<T>> call(Supplier<CompletionStage<Optional<T>>> attempt) {
         CompletableFuture<Optional<T>> result = new CompletableFuture<>();
         run(attempt, result, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMillis));
         return result;

@@ -80,7 +80,7 @@ class JwtTokensTest {
     }
 
     private static void assertRefused(JwtTokens tokens, String token) {
-        KvException refusal = assertThrows(KvException.class, () -> tokens.recognise(token));
+        KvException refusal = assertThrows(KvException.class, () -> tokens.authenticate(token));
         assertEquals(KvError.INVALID_AUTH_TOKEN, refusal.error());
     }
 
@@ -89,7 +89,7 @@ class JwtTokensTest {
     void aTokenNamesItsUserAndRevision(String method) throws Exception {
         JwtTokens tokens = open(method, keys(method), HOUR);
         String token = tokens.issue("alice", LOGIN);
-        assertEquals(new Caller("alice", 1L << 40), tokens.recognise(token));
+        assertEquals(new Caller("alice", 1L << 40), tokens.authenticate(token));
         char[] damaged = token.toCharArray();
         int at = token.indexOf('.') + 5;
         damaged[at] = damaged[at] == 'A' ? 'B' : 'A';
@@ -97,10 +97,10 @@ class JwtTokensTest {
     }
 
     @Test
-    void theSameWithASharedSecret() throws Exception {
+    void sharedSecretTokenNamesItsUserAndRevision() throws Exception {
         Path secret = Files.write(directory.resolve("secret"), new byte[48]);
         JwtTokens tokens = JwtTokens.open("HS384", Optional.empty(), Optional.of(secret), HOUR);
-        assertEquals("alice", tokens.recognise(tokens.issue("alice", LOGIN)).user());
+        assertEquals("alice", tokens.authenticate(tokens.issue("alice", LOGIN)).user());
     }
 
     /** etcd accepts a secret of any length, and pd-node must produce the same tokens from it. */
@@ -123,7 +123,7 @@ class JwtTokensTest {
 
         String token = tokens.issue("alice", LOGIN);
 
-        assertEquals("alice", tokens.recognise(token).user());
+        assertEquals("alice", tokens.authenticate(token).user());
         int dot = token.lastIndexOf('.');
         Mac plain = Mac.getInstance(method.replace("HS", "HmacSHA"));
         plain.init(new SecretKeySpec(secret, plain.getAlgorithm()));
@@ -135,7 +135,7 @@ class JwtTokensTest {
     }
 
     @Test
-    void aTokenEnds() throws Exception {
+    void tokenExpires() throws Exception {
         JwtTokens tokens = open("ES256", keys("ES256"), Duration.ofSeconds(-1).plus(HOUR));
         JwtTokens past =
                 JwtTokens.open(
@@ -159,13 +159,13 @@ class JwtTokensTest {
         JwtTokens verifier =
                 JwtTokens.open(
                         "RS256", Optional.of(directory.resolve("pub.pem")), Optional.empty(), HOUR);
-        assertEquals("alice", verifier.recognise(tokens.issue("alice", LOGIN)).user());
+        assertEquals("alice", verifier.authenticate(tokens.issue("alice", LOGIN)).user());
         assertThrows(IllegalStateException.class, () -> verifier.issue("alice", LOGIN));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", ".", "a.b.c", "abc.7", "e30.e30.", "eyJhbGciOiJub25lIn0.e30."})
-    void whatIsNoTokenIsRefused(String token) throws Exception {
+    void rejectsMalformedTokens(String token) throws Exception {
         assertRefused(open("ES256", keys("ES256"), HOUR), token);
     }
 
@@ -177,7 +177,7 @@ class JwtTokensTest {
         Path older = pem("old.pem", "RSA PRIVATE KEY", Arrays.copyOfRange(pkcs8, 26, pkcs8.length));
         Path pub = pem("pub.pem", "PUBLIC KEY", keys.getPublic().getEncoded());
         JwtTokens tokens = JwtTokens.open("PS256", Optional.of(pub), Optional.of(older), HOUR);
-        assertEquals("alice", tokens.recognise(tokens.issue("alice", LOGIN)).user());
+        assertEquals("alice", tokens.authenticate(tokens.issue("alice", LOGIN)).user());
     }
 
     @ParameterizedTest

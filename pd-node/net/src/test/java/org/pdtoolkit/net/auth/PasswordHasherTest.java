@@ -38,12 +38,12 @@ class PasswordHasherTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "x", "$2a$04$short", "$9z$04$aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa"})
-    void aHashThatIsNoneFitsNothing(String hash) {
+    void malformedHashMatchesNoPassword(String hash) {
         assertFalse(hasher.verify("x", hash).join());
     }
 
     @Test
-    void whatBcryptWouldCutIsTooLong() {
+    void passwordOverBcryptLimitIsTooLong() {
         assertFalse(PasswordHasher.isTooLong("x".repeat(72)));
         assertTrue(PasswordHasher.isTooLong("x".repeat(73)));
         assertTrue(PasswordHasher.isTooLong("\u00e4".repeat(37)));

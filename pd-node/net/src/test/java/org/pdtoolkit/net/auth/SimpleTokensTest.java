@@ -49,7 +49,7 @@ class SimpleTokensTest {
     }
 
     private void assertUnknown(String token) {
-        KvException refusal = assertThrows(KvException.class, () -> tokens.recognise(token));
+        KvException refusal = assertThrows(KvException.class, () -> tokens.authenticate(token));
         assertEquals(KvError.INVALID_AUTH_TOKEN, refusal.error());
     }
 
@@ -58,7 +58,7 @@ class SimpleTokensTest {
         login("alice", "a.7");
         for (int i = 0; i < 5; i++) {
             pass(TTL_SECONDS);
-            assertEquals(new Caller("alice", 5), tokens.recognise("a.7"));
+            assertEquals(new Caller("alice", 5), tokens.authenticate("a.7"));
         }
         pass(TTL_SECONDS);
         nanos++;
@@ -66,14 +66,14 @@ class SimpleTokensTest {
     }
 
     @Test
-    void itStandsForTheUsersOfToday() {
+    void tokenUsesCurrentAuthRevision() {
         login("alice", "a.7");
         revision = 9;
-        assertEquals(9, tokens.recognise("a.7").authRevision());
+        assertEquals(9, tokens.authenticate("a.7").authRevision());
     }
 
     @Test
-    void itEndsWithItsUserItsPasswordAndEverything() {
+    void authChangesInvalidateToken() {
         for (AuthChange change :
                 List.of(
                         new AuthChange.UserDelete("alice"),
@@ -82,7 +82,7 @@ class SimpleTokensTest {
             login("bob", "b.8");
             tokens.onChanged(change, new AuthControl.Changed(1, 6, ""));
             assertUnknown("a.7");
-            assertEquals("bob", tokens.recognise("b.8").user());
+            assertEquals("bob", tokens.authenticate("b.8").user());
         }
         tokens.onChanged(new AuthChange.Disable(), new AuthControl.Changed(1, 7, ""));
         assertUnknown("b.8");
@@ -96,12 +96,12 @@ class SimpleTokensTest {
         login("alice", "a.7");
         tokens.onChanged(
                 new AuthChange.UserRevokeRole("alice", "r"), new AuthControl.Changed(1, 6, ""));
-        assertEquals("alice", tokens.recognise("a.7").user());
+        assertEquals("alice", tokens.authenticate("a.7").user());
     }
 
     @Test
     void aLoginThatIsNotAppliedHereIsWaitedFor() {
-        CompletableFuture<Void> settled = tokens.settled("a.5100");
+        CompletableFuture<Void> settled = tokens.awaitLoginApplied("a.5100");
         assertEquals(5100, waitedFor);
         assertFalse(settled.isDone());
         applied.complete(null);
@@ -125,7 +125,7 @@ class SimpleTokensTest {
                 "a.1.2"
             })
     void nothingElseIsWaitedFor(String token) {
-        assertTrue(tokens.settled(token).isDone());
+        assertTrue(tokens.awaitLoginApplied(token).isDone());
         assertUnknown(token);
     }
 

@@ -70,17 +70,17 @@ class MetricRegistryTest {
     }
 
     @Test
-    void figuresComeAndGoWithTheirLabels() {
+    void labelSetsMayChangeBetweenScrapes() {
         Counters calls = new Counters("method", "code");
         Histograms sizes = new Histograms(() -> Histogram.ofSizes(3), "method");
-        AtomicReference<Readings> readings = new AtomicReference<>(Readings.NONE);
+        AtomicReference<MetricSamples> readings = new AtomicReference<>(MetricSamples.NONE);
         metrics.counters("calls", "Calls.", calls)
                 .histograms("sizes", "Sizes.", sizes)
                 .gauges("depth", "Depth.", readings::get);
         assertFalse(metrics.scrape().contains("calls"), "nothing has been counted");
         calls.of("get", "a \"b\" \\ c\n").increment();
         sizes.of("get").record(3);
-        Readings now = new Readings();
+        MetricSamples now = new MetricSamples();
         now.put("depth", Map.of("queue", "one"), 0.5);
         readings.set(now);
         Map<String, Double> figures = MetricText.read(metrics.scrape());
@@ -89,7 +89,7 @@ class MetricRegistryTest {
         assertEquals(1, figures.get("sizes_bucket{method=\"get\",le=\"4\"}"));
         assertEquals(3, figures.get("sizes_sum{method=\"get\"}"));
         assertEquals(0.5, figures.get("depth{queue=\"one\"}"));
-        readings.set(Readings.NONE);
+        readings.set(MetricSamples.NONE);
         assertFalse(metrics.scrape().contains("depth"));
     }
 }

@@ -213,7 +213,7 @@ class ClientPortTest {
         try (RawHttp http = new RawHttp(address())) {
             for (String target : List.of("/thrown", "/failed")) {
                 http.send("GET", target, Map.of(), "");
-                RawHttp.Answer answer = http.answer();
+                RawHttp.Response answer = http.answer();
                 assertEquals(500, answer.status());
                 assertEquals("internal error\n", answer.body());
             }
@@ -518,7 +518,7 @@ class ClientPortTest {
             }
             assertFalse(closed.isDone());
             answer.complete(HttpReply.of(200, "text/plain", "late"));
-            RawHttp.Answer late = http.answer();
+            RawHttp.Response late = http.answer();
             assertEquals("late", late.body());
             assertTrue(http.closedByServer());
             closed.get(10, TimeUnit.SECONDS);

@@ -38,7 +38,7 @@ class WireStreamTest {
     private static final int PATIENCE_SECONDS = 20;
 
     private static final MethodDescriptor<byte[], byte[]> METHOD =
-            MethodDescriptor.newBuilder(PlainBytes.INSTANCE, PlainBytes.INSTANCE)
+            MethodDescriptor.newBuilder(RawBytesMarshaller.INSTANCE, RawBytesMarshaller.INSTANCE)
                     .setFullMethodName("test.Wire/Take")
                     .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
                     .build();
@@ -95,7 +95,7 @@ class WireStreamTest {
             }
             kept.add(message);
             keptMax = Math.max(keptMax, kept.size());
-            stream.keep(message.length);
+            stream.retain(message.length);
             if (kept.size() == 1) {
                 stream.nextTurn(this::goOn);
             }

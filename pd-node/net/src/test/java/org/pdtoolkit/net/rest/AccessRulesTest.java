@@ -38,15 +38,15 @@ class AccessRulesTest {
     void onlyListedHostsMayBeNamed(String host, boolean allowed) {
         Set<String> hosts = Set.of("etcd.example", "::1");
         AccessRules plain = new AccessRules(Set.of("*"), hosts, false);
-        assertEquals(allowed, plain.refusal(call("Host", host)).isEmpty());
+        assertEquals(allowed, plain.checkHost(call("Host", host)).isEmpty());
         AccessRules tls = new AccessRules(Set.of("*"), hosts, true);
-        assertEquals(Optional.empty(), tls.refusal(call("Host", host)));
+        assertEquals(Optional.empty(), tls.checkHost(call("Host", host)));
     }
 
     @Test
     void refusedHostsGetTheOriginalsStatus() {
         AccessRules rules = new AccessRules(Set.of("*"), Set.of("a"), false);
-        assertEquals(421, rules.refusal(call("Host", "b")).orElseThrow().status());
+        assertEquals(421, rules.checkHost(call("Host", "b")).orElseThrow().status());
     }
 
     @ParameterizedTest
@@ -57,7 +57,7 @@ class AccessRulesTest {
     })
     void onlyListedOriginsMayRead(String listed, String origin, String allowed) {
         AccessRules rules = new AccessRules(Set.of(listed), Set.of("*"), false);
-        HttpReply reply = rules.withFields(call("Origin", origin), HttpReply.empty(200));
+        HttpReply reply = rules.withCorsHeaders(call("Origin", origin), HttpReply.empty(200));
         assertEquals(
                 allowed,
                 reply.fields().stream()

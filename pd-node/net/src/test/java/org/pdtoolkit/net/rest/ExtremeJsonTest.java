@@ -21,7 +21,7 @@ class ExtremeJsonTest {
         BigDecimal largest = BigDecimal.valueOf(Double.MAX_VALUE);
         assertEquals(
                 List.of(0L, largest, largest.negate()),
-                JsonTree.parseRequest(Replies.tree(200, values).body()));
+                JsonTree.parseRequest(HttpResponses.tree(200, values).body()));
     }
 
     @Test

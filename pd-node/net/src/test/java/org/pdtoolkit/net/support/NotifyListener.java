@@ -21,7 +21,7 @@ public final class NotifyListener implements AutoCloseable {
     private final String address;
     private final Socket socket;
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(4_096);
-    private final List<String> heard = new ArrayList<>();
+    private final List<String> received = new ArrayList<>();
 
     /**
      * Binds the socket, or skips the test if the platform does not support it.
@@ -45,19 +45,19 @@ public final class NotifyListener implements AutoCloseable {
     }
 
     /** Returns all lines received so far, in order. */
-    public List<String> heard() {
+    public List<String> received() {
         try {
             DomainDatagramSocketAddress from = receive();
             while (from != null) {
                 byte[] message = new byte[from.receivedAmount()];
                 buffer.duplicate().get(message);
-                heard.addAll(List.of(new String(message, StandardCharsets.UTF_8).split("\n")));
+                received.addAll(List.of(new String(message, StandardCharsets.UTF_8).split("\n")));
                 from = receive();
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return List.copyOf(heard);
+        return List.copyOf(received);
     }
 
     private DomainDatagramSocketAddress receive() throws IOException {
@@ -66,22 +66,22 @@ public final class NotifyListener implements AutoCloseable {
     }
 
     /** Discards the lines received so far. */
-    public void forget() {
-        heard();
-        heard.clear();
+    public void clear() {
+        received();
+        received.clear();
     }
 
     /** Waits for a line with the given prefix and returns the first match. */
     public String await(String beginning, Duration patience) {
         long end = System.nanoTime() + patience.toNanos();
         while (true) {
-            for (String line : heard()) {
+            for (String line : received()) {
                 if (line.startsWith(beginning)) {
                     return line;
                 }
             }
             if (System.nanoTime() - end > 0) {
-                throw new AssertionError("not told " + beginning + ", but " + heard);
+                throw new AssertionError("not told " + beginning + ", but " + received);
             }
             LockSupport.parkNanos(LOOK_NANOS);
         }

@@ -38,7 +38,7 @@ public final class RawCall implements AutoCloseable {
     private final Channel stream;
 
     /** The messages received from the server. */
-    public final BlockingQueue<byte[]> answers = new LinkedBlockingQueue<>();
+    public final BlockingQueue<byte[]> responses = new LinkedBlockingQueue<>();
 
     /** The final gRPC status, or a description of how the stream ended without one. */
     public final CompletableFuture<String> end = new CompletableFuture<>();
@@ -60,13 +60,18 @@ public final class RawCall implements AutoCloseable {
                                         channel.pipeline()
                                                 .addLast(
                                                         Http2FrameCodecBuilder.forClient().build(),
-                                                        new Http2MultiplexHandler(new Answers()));
+                                                        new Http2MultiplexHandler(
+                                                                new ResponseHandler()));
                                     }
                                 })
                         .connect(address)
                         .sync()
                         .channel();
-        stream = new Http2StreamChannelBootstrap(connection).handler(new Answers()).open().get();
+        stream =
+                new Http2StreamChannelBootstrap(connection)
+                        .handler(new ResponseHandler())
+                        .open()
+                        .get();
         stream.writeAndFlush(
                         new DefaultHttp2HeadersFrame(
                                 new DefaultHttp2Headers()
@@ -79,7 +84,7 @@ public final class RawCall implements AutoCloseable {
                 .sync();
     }
 
-    private final class Answers extends ChannelInboundHandlerAdapter {
+    private final class ResponseHandler extends ChannelInboundHandlerAdapter {
         private final ByteBuf received = Unpooled.buffer();
 
         @Override
@@ -90,7 +95,7 @@ public final class RawCall implements AutoCloseable {
                         && received.readableBytes() >= PREFIX_BYTES + size()) {
                     byte[] message = new byte[size()];
                     received.skipBytes(PREFIX_BYTES).readBytes(message);
-                    answers.add(message);
+                    responses.add(message);
                 }
             } else if (frame instanceof Http2HeadersFrame headers && headers.isEndStream()) {
                 end.complete(String.valueOf(headers.headers().get("grpc-status")));

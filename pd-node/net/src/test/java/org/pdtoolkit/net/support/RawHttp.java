@@ -26,7 +26,7 @@ public final class RawHttp implements AutoCloseable {
      *
      * @param fields headers by lower-case name; the last value of a repeated header
      */
-    public record Answer(int status, Map<String, String> fields, String body) {}
+    public record Response(int status, Map<String, String> fields, String body) {}
 
     public RawHttp(InetSocketAddress address) throws IOException {
         this(connect(address));
@@ -44,11 +44,11 @@ public final class RawHttp implements AutoCloseable {
         return socket;
     }
 
-    public static Answer get(InetSocketAddress address, String target) throws IOException {
+    public static Response get(InetSocketAddress address, String target) throws IOException {
         return request(address, "GET", target, Map.of(), "");
     }
 
-    public static Answer request(
+    public static Response request(
             InetSocketAddress address,
             String method,
             String target,
@@ -79,11 +79,11 @@ public final class RawHttp implements AutoCloseable {
         socket.getOutputStream().flush();
     }
 
-    public Answer answer() throws IOException {
+    public Response answer() throws IOException {
         return answer(false);
     }
 
-    private Answer answer(boolean withoutBody) throws IOException {
+    private Response answer(boolean withoutBody) throws IOException {
         String statusLine = line();
         Map<String, String> fields = new TreeMap<>();
         for (String line = line(); !line.isEmpty(); line = line()) {
@@ -94,7 +94,7 @@ public final class RawHttp implements AutoCloseable {
         }
         int length = Integer.parseInt(fields.getOrDefault("content-length", "0"));
         byte[] body = withoutBody ? new byte[0] : in.readNBytes(length);
-        return new Answer(
+        return new Response(
                 Integer.parseInt(statusLine.split(" ")[1]),
                 fields,
                 new String(body, StandardCharsets.UTF_8));

@@ -88,7 +88,7 @@ class TlsContextsTest {
     private void serve() throws IOException {
         server =
                 (SSLServerSocket)
-                        TlsContexts.calling(files)
+                        TlsContexts.jdkClient(files)
                                 .getServerSocketFactory()
                                 .createServerSocket(0, 50, InetAddress.getLoopbackAddress());
         Thread answering =
@@ -136,7 +136,7 @@ class TlsContextsTest {
             throws Exception {
         write(node(issuedFor));
         serve();
-        var context = TlsContexts.calling(files);
+        var context = TlsContexts.jdkClient(files);
         if (fine) {
             call(context, called);
         } else {
@@ -150,11 +150,11 @@ class TlsContextsTest {
      */
     @Test
     void renewedFilesCountSoonAndNoCallFailsMeanwhile() throws Exception {
-        var context = TlsContexts.calling(files);
+        var context = TlsContexts.jdkClient(files);
         AtomicInteger reads = new AtomicInteger();
-        RenewedContext following =
-                new RenewedContext(
-                        new RenewedContext.Sources(
+        ReloadingSslContext following =
+                new ReloadingSslContext(
+                        new ReloadingSslContext.Sources(
                                 Optional.of(files.certificate()),
                                 Optional.of(files.key()),
                                 files.authority(),

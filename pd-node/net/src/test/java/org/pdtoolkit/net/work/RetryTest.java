@@ -28,7 +28,7 @@ class RetryTest {
 
     private CompletableFuture<Optional<Integer>> ask(long limitMillis, Predicate<Integer> done) {
         return new Retry(timer, 1, limitMillis)
-                .ask(
+                .call(
                         () ->
                                 CompletableFuture.completedFuture(
                                         Optional.of(attempts.incrementAndGet()).filter(done)));

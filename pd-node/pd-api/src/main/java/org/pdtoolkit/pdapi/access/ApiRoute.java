@@ -47,12 +47,12 @@ public record ApiRoute(
         return Optional.ofNullable(details.get("name"));
     }
 
-    boolean built() {
+    boolean implemented() {
         return !group.equals("not built");
     }
 
     boolean writes() {
-        return built() && !method.equals("GET") && !method.equals(Router.ANY);
+        return implemented() && !method.equals("GET") && !method.equals(Router.ANY);
     }
 
     List<String> placeholders() {
@@ -60,13 +60,13 @@ public record ApiRoute(
     }
 
     /** Expands a path from {@code routes.txt} to a full path and substitutes its placeholders. */
-    static String filled(String path, UnaryOperator<String> values) {
+    static String expand(String path, UnaryOperator<String> values) {
         return PLACEHOLDER
-                .matcher(whole(path))
+                .matcher(fullPath(path))
                 .replaceAll(found -> Matcher.quoteReplacement(values.apply(found.group(1))));
     }
 
-    private static String whole(String path) {
+    private static String fullPath(String path) {
         return path.startsWith("/") ? path : ROOTS.get(path.substring(0, 2)) + path.substring(2);
     }
 
@@ -90,11 +90,11 @@ public record ApiRoute(
                 for (String path : words[1].split(",")) {
                     for (String method : words[0].split(",")) {
                         routes.put(
-                                key(method, whole(path)),
+                                key(method, fullPath(path)),
                                 new ApiRoute(
                                         group,
                                         method,
-                                        whole(path),
+                                        fullPath(path),
                                         words[2],
                                         Collections.unmodifiableMap(details)));
                     }

@@ -152,7 +152,7 @@ public final class Audit {
             String result =
                     reply.body().length > RESPONSE_BYTES_MAX
                             ? beginning(reply.body())
-                            : text(Differences.parsed(reply.body()));
+                            : text(JsonDiff.parsed(reply.body()));
             return readSubject()
                     .thenCompose(after -> store(reply.status(), result, changes(after)));
         }
@@ -176,7 +176,7 @@ public final class Audit {
             }
             return CompletableFuture.completedFuture(subject[0])
                     .thenApply(this::subjectTarget)
-                    .thenCompose(target -> router.read(call, target))
+                    .thenCompose(target -> router.internalGet(call, target))
                     .thenApply(this::rememberIfLarge)
                     .orTimeout(WAIT_MILLIS, TimeUnit.MILLISECONDS)
                     .handleAsync((reply, failure) -> state(reply), executor);
@@ -184,7 +184,7 @@ public final class Audit {
 
         private String subjectTarget(String template) {
             if (subjectTarget == null) {
-                String path = ApiRoute.filled(template, this::segment);
+                String path = ApiRoute.expand(template, this::segment);
                 // Pass the query on, because it may name the keyspace.
                 subjectTarget = path.contains("?") ? path : path + "?" + call.rawQuery();
             }
@@ -207,7 +207,7 @@ public final class Audit {
                 note = "too large to compare";
                 return null;
             }
-            Object body = reply == null ? null : Differences.parsed(reply.body());
+            Object body = reply == null ? null : JsonDiff.parsed(reply.body());
             // PD often responds with 500 for an object that merely does not exist.
             if (reply == null
                     || (reply.status() >= 500
@@ -247,7 +247,7 @@ public final class Audit {
             }
             Pattern wanted = Pattern.compile(subject.length > 1 ? subject[1] : "");
             int bytes = 0;
-            for (FieldChange change : Differences.between(before, after)) {
+            for (FieldChange change : JsonDiff.between(before, after)) {
                 if (!wanted.matcher(change.field()).lookingAt()) {
                     continue;
                 }

@@ -52,17 +52,17 @@ public final class AuditLog {
     synchronized CompletableFuture<Void> append(AuditRecord record) {
         Map<String, Object> json = redacted(record.toJson(), Redaction.current());
         LOG.info("audit: {}", JsonTree.encode(json).toUtf8());
-        if (!store.hasSpace(record) || !limiter.enter(nanos.getAsLong())) {
+        if (!store.hasSpace(record) || !limiter.tryAcquire(nanos.getAsLong())) {
             missed.incrementAndGet();
             return CompletableFuture.completedFuture(null);
         }
         long missedBefore = missed.getAndSet(0);
         AuditStore.Append append = store.newAppend(record, missedBefore);
         last =
-                last.thenComposeAsync(previous -> retry.ask(() -> attempt(append)), retry.timer())
+                last.thenComposeAsync(previous -> retry.call(() -> attempt(append)), retry.timer())
                         .handle(
                                 (stored, failure) -> {
-                                    limiter.leave();
+                                    limiter.release();
                                     if (failure != null || stored.isEmpty()) {
                                         missed.addAndGet(1 + missedBefore);
                                         LOG.warn(

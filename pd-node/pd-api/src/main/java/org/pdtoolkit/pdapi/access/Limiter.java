@@ -12,7 +12,7 @@ final class Limiter {
     private final RateLimit limit;
     private double tokens;
     private long filledNanos;
-    private long inside;
+    private long inFlight;
 
     Limiter(RateLimit limit, long nowNanos) {
         this.limit = limit;
@@ -25,11 +25,11 @@ final class Limiter {
     }
 
     /**
-     * Returns whether a request is admitted. If so, the caller must call {@link #leave} when it
+     * Returns whether a request is admitted. If so, the caller must call {@link #release} when it
      * completes.
      */
-    synchronized boolean enter(long nowNanos) {
-        if (limit.concurrency() > 0 && inside >= limit.concurrency()) {
+    synchronized boolean tryAcquire(long nowNanos) {
+        if (limit.concurrency() > 0 && inFlight >= limit.concurrency()) {
             return false;
         }
         if (limit.rate() > 0) {
@@ -41,11 +41,11 @@ final class Limiter {
             }
             tokens--;
         }
-        inside++;
+        inFlight++;
         return true;
     }
 
-    synchronized void leave() {
-        inside--;
+    synchronized void release() {
+        inFlight--;
     }
 }

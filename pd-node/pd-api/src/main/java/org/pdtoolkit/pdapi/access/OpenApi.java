@@ -30,7 +30,7 @@ public final class OpenApi {
         Map<String, Object> schemas = new HashMap<>();
         for (String line : ApiRoute.lines("shapes.txt")) {
             String[] words = line.split(" ", 2);
-            schemas.put(words[0], Shape.schema(words[1]));
+            schemas.put(words[0], SchemaNotation.schema(words[1]));
         }
         Object info = Map.of("title", "pd-node", "version", Version.SERVER, "description", ABOUT);
         return sorted(
@@ -58,7 +58,7 @@ public final class OpenApi {
         Map<String, Object> responses = new HashMap<>();
         responses.put(
                 "default", Map.of("description", "The request failed; the body gives the reason."));
-        if (route.built()) {
+        if (route.implemented()) {
             Object response = content(route.details().getOrDefault("response", "string"));
             responses.put("200", Map.of("description", "Success.", "content", response));
         }
@@ -68,12 +68,12 @@ public final class OpenApi {
 
     private static List<Object> parameters(ApiRoute route) {
         List<Object> all = new ArrayList<>();
-        Object text = Shape.schema("string");
+        Object text = SchemaNotation.schema("string");
         for (String name : route.placeholders()) {
             all.add(Map.of("name", name, "in", "path", "required", true, "schema", text));
         }
         String query = "{" + route.details().getOrDefault("query", "") + "}";
-        Map<?, ?> fields = (Map<?, ?>) Shape.schema(query).get("properties");
+        Map<?, ?> fields = (Map<?, ?>) SchemaNotation.schema(query).get("properties");
         fields.forEach(
                 (name, schema) -> all.add(Map.of("name", name, "in", "query", "schema", schema)));
         return all;
@@ -82,8 +82,8 @@ public final class OpenApi {
     private static Object content(String shape) {
         return switch (shape) {
             case "none" -> Map.of();
-            case "text" -> Map.of("text/plain", Map.of("schema", Shape.schema("string")));
-            default -> Map.of("application/json", Map.of("schema", Shape.schema(shape)));
+            case "text" -> Map.of("text/plain", Map.of("schema", SchemaNotation.schema("string")));
+            default -> Map.of("application/json", Map.of("schema", SchemaNotation.schema(shape)));
         };
     }
 

@@ -2,25 +2,25 @@ package org.pdtoolkit.pdapi.errors;
 
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.net.port.HttpReply;
-import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.work.FailureLog;
 import org.pdtoolkit.placement.PlacementException;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 
 /** Converts failures into HTTP responses. */
 public final class FailureReplies {
     private FailureReplies() {}
 
     /**
-     * Returns a response with the status of a {@link Refusal}. Any other failure becomes a 500 with
-     * its message, as in PD.
+     * Returns a response with the status of a {@link ApiException}. Any other failure becomes a 500
+     * with its message, as in PD.
      */
     public static HttpReply failed(Throwable failure) {
         Throwable cause = KvException.unwrapped(failure);
-        if (cause instanceof Refusal refused) {
-            return Replies.message(refused.row().httpStatus(), refused.getMessage());
+        if (cause instanceof ApiException refused) {
+            return HttpResponses.message(refused.row().httpStatus(), refused.getMessage());
         }
-        return Replies.message(500, failureText(cause));
+        return HttpResponses.message(500, failureText(cause));
     }
 
     /**
@@ -33,7 +33,7 @@ public final class FailureReplies {
         }
         boolean fromJdk = cause.getClass().getName().startsWith("java.");
         // Some handlers deliberately wrap a Refusal to respond with 500, as PD does.
-        boolean deliberate = cause.getCause() instanceof Refusal;
+        boolean deliberate = cause.getCause() instanceof ApiException;
         if (cause instanceof Error || fromJdk && cause instanceof RuntimeException && !deliberate) {
             FailureLog.record("http", cause);
         }

@@ -1,7 +1,7 @@
 package org.pdtoolkit.pdapi.errors;
 
 import org.pdtoolkit.kv.KvException;
-import org.pdtoolkit.net.errors.ErrorRows;
+import org.pdtoolkit.net.errors.KvErrorMapping;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.wire.ErrorCatalogue;
@@ -44,7 +44,7 @@ public final class PlacementErrorRows {
         Throwable below =
                 failure.getCause() == null ? failure : KvException.unwrapped(failure.getCause());
         return below instanceof KvException store
-                ? ErrorRows.of(store.error()).text()
+                ? KvErrorMapping.of(store.error()).text()
                 : row.text(below.getMessage());
     }
 }

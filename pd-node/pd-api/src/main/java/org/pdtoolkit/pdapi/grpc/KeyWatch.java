@@ -11,7 +11,7 @@ import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.kv.WatchListener;
 import org.pdtoolkit.kv.WatchRequest;
-import org.pdtoolkit.net.errors.ErrorRows;
+import org.pdtoolkit.net.errors.KvErrorMapping;
 
 /**
  * Streams the changes of a key range to a gRPC client until the client cancels. A slow client
@@ -24,12 +24,12 @@ import org.pdtoolkit.net.errors.ErrorRows;
  */
 public final class KeyWatch<T> implements WatchListener {
     private final ServerCallStreamObserver<T> client;
-    private final Form<T> form;
+    private final Encoder<T> form;
     private ReplicatedKv.Watch watch;
     private boolean ended;
 
     /** Converts watch events into response messages. */
-    public interface Form<T> {
+    public interface Encoder<T> {
         /** Returns the response for these events, or empty if none concerns the client. */
         Optional<T> changes(long revision, List<Event> events);
 
@@ -37,14 +37,14 @@ public final class KeyWatch<T> implements WatchListener {
         T compacted(long compactRevision);
     }
 
-    private KeyWatch(ServerCallStreamObserver<T> client, Form<T> form) {
+    private KeyWatch(ServerCallStreamObserver<T> client, Encoder<T> form) {
         this.client = client;
         this.form = form;
     }
 
     /** Starts a watch. Must be called from the handler that opens the stream. */
     public static <T> void open(
-            ReplicatedKv kv, WatchRequest request, StreamObserver<T> client, Form<T> form) {
+            ReplicatedKv kv, WatchRequest request, StreamObserver<T> client, Encoder<T> form) {
         openAfter(CompletableFuture.completedFuture(request), kv, client, form);
     }
 
@@ -56,7 +56,7 @@ public final class KeyWatch<T> implements WatchListener {
             CompletableFuture<WatchRequest> request,
             ReplicatedKv kv,
             StreamObserver<T> client,
-            Form<T> form) {
+            Encoder<T> form) {
         ServerCallStreamObserver<T> stream = (ServerCallStreamObserver<T>) client;
         KeyWatch<T> listener = new KeyWatch<>(stream, form);
         stream.setOnReadyHandler(listener::resume);
@@ -83,7 +83,7 @@ public final class KeyWatch<T> implements WatchListener {
     private void fail(Throwable failure) {
         Status status =
                 KvException.unwrapped(failure) instanceof KvException refused
-                        ? ErrorRows.of(refused.error()).status()
+                        ? KvErrorMapping.of(refused.error()).status()
                         : UnaryCall.internal(failure);
         client.onError(status.asRuntimeException());
     }
@@ -129,7 +129,7 @@ public final class KeyWatch<T> implements WatchListener {
             client.onNext(form.compacted(compactRevision));
             client.onError(
                     Status.UNKNOWN
-                            .withDescription(ErrorRows.of(KvError.COMPACTED).text())
+                            .withDescription(KvErrorMapping.of(KvError.COMPACTED).text())
                             .asRuntimeException());
         }
     }

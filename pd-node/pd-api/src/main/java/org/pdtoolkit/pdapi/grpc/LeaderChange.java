@@ -26,7 +26,7 @@ public final class LeaderChange {
     private final Duration wait;
 
     /** Whether a leader has been known since the last wait began. */
-    private boolean led;
+    private boolean hadLeader;
 
     private CompletableFuture<Void> pending = NONE;
 
@@ -46,11 +46,11 @@ public final class LeaderChange {
     }
 
     /** Returns a future that completes when this member knows a leader or the wait times out. */
-    public synchronized CompletableFuture<Void> over() {
+    public synchronized CompletableFuture<Void> awaitLeader() {
         if (hasLeader()) {
             found();
-        } else if (led) {
-            led = false;
+        } else if (hadLeader) {
+            hadLeader = false;
             pending = new CompletableFuture<>();
             end(wait);
         }
@@ -59,7 +59,7 @@ public final class LeaderChange {
 
     /** Releases the waiting requests if a leader is now known. */
     public synchronized void poll() {
-        if (!led && hasLeader()) {
+        if (!hadLeader && hasLeader()) {
             found();
         }
     }
@@ -72,7 +72,7 @@ public final class LeaderChange {
     }
 
     private void found() {
-        led = true;
+        hadLeader = true;
         if (!pending.isDone()) {
             end(Duration.ZERO);
             pending = NONE;

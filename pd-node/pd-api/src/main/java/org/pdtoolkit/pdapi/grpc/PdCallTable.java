@@ -39,7 +39,7 @@ public final class PdCallTable {
      */
     public <Q extends Message, A extends Message> PdCallTable unary(
             MethodDescriptor<Q, A> method, Access access, Function<Q, A> handler) {
-        return unaryLater(
+        return unaryAsync(
                 method,
                 access,
                 request -> CompletableFuture.completedFuture(handler.apply(request)));
@@ -49,7 +49,7 @@ public final class PdCallTable {
      * Adds an asynchronous unary call. The handler's stage may fail with the same exceptions as in
      * {@link #unary}.
      */
-    public <Q extends Message, A extends Message> PdCallTable unaryLater(
+    public <Q extends Message, A extends Message> PdCallTable unaryAsync(
             MethodDescriptor<Q, A> method,
             Access access,
             Function<Q, ? extends CompletionStage<A>> handler) {
@@ -67,7 +67,7 @@ public final class PdCallTable {
                                         .startCall(client, metadata));
             }
             case BOOTSTRAPPED_OR_FOLLOWER ->
-                    add(method, forwarded(method, PdChecks.notingFollowerAllowed(call)));
+                    add(method, forwarded(method, PdChecks.withFollowerAllowed(call)));
         };
     }
 

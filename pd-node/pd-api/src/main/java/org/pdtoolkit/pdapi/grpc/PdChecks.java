@@ -69,7 +69,7 @@ public final class PdChecks {
      * Like {@link #refusal}, for a heartbeat with this cluster ID. Heartbeats are also accepted
      * while the leader is briefly fenced.
      */
-    public Optional<Status> reportRefusal(long requestedCluster) {
+    public Optional<Status> heartbeatRefusal(long requestedCluster) {
         return refusal(leadership.promoted(), requestedCluster);
     }
 
@@ -170,7 +170,7 @@ public final class PdChecks {
      * Stores in the gRPC context whether the client allows a follower to respond, for {@link
      * #check}.
      */
-    static <Q, A> ServerCallHandler<Q, A> notingFollowerAllowed(ServerCallHandler<Q, A> next) {
+    static <Q, A> ServerCallHandler<Q, A> withFollowerAllowed(ServerCallHandler<Q, A> next) {
         return (call, metadata) ->
                 Contexts.interceptCall(
                         Context.current()

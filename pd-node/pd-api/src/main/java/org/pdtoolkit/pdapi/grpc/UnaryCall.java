@@ -9,13 +9,13 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import org.pdtoolkit.net.grpc.UnaryEnd;
+import org.pdtoolkit.net.grpc.UnaryResponses;
 import org.pdtoolkit.net.work.FailureLog;
 import org.pdtoolkit.pdapi.errors.PlacementErrorRows;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.ErrorRow;
-import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.pdpb.ErrorType;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
 import org.pdtoolkit.wire.pdpb.ResponseHeader;
@@ -64,7 +64,7 @@ public final class UnaryCall<Q extends Message, A extends Message>
 
     @Override
     public void invoke(Q request, StreamObserver<A> client) {
-        UnaryEnd.send(
+        UnaryResponses.send(
                 client,
                 () -> {
                     checks.check(access, header(request));
@@ -97,10 +97,10 @@ public final class UnaryCall<Q extends Message, A extends Message>
 
     private void fail(StreamObserver<A> client, Throwable failure) {
         if (failure instanceof HeaderError refused && responseHeader != null) {
-            UnaryEnd.reply(client, with(empty, refused.header(checks.clusterId())));
+            UnaryResponses.reply(client, with(empty, refused.header(checks.clusterId())));
         } else if (failure instanceof StatusRuntimeException refused) {
             client.onError(refused);
-        } else if (failure instanceof Refusal refused) {
+        } else if (failure instanceof ApiException refused) {
             fail(client, translated(refused));
         } else if (failure instanceof PlacementException refused) {
             fail(client, translated(refused));
@@ -109,7 +109,7 @@ public final class UnaryCall<Q extends Message, A extends Message>
         }
     }
 
-    private static RuntimeException translated(Refusal refused) {
+    private static RuntimeException translated(ApiException refused) {
         ErrorRow row = refused.row();
         return row.header() == ErrorType.OK
                 ? row.grpcCode()

@@ -16,7 +16,7 @@ import org.pdtoolkit.net.port.NodeInfo;
 import org.pdtoolkit.net.rest.GoJson;
 import org.pdtoolkit.net.rest.HttpEndpoint;
 import org.pdtoolkit.net.rest.HttpEndpoints;
-import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.placement.PdCluster;
 
@@ -51,7 +51,8 @@ public final class ClusterEndpoints implements HttpEndpoints {
 
     @Override
     public void addTo(Router router) {
-        HttpReply here = HttpReply.empty(200).with(PdApi.MEMBER_NAME, PdApi.fieldText(node.name()));
+        HttpReply here =
+                HttpReply.empty(200).with(PdApi.MEMBER_NAME, PdApi.headerValue(node.name()));
         HttpEndpoint ping = (call, variables) -> done(here);
         router.add("GET", PdApi.V1 + "/cluster", this::cluster)
                 .add(Router.ANY, PdApi.V1 + "/cluster/status", this::clusterStatus)
@@ -63,7 +64,7 @@ public final class ClusterEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> cluster(HttpCall call, List<String> variables) {
         return done(
-                Replies.json(
+                HttpResponses.json(
                         json -> {
                             json.writeStartObject();
                             GoJson.unsignedField(json, "id", cluster.clusterId());
@@ -74,7 +75,7 @@ public final class ClusterEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> clusterStatus(HttpCall call, List<String> variables) {
         return done(
-                Replies.json(
+                HttpResponses.json(
                         json -> {
                             json.writeStartObject();
                             json.writeStringField(
@@ -87,7 +88,7 @@ public final class ClusterEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> version(HttpCall call, List<String> variables) {
         return done(
-                Replies.json(
+                HttpResponses.json(
                         json -> {
                             json.writeStartObject();
                             json.writeStringField("version", node.version());
@@ -100,7 +101,7 @@ public final class ClusterEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> status(HttpCall call, List<String> variables) {
         return done(
-                Replies.json(
+                HttpResponses.json(
                         json -> {
                             json.writeStartObject();
                             json.writeStringField("build_ts", node.buildTime());

@@ -5,16 +5,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.net.port.HttpReply;
-import org.pdtoolkit.net.rest.BadBody;
+import org.pdtoolkit.net.rest.BadRequestException;
 import org.pdtoolkit.net.rest.HttpEndpoint;
-import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.errors.FailureReplies;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.schedule.rule.RuleRefused;
-import org.pdtoolkit.schedule.scheduler.SchedulerRefused;
+import org.pdtoolkit.schedule.scheduler.SchedulerRequestException;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
 /**
@@ -41,24 +41,24 @@ public final class ClusterRoutes {
 
     /** Adds an endpoint that is called only after the cluster is bootstrapped. */
     public ClusterRoutes add(String method, String path, HttpEndpoint endpoint) {
-        return always(
+        return addUnchecked(
                 method,
                 path,
                 (call, variables) ->
                         known.getAsBoolean()
-                                ? endpoint.answer(call, variables)
+                                ? endpoint.handle(call, variables)
                                 : notBootstrapped());
     }
 
     /** Adds an endpoint that is called even if the cluster is not bootstrapped. */
-    public ClusterRoutes always(String method, String path, HttpEndpoint endpoint) {
+    public ClusterRoutes addUnchecked(String method, String path, HttpEndpoint endpoint) {
         router.add(
                 method,
                 PdApi.V1 + path,
                 (call, variables) -> {
                     CompletionStage<HttpReply> response;
                     try {
-                        response = endpoint.answer(call, variables);
+                        response = endpoint.handle(call, variables);
                     } catch (RuntimeException e) {
                         response = CompletableFuture.failedFuture(e);
                     }
@@ -69,29 +69,30 @@ public final class ClusterRoutes {
 
     private static CompletionStage<HttpReply> notBootstrapped() {
         return CompletableFuture.completedFuture(
-                Replies.refusal(ErrorCatalogue.CLUSTER_NOT_BOOTSTRAPPED));
+                HttpResponses.error(ErrorCatalogue.CLUSTER_NOT_BOOTSTRAPPED));
     }
 
     public static HttpReply failed(Throwable failure) {
         Throwable cause = KvException.unwrapped(failure);
-        if (cause instanceof BadBody bad) {
+        if (cause instanceof BadRequestException bad) {
             return bad.reply();
         }
         if (cause instanceof RuleRefused refused) {
             boolean together = refused.kind() == RuleRefused.Kind.LIST;
-            return Replies.message(together ? 500 : 400, refused.getMessage());
+            return HttpResponses.message(together ? 500 : 400, refused.getMessage());
         }
-        if (cause instanceof SchedulerRefused refused) {
-            return Replies.message(SchedulerTexts.status(refused), SchedulerTexts.of(refused));
+        if (cause instanceof SchedulerRequestException refused) {
+            return HttpResponses.message(
+                    SchedulerErrors.status(refused), SchedulerErrors.message(refused));
         }
-        return isMissing(cause)
-                ? Replies.refusal(ErrorCatalogue.CLUSTER_NOT_BOOTSTRAPPED)
+        return isNotBootstrapped(cause)
+                ? HttpResponses.error(ErrorCatalogue.CLUSTER_NOT_BOOTSTRAPPED)
                 : FailureReplies.failed(cause);
     }
 
     /** Returns the client message for a failure, without an HTTP status or JSON wrapping. */
     public static String text(Throwable cause) {
-        if (isMissing(cause)) {
+        if (isNotBootstrapped(cause)) {
             return ErrorCatalogue.CLUSTER_NOT_BOOTSTRAPPED.namedText();
         }
         return FailureReplies.failureText(cause);
@@ -101,7 +102,7 @@ public final class ClusterRoutes {
      * Returns whether the failure is reported as "not bootstrapped". PD uses that error too when a
      * follower is asked to serve the request itself.
      */
-    public static boolean isMissing(Throwable cause) {
+    public static boolean isNotBootstrapped(Throwable cause) {
         return cause instanceof PlacementException refused
                 && (refused.error() == PlacementError.NOT_BOOTSTRAPPED
                         || refused.error() == PlacementError.NOT_LEADER);

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.HttpEndpoints;
-import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.errors.FailureReplies;
 import org.pdtoolkit.placement.PdLeadership;
@@ -36,7 +36,7 @@ public final class ElectionEndpoints implements HttpEndpoints {
                         (elections, failure) ->
                                 failure != null
                                         ? FailureReplies.failed(failure)
-                                        : Replies.json(json -> write(json, elections)));
+                                        : HttpResponses.json(json -> write(json, elections)));
     }
 
     private static void write(JsonGenerator json, List<Election> elections) throws IOException {

@@ -11,8 +11,8 @@ import org.pdtoolkit.cluster.record.InvalidRecords;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Query;
-import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.net.work.FailureLog;
 import org.pdtoolkit.placement.PdCluster;
@@ -37,7 +37,7 @@ public final class FailureEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         new ClusterRoutes(router, cluster)
-                .always("GET", FAILURES, this::list)
+                .addUnchecked("GET", FAILURES, this::list)
                 .add("DELETE", "/admin/invalid-record", this::delete);
     }
 
@@ -46,7 +46,7 @@ public final class FailureEndpoints implements HttpEndpoints {
                 cluster.bootstrapped()
                         ? invalidRecords.list()
                         : CompletableFuture.completedFuture(List.of());
-        return invalid.thenApply(records -> Replies.json(json -> write(json, records)));
+        return invalid.thenApply(records -> HttpResponses.json(json -> write(json, records)));
     }
 
     private void write(JsonGenerator json, Collection<InvalidRecord> records) throws IOException {
@@ -81,15 +81,15 @@ public final class FailureEndpoints implements HttpEndpoints {
 
     private static HttpReply reply(InvalidRecords.Deletion outcome, String path) {
         return switch (outcome) {
-            case DELETED -> Replies.message(200, "The record is deleted.");
+            case DELETED -> HttpResponses.message(200, "The record is deleted.");
             case NOT_INVALID ->
-                    Replies.message(
+                    HttpResponses.message(
                             404,
                             ("'%s' is not an invalid record; run 'pdctl doctor' to list"
                                             + " invalid records")
                                     .formatted(path));
             case NOT_DELETABLE ->
-                    Replies.message(
+                    HttpResponses.message(
                             400,
                             "'%s' cannot be deleted; correct it as 'pdctl doctor' describes"
                                     .formatted(path));

@@ -14,12 +14,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
 import org.pdtoolkit.kv.group.Member;
-import org.pdtoolkit.net.port.EndToEndFields;
+import org.pdtoolkit.net.port.EndToEndHeaders;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpField;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.port.Outbound;
-import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.work.Retry;
 import org.pdtoolkit.pdapi.access.Audit;
 import org.pdtoolkit.placement.PdLeadership;
@@ -40,7 +40,7 @@ final class LeaderProxy {
     private static final long WAIT_MILLIS_MAX = 3_000;
 
     /** Request headers that are not copied, because the HTTP client or this class sets them. */
-    private static final Set<String> REQUEST_ANEW =
+    private static final Set<String> REPLACED_REQUEST_HEADERS =
             Set.of(
                     "accept-encoding",
                     "content-length",
@@ -51,7 +51,7 @@ final class LeaderProxy {
                     "x-forwarded-port");
 
     /** Response headers that are not copied, because this node sets them. */
-    private static final Set<String> ANSWER_ANEW =
+    private static final Set<String> REPLACED_RESPONSE_HEADERS =
             Set.of(
                     "access-control-allow-headers",
                     "access-control-allow-methods",
@@ -85,14 +85,14 @@ final class LeaderProxy {
     CompletionStage<HttpReply> forward(
             HttpCall call, boolean v2, Supplier<CompletionStage<HttpReply>> local) {
         if (call.field(Audit.REDIRECTOR).isPresent()) {
-            return done(Replies.early(v2, ErrorCatalogue.REDIRECT_TO_NOT_LEADER));
+            return done(HttpResponses.middlewareError(v2, ErrorCatalogue.REDIRECT_TO_NOT_LEADER));
         }
-        return retry.ask(() -> attempt(call, v2, local))
+        return retry.call(() -> attempt(call, v2, local))
                 .thenApply(answer -> answer.orElseGet(LeaderProxy::noLeader));
     }
 
     private static HttpReply noLeader() {
-        return Replies.early(false, ErrorCatalogue.REDIRECT_NO_LEADER);
+        return HttpResponses.middlewareError(false, ErrorCatalogue.REDIRECT_NO_LEADER);
     }
 
     private CompletionStage<Optional<HttpReply>> attempt(
@@ -105,13 +105,14 @@ final class LeaderProxy {
             return send(call, urls, 0).thenApply(Optional::of);
         }
         return v2
-                ? done(Replies.early(true, ErrorCatalogue.LEADER_NIL)).thenApply(Optional::of)
+                ? done(HttpResponses.middlewareError(true, ErrorCatalogue.LEADER_NIL))
+                        .thenApply(Optional::of)
                 : Retry.again();
     }
 
     private CompletionStage<HttpReply> send(HttpCall call, List<String> urls, int next) {
         if (next == urls.size()) {
-            return done(Replies.early(false, ErrorCatalogue.REDIRECT_FAILED));
+            return done(HttpResponses.middlewareError(false, ErrorCatalogue.REDIRECT_FAILED));
         }
         HttpRequest.Builder request;
         try {
@@ -128,20 +129,20 @@ final class LeaderProxy {
 
     private HttpRequest.Builder request(HttpCall call, String url) {
         HttpRequest.Builder request =
-                HttpRequest.newBuilder(Outbound.http(url + legal(call.target())))
+                HttpRequest.newBuilder(Outbound.http(url + escapeTarget(call.target())))
                         .method(
                                 call.method(),
                                 call.body().length == 0
                                         ? HttpRequest.BodyPublishers.noBody()
                                         : HttpRequest.BodyPublishers.ofByteArray(call.body()));
-        for (HttpField field : EndToEndFields.of(call.fields(), REQUEST_ANEW)) {
+        for (HttpField field : EndToEndHeaders.of(call.fields(), REPLACED_REQUEST_HEADERS)) {
             request.header(field.name(), field.value());
         }
         if (call.client().getAddress() != null) {
             request.header("X-Forwarded-For", call.client().getAddress().getHostAddress());
         }
         if (!call.certificateName().isEmpty()) {
-            request.header(Audit.FORWARDED_NAME, PdApi.fieldText(call.certificateName()));
+            request.header(Audit.FORWARDED_NAME, PdApi.headerValue(call.certificateName()));
         }
         return request.header("X-Forwarded-Port", String.valueOf(call.client().getPort()))
                 .header(Audit.REDIRECTOR, ownName);
@@ -158,11 +159,13 @@ final class LeaderProxy {
                             }
                         });
         return new HttpReply(
-                response.statusCode(), EndToEndFields.of(fields, ANSWER_ANEW), response.body());
+                response.statusCode(),
+                EndToEndHeaders.of(fields, REPLACED_RESPONSE_HEADERS),
+                response.body());
     }
 
     /** Percent-encodes the characters that clients send but {@link URI} rejects. */
-    static String legal(String target) {
+    static String escapeTarget(String target) {
         StringBuilder out = new StringBuilder(target.length());
         for (byte signed : target.getBytes(StandardCharsets.UTF_8)) {
             char c = (char) (signed & 0xff);

@@ -38,7 +38,7 @@ public final class MemberClient {
         client =
                 new LazyHttpClient(
                         CONNECT_TIMEOUT,
-                        builder -> tls.map(TlsContexts::calling).ifPresent(builder::sslContext));
+                        builder -> tls.map(TlsContexts::jdkClient).ifPresent(builder::sslContext));
     }
 
     /**
@@ -65,7 +65,7 @@ public final class MemberClient {
                                         && response.statusCode() == 200
                                         && response.headers()
                                                 .firstValue(PdApi.MEMBER_NAME)
-                                                .map(PdApi.fieldText(name)::equals)
+                                                .map(PdApi.headerValue(name)::equals)
                                                 .orElse(true));
     }
 

@@ -1,7 +1,7 @@
 package org.pdtoolkit.pdapi.http;
 
 import java.util.HexFormat;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 
 /**
  * Measures a regular expression before it is compiled. RE2/J expands counted repetitions, so {@code
@@ -44,7 +44,8 @@ final class PatternSize {
      * Returns the number of characters, classes, groups and operators with all counted repetitions
      * written out. Large classes count as several.
      *
-     * @throws Refusal if groups nest deeper than {@link #DEPTH_MAX}, or a case cannot be folded
+     * @throws ApiException if groups nest deeper than {@link #DEPTH_MAX}, or a case cannot be
+     *     folded
      */
     static long of(String regex) {
         PatternSize size = new PatternSize(regex);

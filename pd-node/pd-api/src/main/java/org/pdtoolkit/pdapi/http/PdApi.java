@@ -42,7 +42,7 @@ public final class PdApi implements HttpApi.Dispatcher {
                     V1 + "/status",
                     V1 + "/health",
                     ElectionEndpoints.PATH,
-                    DescriptionEndpoints.PATH,
+                    OpenApiEndpoints.PATH,
                     V1 + "/ping",
                     V1 + "/version",
                     V1 + "/debug/pprof",
@@ -69,18 +69,18 @@ public final class PdApi implements HttpApi.Dispatcher {
     }
 
     /** Percent-encodes a name for use as a header value. */
-    static String fieldText(String name) {
+    static String headerValue(String name) {
         return URLEncoder.encode(name, StandardCharsets.UTF_8);
     }
 
     @Override
-    public CompletionStage<HttpReply> answer(Router router, HttpCall call, String path) {
-        return answeredHere(call, path)
-                ? router.answer(call, path)
-                : proxy.forward(call, path.startsWith(V2), () -> router.answer(call, path));
+    public CompletionStage<HttpReply> dispatch(Router router, HttpCall call, String path) {
+        return isServedLocally(call, path)
+                ? router.route(call, path)
+                : proxy.forward(call, path.startsWith(V2), () -> router.route(call, path));
     }
 
-    private boolean answeredHere(HttpCall call, String path) {
+    private boolean isServedLocally(HttpCall call, String path) {
         return leadership.serving()
                 || LOCAL_PREFIXES.stream().anyMatch(path::startsWith)
                 || (call.method().equals("GET") && path.equals(CONFIG))

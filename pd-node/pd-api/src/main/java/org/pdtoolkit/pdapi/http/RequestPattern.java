@@ -3,7 +3,7 @@ package org.pdtoolkit.pdapi.http;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import java.util.function.Predicate;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
 
 /**
@@ -32,7 +32,7 @@ public final class RequestPattern implements Predicate<String> {
     /**
      * Compiles an expression.
      *
-     * @throws Refusal if the expression is invalid or too large
+     * @throws ApiException if the expression is invalid or too large
      */
     public static RequestPattern compile(String regex) {
         if (regex.length() > CHARS_MAX) {
@@ -55,7 +55,7 @@ public final class RequestPattern implements Predicate<String> {
     /**
      * Returns whether the expression matches.
      *
-     * @throws Refusal if this request has used up {@link #STEPS_MAX}
+     * @throws ApiException if this request has used up {@link #STEPS_MAX}
      */
     @Override
     public boolean test(String input) {
@@ -69,7 +69,7 @@ public final class RequestPattern implements Predicate<String> {
         return pattern.matcher(input).find();
     }
 
-    static Refusal refusal(String format, Object... arguments) {
-        return new Refusal(RequestErrors.REGEXP, format.formatted(arguments));
+    static ApiException refusal(String format, Object... arguments) {
+        return new ApiException(RequestErrors.REGEXP, format.formatted(arguments));
     }
 }

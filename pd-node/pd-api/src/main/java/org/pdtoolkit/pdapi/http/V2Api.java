@@ -14,15 +14,15 @@ import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.GoJson;
 import org.pdtoolkit.net.rest.HttpEndpoint;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.JsonSyntaxError;
-import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.pdapi.errors.FailureReplies;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PlacementException;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.DataErrors;
 import org.pdtoolkit.wire.ErrorCatalogue;
 import org.pdtoolkit.wire.JsonTree;
-import org.pdtoolkit.wire.Refusal;
 
 /** Parses request bodies and builds responses and errors in the format of {@code /pd/api/v2}. */
 public final class V2Api {
@@ -30,11 +30,11 @@ public final class V2Api {
     private V2Api() {}
 
     public static HttpReply json(GoJson.Content content) {
-        return HttpReply.of(200, Replies.JSON_V2, GoJson.indentedWide(content));
+        return HttpReply.of(200, HttpResponses.JSON_V2, GoJson.indentedWide(content));
     }
 
     public static HttpReply message(int status, String text) {
-        return HttpReply.of(status, Replies.JSON_V2, GoJson.compact(text));
+        return HttpReply.of(status, HttpResponses.JSON_V2, GoJson.compact(text));
     }
 
     public static CompletionStage<HttpReply> done(HttpReply reply) {
@@ -48,31 +48,33 @@ public final class V2Api {
         CompletionStage<HttpReply> response;
         try {
             response = call.get();
-        } catch (Refusal | PlacementException refused) {
+        } catch (ApiException | PlacementException refused) {
             return done(failed(refused));
         }
         return response.exceptionally(V2Api::failed);
     }
 
     /** Wraps an endpoint so that it fails until the cluster is bootstrapped. */
-    public static HttpEndpoint page(PdCluster cluster, HttpEndpoint endpoint) {
+    public static HttpEndpoint requireBootstrapped(PdCluster cluster, HttpEndpoint endpoint) {
         return (call, variables) ->
                 answer(
                         () -> {
                             if (!cluster.bootstrapped()) {
-                                throw new Refusal(ErrorCatalogue.CLUSTER_NOT_BOOTSTRAPPED);
+                                throw new ApiException(ErrorCatalogue.CLUSTER_NOT_BOOTSTRAPPED);
                             }
-                            return endpoint.answer(call, variables);
+                            return endpoint.handle(call, variables);
                         });
     }
 
     private static HttpReply failed(Throwable failure) {
         Throwable cause = KvException.unwrapped(failure);
-        if (cause instanceof Refusal refused) {
+        if (cause instanceof ApiException refused) {
             // For an unparsable body, PD sends a JSON error with the content type text/plain.
             return HttpReply.of(
                     refused.row().httpStatus(),
-                    refused.row() == DataErrors.BODY_NOT_READ ? Replies.TEXT : Replies.JSON_V2,
+                    refused.row() == DataErrors.BODY_NOT_READ
+                            ? HttpResponses.TEXT
+                            : HttpResponses.JSON_V2,
                     GoJson.compact(refused.getMessage()));
         }
         return message(500, FailureReplies.failureText(cause));
@@ -83,48 +85,48 @@ public final class V2Api {
      *
      * @param type the name of PD's Go type for the body, used in error messages
      * @return the fields; empty for JSON {@code null}
-     * @throws Refusal if the body is not a JSON object
+     * @throws ApiException if the body is not a JSON object
      */
     public static Map<?, ?> body(HttpCall call, String type) {
         if (call.body().length == 0) {
-            throw unread("EOF");
+            throw invalidBody("EOF");
         }
         Object value;
         try {
             value = JsonTree.parseRequest(call.body());
         } catch (JsonTree.LimitException e) {
-            throw unread(e.getMessage());
+            throw invalidBody(e.getMessage());
         } catch (IllegalArgumentException e) {
-            throw unread(
+            throw invalidBody(
                     e.getCause() instanceof JsonParseException problem
                                     && !(problem instanceof JsonEOFException)
                             ? JsonSyntaxError.of(problem, call.body()).text()
                             : "unexpected EOF");
         }
         if (value instanceof Map<?, ?> fields) {
-            return type.startsWith("map") ? fields : inAnyCase(fields);
+            return type.startsWith("map") ? fields : caseInsensitive(fields);
         }
         if (value == null) {
             return Map.of();
         }
-        throw unfit(
+        throw typeMismatch(
                 value, "Go value of type " + (type.startsWith("map") ? "" : "handlers.") + type);
     }
 
     /** Go matches the field names of a struct case-insensitively. */
-    private static Map<String, Object> inAnyCase(Map<?, ?> fields) {
+    private static Map<String, Object> caseInsensitive(Map<?, ?> fields) {
         Map<String, Object> found = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         fields.forEach((name, value) -> found.put((String) name, value));
         return found;
     }
 
-    private static Refusal unfit(Object value, String target) {
-        return unread("json: cannot unmarshal %s into %s".formatted(kind(value), target));
+    private static ApiException typeMismatch(Object value, String target) {
+        return invalidBody("json: cannot unmarshal %s into %s".formatted(kind(value), target));
     }
 
     /** Returns the error for an unparsable body. PD's message contains the cause twice. */
-    public static Refusal unread(String cause) {
-        return new Refusal(DataErrors.BODY_NOT_READ, cause + ": " + cause);
+    public static ApiException invalidBody(String cause) {
+        return new ApiException(DataErrors.BODY_NOT_READ, cause + ": " + cause);
     }
 
     private static String kind(Object value) {
@@ -149,7 +151,7 @@ public final class V2Api {
         if (value instanceof String text) {
             return text;
         }
-        throw unfit(value, "Go struct field %s.%s of type string".formatted(type, name));
+        throw typeMismatch(value, "Go struct field %s.%s of type string".formatted(type, name));
     }
 
     /**
@@ -165,7 +167,7 @@ public final class V2Api {
         if (value == null || kind.isInstance(value)) {
             return kind.cast(value);
         }
-        throw unfit(
+        throw typeMismatch(
                 value,
                 "Go struct field %s.%s of type %s"
                         .formatted(type, name, kind == Integer.class ? "int" : "bool"));
@@ -180,7 +182,7 @@ public final class V2Api {
         if (value instanceof Long id && id >= 0 && id <= 0xFFFF_FFFFL) {
             return OptionalLong.of(id);
         }
-        throw unread(
+        throw invalidBody(
                 "json: cannot unmarshal %s into Go struct field %s.%s of type uint32"
                         .formatted(
                                 value instanceof Number ? "number " + value : kind(value),
@@ -198,7 +200,7 @@ public final class V2Api {
             for (Map.Entry<?, ?> field : fields.entrySet()) {
                 Object text = field.getValue();
                 if (text != null && !(text instanceof String)) {
-                    throw unfit(
+                    throw typeMismatch(
                             text,
                             name.isEmpty()
                                     ? "Go value of type string"
@@ -207,7 +209,7 @@ public final class V2Api {
                 texts.put((String) field.getKey(), Optional.ofNullable((String) text));
             }
         } else if (value != null) {
-            throw unfit(
+            throw typeMismatch(
                     value, "Go struct field %s.%s of type map[string]string".formatted(type, name));
         }
         return texts;

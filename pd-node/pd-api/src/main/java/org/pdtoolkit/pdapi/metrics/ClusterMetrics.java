@@ -5,11 +5,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.pdtoolkit.net.observe.MetricRegistry;
-import org.pdtoolkit.net.observe.Readings;
+import org.pdtoolkit.net.observe.MetricSamples;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.Scheduling;
-import org.pdtoolkit.schedule.cluster.RegionSurvey;
-import org.pdtoolkit.schedule.cluster.RegionSurvey.Condition;
+import org.pdtoolkit.schedule.cluster.RegionStateCounts;
+import org.pdtoolkit.schedule.cluster.RegionStateCounts.Condition;
 
 /**
  * Publishes the scheduling metrics of the cluster while this member is the PD leader.
@@ -113,8 +113,8 @@ public final class ClusterMetrics {
     private final OperatorMetrics operators;
     private final DecisionMetrics decisions;
     private final ScatterMetrics scatters;
-    private volatile Readings readings = Readings.NONE;
-    private volatile Readings regions = Readings.NONE;
+    private volatile MetricSamples readings = MetricSamples.NONE;
+    private volatile MetricSamples regions = MetricSamples.NONE;
     private volatile long nextSurvey;
     private volatile boolean surveying;
 
@@ -142,42 +142,42 @@ public final class ClusterMetrics {
     /**
      * Attaches the event counters when this member starts scheduling as leader. Thread: "regions".
      */
-    public void begun(Scheduling state) {
+    public void onSchedulingStarted(Scheduling state) {
         state.operators().watch(operators);
-        state.trail(decisions);
-        state.scatter().watch(scatters);
+        state.diagnosisListener(decisions);
+        state.scatter().setListener(scatters);
     }
 
     /** Clears the gauges when this member stops being the leader. */
-    public void ended() {
-        readings = Readings.NONE;
-        regions = Readings.NONE;
+    public void onSchedulingStopped() {
+        readings = MetricSamples.NONE;
+        regions = MetricSamples.NONE;
     }
 
     /** Samples the gauges on the scheduling thread, and starts a region scan if one is due. */
     public CompletableFuture<Void> read() {
-        return cluster.ask(
+        return cluster.query(
                 state -> {
-                    Readings now = new Readings();
-                    new StoreReadings(state, now).read();
-                    new SettingReadings(state, now).read();
-                    new HotReadings(state.cluster().hot(), now).read();
+                    MetricSamples now = new MetricSamples();
+                    new StoreGauges(state, now).read();
+                    new SchedulingGauges(state, now).read();
+                    new HotRegionGauges(state.cluster().hot(), now).read();
                     readings = now;
                     if (!surveying && nanos.getAsLong() - nextSurvey >= 0) {
-                        survey(RegionSurvey.of(state.cluster()));
+                        survey(RegionStateCounts.of(state.cluster()));
                     }
                     return null;
                 });
     }
 
-    private void survey(RegionSurvey survey) {
+    private void survey(RegionStateCounts survey) {
         surveying = true;
         CompletableFuture<Void> done = new CompletableFuture<>();
         background.execute(
                 () -> {
                     long begin = nanos.getAsLong();
-                    Readings counted = counted(survey.counts());
-                    if (readings != Readings.NONE) {
+                    MetricSamples counted = counted(survey.counts());
+                    if (readings != MetricSamples.NONE) {
                         regions = counted;
                     }
                     long end = nanos.getAsLong();
@@ -188,8 +188,8 @@ public final class ClusterMetrics {
         var unused = done.whenComplete((nothing, failure) -> surveying = false);
     }
 
-    private static Readings counted(RegionSurvey.Counts counts) {
-        Readings counted = new Readings();
+    private static MetricSamples counted(RegionStateCounts.Counts counts) {
+        MetricSamples counted = new MetricSamples();
         counts.all().forEach((state, n) -> put(counted, "pd_regions_status", state, n));
         counts.removing()
                 .forEach((state, n) -> put(counted, "pd_regions_offline_status", state, n));
@@ -205,7 +205,7 @@ public final class ClusterMetrics {
         return counted;
     }
 
-    private static void put(Readings readings, String name, Condition condition, int count) {
+    private static void put(MetricSamples readings, String name, Condition condition, int count) {
         String type = condition.text().replaceAll("-region$", "") + "-region-count";
         readings.put(name, Map.of("type", type.toLowerCase(Locale.ROOT)), count);
     }

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import org.pdtoolkit.net.observe.Counters;
 import org.pdtoolkit.net.observe.MetricRegistry;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
-import org.pdtoolkit.schedule.cluster.Trail;
 
 /**
  * Counts checker and scheduler runs, and the reasons for which they skip stores and regions. Label
@@ -16,7 +16,7 @@ import org.pdtoolkit.schedule.cluster.Trail;
  * <p>Thread: "regions". Called up to 100,000 times a second, so each counter is looked up by its
  * labels only once and then cached.
  */
-final class DecisionMetrics implements Trail {
+final class DecisionMetrics implements DiagnosisListener {
     private static final String SOURCE = " source";
     private static final String TARGET = " target";
     private static final Reason[] REASONS = Reason.values();
@@ -26,7 +26,7 @@ final class DecisionMetrics implements Trail {
     private final Counters limits = new Counters("type", "name");
     private final Counters sources = new Counters("scope", "type", "source");
     private final Counters targets = new Counters("scope", "type", "target");
-    private final Map<String, Counted> known = new HashMap<>();
+    private final Map<String, ScopeCounters> known = new HashMap<>();
 
     DecisionMetrics(MetricRegistry metrics) {
         metrics.counters(
@@ -53,7 +53,7 @@ final class DecisionMetrics implements Trail {
     }
 
     /** The cached counters of one checker or scheduler. */
-    private final class Counted {
+    private final class ScopeCounters {
         private final String scope;
         private final boolean checks;
         private final boolean target;
@@ -62,7 +62,7 @@ final class DecisionMetrics implements Trail {
         private final LongAdder looks;
         private final LongAdder finds;
 
-        Counted(String by) {
+        ScopeCounters(String by) {
             checks = by.endsWith("-checker");
             target = checks || by.endsWith(TARGET);
             scope = checks ? by.replace('-', '_') : by.replace(SOURCE, "").replace(TARGET, "");
@@ -96,13 +96,13 @@ final class DecisionMetrics implements Trail {
         }
     }
 
-    private Counted counted(String by) {
-        return known.computeIfAbsent(by, Counted::new);
+    private ScopeCounters counted(String by) {
+        return known.computeIfAbsent(by, ScopeCounters::new);
     }
 
     @Override
-    public void looked(String by, boolean found) {
-        Counted counted = counted(by);
+    public void onChecked(String by, boolean found) {
+        ScopeCounters counted = counted(by);
         counted.looks.increment();
         if (found) {
             counted.finds.increment();
@@ -110,7 +110,7 @@ final class DecisionMetrics implements Trail {
     }
 
     @Override
-    public void passedOver(String by, Reason reason, long regionId, long storeId) {
+    public void onSkipped(String by, Reason reason, long regionId, long storeId) {
         if (!by.contains("-checker") && !by.contains("-scheduler")) {
             // Other sources, such as placement rules, report on behalf of a checker.
             return;

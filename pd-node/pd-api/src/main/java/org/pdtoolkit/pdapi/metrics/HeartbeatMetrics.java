@@ -44,10 +44,10 @@ public final class HeartbeatMetrics {
     private final Counters buckets = new Counters(LABELS);
     private final Histograms bucketIntervals =
             new Histograms(HeartbeatMetrics::bucketIntervals, "address", "store");
-    private final Map<Long, OfStore> byStore = new ConcurrentHashMap<>();
+    private final Map<Long, StoreCounters> byStore = new ConcurrentHashMap<>();
 
     /** The cached metrics of one store, which avoid a label lookup for each heartbeat. */
-    private final class OfStore {
+    private final class StoreCounters {
         final LongAdder taken;
         final LongAdder refused;
         final LongAdder pushed;
@@ -55,7 +55,7 @@ public final class HeartbeatMetrics {
         final Histogram heartbeats;
         final Histogram handling;
 
-        OfStore(long id) {
+        StoreCounters(long id) {
             String store = Long.toUnsignedString(id);
             String address = addresses.apply(id);
             taken = reports.of(address, store, "report", "ok");
@@ -110,28 +110,28 @@ public final class HeartbeatMetrics {
         return Histogram.ofMillis(bounds);
     }
 
-    private OfStore of(long storeId) {
-        OfStore counts = byStore.get(storeId);
-        return counts == null ? byStore.computeIfAbsent(storeId, OfStore::new) : counts;
+    private StoreCounters of(long storeId) {
+        StoreCounters counts = byStore.get(storeId);
+        return counts == null ? byStore.computeIfAbsent(storeId, StoreCounters::new) : counts;
     }
 
     /** Counts a processed region heartbeat. */
-    public void reported(RegionChange change) {
+    public void onRegionHeartbeat(RegionChange change) {
         Peer leader = change.region().leader();
         if (leader != null) {
-            OfStore store = of(leader.storeId());
+            StoreCounters store = of(leader.storeId());
             (change.refused() ? store.refused : store.taken).increment();
         }
-        if (change.any()) {
+        if (change.changed()) {
             updates.increment();
-            if (change.ofMetadata()) {
+            if (change.metadataChanged()) {
                 writes.increment();
             }
         }
     }
 
     /** Records the processing time of a batch of region heartbeats. */
-    public void handled(List<Region> reported, long nanos) {
+    public void onRegionBatch(List<Region> reported, long nanos) {
         for (Region region : reported) {
             if (region.leader() != null) {
                 of(region.leader().storeId()).handling.record(nanos / reported.size());
@@ -141,7 +141,7 @@ public final class HeartbeatMetrics {
 
     /** Counts a message that was sent to a store or could not be delivered. */
     public void sent(long storeId, boolean taken) {
-        OfStore store = of(storeId);
+        StoreCounters store = of(storeId);
         (taken ? store.pushed : store.lost).increment();
     }
 
@@ -161,7 +161,7 @@ public final class HeartbeatMetrics {
     }
 
     /** Records the processing time of a store heartbeat. */
-    public void answered(long storeId, long nanos) {
+    public void onStoreHeartbeat(long storeId, long nanos) {
         of(storeId).heartbeats.record(nanos);
     }
 }

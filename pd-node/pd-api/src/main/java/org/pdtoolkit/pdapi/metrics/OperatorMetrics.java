@@ -10,7 +10,7 @@ import org.pdtoolkit.schedule.operator.EnterJoint;
 import org.pdtoolkit.schedule.operator.LeaveJoint;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.OperatorEvent;
-import org.pdtoolkit.schedule.operator.OperatorWatch;
+import org.pdtoolkit.schedule.operator.OperatorListener;
 import org.pdtoolkit.schedule.operator.Step;
 import org.pdtoolkit.schedule.operator.SwitchWitnesses;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
@@ -20,7 +20,7 @@ import org.pdtoolkit.schedule.scheduler.SchedulerType;
  *
  * <p>Source: {@code pkg/schedule/operator/metrics.go} in PD.
  */
-final class OperatorMetrics implements OperatorWatch {
+final class OperatorMetrics implements OperatorListener {
     /** PD's histogram buckets. */
     private static final long[] SECONDS = {
         1, 2, 4, 8, 16, 20, 40, 60, 90, 120, 180, 240, 300, 480, 600, 720, 900, 1200, 1800, 3600
@@ -82,7 +82,7 @@ final class OperatorMetrics implements OperatorWatch {
     }
 
     @Override
-    public void happened(Operator operator, OperatorEvent event) {
+    public void onEvent(Operator operator, OperatorEvent event) {
         String type = operator.description();
         events.of(type, event.text()).increment();
         if (event == OperatorEvent.START) {
@@ -121,7 +121,7 @@ final class OperatorMetrics implements OperatorWatch {
     }
 
     @Override
-    public void finished(Operator operator, Step step, long millis) {
+    public void onStepFinished(Operator operator, Step step, long millis) {
         steps.of(name(step)).record(millis);
     }
 

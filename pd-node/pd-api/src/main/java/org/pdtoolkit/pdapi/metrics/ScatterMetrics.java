@@ -2,7 +2,7 @@ package org.pdtoolkit.pdapi.metrics;
 
 import org.pdtoolkit.net.observe.Counters;
 import org.pdtoolkit.net.observe.MetricRegistry;
-import org.pdtoolkit.schedule.scheduler.ScatterWatch;
+import org.pdtoolkit.schedule.scheduler.ScatterListener;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
@@ -10,7 +10,7 @@ import org.pdtoolkit.schedule.store.Store;
  *
  * <p>Source: {@code pkg/schedule/scatter/metrics.go} in PD.
  */
-final class ScatterMetrics implements ScatterWatch {
+final class ScatterMetrics implements ScatterListener {
     private static final String SKIP = "skip";
     private static final String FAIL = "fail";
 
@@ -29,7 +29,7 @@ final class ScatterMetrics implements ScatterWatch {
     }
 
     @Override
-    public void ended(End end) {
+    public void ended(ScatterOutcome end) {
         switch (end) {
             case MOVES -> count("success", "");
             case STAYS -> count("unnecessary", "");

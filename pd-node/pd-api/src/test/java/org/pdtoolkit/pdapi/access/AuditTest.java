@@ -34,7 +34,7 @@ import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
-import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.net.work.AdapterTimer;
 import org.pdtoolkit.net.work.Retry;
@@ -78,8 +78,8 @@ class AuditTest {
         Router router = new Router();
         new AuditEndpoints(stored).addTo(router);
         String target = "/pd/api/v1/audit?limit=" + AuditStore.KEPT_MAX;
-        HttpReply reply = router.read(call("GET", ""), target).toCompletableFuture().join();
-        return ((List<?>) Differences.parsed(reply.body()))
+        HttpReply reply = router.internalGet(call("GET", ""), target).toCompletableFuture().join();
+        return ((List<?>) JsonDiff.parsed(reply.body()))
                 .stream().map(record -> ((Map<?, ?>) record).get(name)).toList();
     }
 
@@ -173,7 +173,7 @@ class AuditTest {
     }
 
     private static CompletionStage<HttpReply> response(Object tree) {
-        return CompletableFuture.completedFuture(Replies.tree(200, tree));
+        return CompletableFuture.completedFuture(HttpResponses.tree(200, tree));
     }
 
     private int post(String body, Supplier<CompletionStage<HttpReply>> change) {
@@ -194,7 +194,7 @@ class AuditTest {
     }
 
     @Test
-    void aSubjectThatHangsDoesNotStopTheChange() {
+    void aHangingSubjectReadDoesNotBlockTheRequest() {
         subject = new CompletableFuture<>();
         assertEquals(200, post("", () -> response("done")));
         assertEquals(List.of("could not be compared"), column("note"));
@@ -240,7 +240,7 @@ class AuditTest {
                             .getOrDefault("changes", CONFIG)
                             .split("[ ?]")[0]
                             .replace("balance-range-scheduler", "{}");
-            assertTrue(ApiRoute.of("GET", ApiRoute.filled(path, name -> "{}")).isPresent(), path);
+            assertTrue(ApiRoute.of("GET", ApiRoute.expand(path, name -> "{}")).isPresent(), path);
         }
     }
 }

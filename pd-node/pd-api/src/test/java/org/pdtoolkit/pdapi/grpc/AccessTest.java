@@ -137,8 +137,7 @@ class AccessTest {
             BOOTSTRAPPED_OR_FOLLOWER | true    | mismatch cluster id, need 7 but got 8
             BOOTSTRAPPED_OR_FOLLOWER | false   | mismatch cluster id, need 7 but got 8
             """)
-    void clientsOfAnotherClusterAreRefusedAfterWhoServes(
-            Access access, boolean serving, String answer) {
+    void theClusterIdIsCheckedAfterLeadership(Access access, boolean serving, String answer) {
         placement.serving = serving;
         open(access);
         Metadata followerAllowed = new Metadata();
@@ -159,7 +158,7 @@ class AccessTest {
             BOOTSTRAPPED_FIRST       | NOT_BOOTSTRAPPED
             BOOTSTRAPPED_OR_FOLLOWER | not leader
             """)
-    void whatIsNeverPassedOnIsAnsweredHereWithoutALeader(Access access, String answer) {
+    void callsThatAreNeverForwardedAreServedWithoutALeader(Access access, String answer) {
         placement.serving = false;
         placement.bootstrapped = false;
         placement.leader = Optional.empty();

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.pdtoolkit.cluster.operator.RegionSplits;
 import org.pdtoolkit.cluster.record.ConfigRecords;
 import org.pdtoolkit.cluster.region.BucketReports;
-import org.pdtoolkit.cluster.region.RegionReport;
+import org.pdtoolkit.cluster.region.RegionHeartbeatDecoder;
 import org.pdtoolkit.cluster.replication.ReplicationMode;
 import org.pdtoolkit.cluster.replication.ReplicationRecords;
 import org.pdtoolkit.cluster.store.StoreDirectory;
@@ -43,15 +43,15 @@ import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.net.observe.MetricRegistry;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpReply;
-import org.pdtoolkit.net.port.PlainBytes;
+import org.pdtoolkit.net.port.RawBytesMarshaller;
 import org.pdtoolkit.net.support.MetricText;
 import org.pdtoolkit.net.support.Ports;
 import org.pdtoolkit.net.work.AdapterTimer;
 import org.pdtoolkit.pdapi.grpc.operator.SplitCalls;
 import org.pdtoolkit.pdapi.grpc.region.HeartbeatCalls;
-import org.pdtoolkit.pdapi.grpc.region.QueryCounters;
+import org.pdtoolkit.pdapi.grpc.region.HeartbeatStreams;
 import org.pdtoolkit.pdapi.grpc.region.RegionCalls;
-import org.pdtoolkit.pdapi.grpc.region.StoreStreams;
+import org.pdtoolkit.pdapi.grpc.region.RegionQueryMetrics;
 import org.pdtoolkit.pdapi.grpc.store.StoreCalls;
 import org.pdtoolkit.pdapi.metrics.HeartbeatMetrics;
 import org.pdtoolkit.schedule.operator.Command;
@@ -91,10 +91,10 @@ class ClusterCallsTest {
     private final ScriptedScheduling cluster =
             new ScriptedScheduling(new ConfigRecords(), new StoreRecords());
     private final StoreDirectory stores = new StoreDirectory(cluster);
-    private final StoreStreams streams = new StoreStreams(placement, stores);
+    private final HeartbeatStreams streams = new HeartbeatStreams(placement, stores);
     private final MetricRegistry metrics = new MetricRegistry();
     private final HeartbeatMetrics heartbeats = new HeartbeatMetrics(metrics, id -> "host" + id);
-    private final QueryCounters queries = new QueryCounters();
+    private final RegionQueryMetrics queries = new RegionQueryMetrics();
     private final AdapterTimer timer = new AdapterTimer();
     private ClientPort port;
     private PdServices services;
@@ -109,7 +109,7 @@ class ClusterCallsTest {
         cluster.listener =
                 change -> {
                     if (change.refused()) {
-                        streams.refused(change.region(), change.newer());
+                        streams.sendError(change.region(), change.newer());
                     }
                 };
         PdChecks checks = new PdChecks(placement, placement);
@@ -165,7 +165,7 @@ class ClusterCallsTest {
     }
 
     /** Collects the messages of a stream. The final status is added as the last item. */
-    private static final class Answers<T> implements StreamObserver<T> {
+    private static final class Responses<T> implements StreamObserver<T> {
         private final BlockingQueue<Object> items = new LinkedBlockingQueue<>();
 
         @Override
@@ -216,9 +216,9 @@ class ClusterCallsTest {
 
     private void report(RegionHeartbeatRequest report) {
         try {
-            RegionReport reader = new RegionReport();
+            RegionHeartbeatDecoder reader = new RegionHeartbeatDecoder();
             reader.read(report.toByteArray());
-            cluster.report(reader.region(null));
+            cluster.submitHeartbeat(reader.region(null));
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalArgumentException(e);
         }
@@ -233,8 +233,8 @@ class ClusterCallsTest {
     }
 
     @Test
-    void aReportIsSeenByClientsAndAnOldOneIsRefusedOnTheStreamWhichGoesOn() throws Exception {
-        Answers<RegionHeartbeatResponse> answers = new Answers<>();
+    void aStaleHeartbeatIsRejectedWithoutClosingTheStream() throws Exception {
+        Responses<RegionHeartbeatResponse> answers = new Responses<>();
         var store = PDGrpc.newStub(channel).regionHeartbeat(answers);
         store.onNext(report(2, "", "m", 5, 1));
         store.onNext(report(2, "", "m", 4, 1));
@@ -271,7 +271,7 @@ class ClusterCallsTest {
     @MethodSource("malformedReports")
     void aMalformedRegionIsRefusedAndLeavesTheIndexAlone(RegionHeartbeatRequest malformed)
             throws Exception {
-        Answers<RegionHeartbeatResponse> answers = new Answers<>();
+        Responses<RegionHeartbeatResponse> answers = new Responses<>();
         StreamObserver<RegionHeartbeatRequest> store =
                 PDGrpc.newStub(channel).regionHeartbeat(answers);
         store.onNext(report(2, "", "m", 5, 1));
@@ -286,19 +286,22 @@ class ClusterCallsTest {
     void aRegionThatCouldNotBeSentToClientsIsNotParsed() {
         // Region 2 with field 6, encryption_meta, holding a truncated message.
         byte[] damaged = {0x12, 5, 0x08, 2, 0x32, 1, 0x0a};
-        assertThrows(InvalidProtocolBufferException.class, () -> new RegionReport().read(damaged));
+        assertThrows(
+                InvalidProtocolBufferException.class,
+                () -> new RegionHeartbeatDecoder().read(damaged));
         RegionHeartbeatRequest.Builder crowded = report(2, "", "", 5, 1).toBuilder();
         for (long store = 3; store <= 257; store++) {
             crowded.getRegionBuilder().addPeers(peer(100 + store, store));
         }
         byte[] tooManyPeers = crowded.build().toByteArray();
         assertThrows(
-                InvalidProtocolBufferException.class, () -> new RegionReport().read(tooManyPeers));
+                InvalidProtocolBufferException.class,
+                () -> new RegionHeartbeatDecoder().read(tooManyPeers));
     }
 
     @Test
     void idsOfRefusedRequestsAreObservedToo() throws Exception {
-        Answers<RegionHeartbeatResponse> answers = new Answers<>();
+        Responses<RegionHeartbeatResponse> answers = new Responses<>();
         PDGrpc.newStub(channel).regionHeartbeat(answers).onNext(report(700, "", "", 5, 9));
         assertEquals("invalid store ID 9, not found", answers.end().getDescription());
         assertEquals(7_002, placement.idPool().highest());
@@ -310,7 +313,7 @@ class ClusterCallsTest {
         PutStoreRequest.Builder lastId = PutStoreRequest.newBuilder().setHeader(HEADER);
         lastId.getStoreBuilder().setId(-1).setAddress("last").setVersion("8.5.0");
         assertTrue(pd.putStore(lastId.build()).getHeader().hasError());
-        assertFalse(stores.knows(-1));
+        assertFalse(stores.contains(-1));
     }
 
     /**
@@ -320,7 +323,7 @@ class ClusterCallsTest {
     void reportsAreTakenWhileTheLeadersFenceIsClosedForAMoment() throws Exception {
         placement.serving = false;
         placement.fenced = true;
-        Answers<RegionHeartbeatResponse> answers = new Answers<>();
+        Responses<RegionHeartbeatResponse> answers = new Responses<>();
         var store = PDGrpc.newStub(channel).regionHeartbeat(answers);
         store.onNext(report(2, "", "m", 5, 1));
         store.onNext(report(0, "", "", 1, 1));
@@ -332,7 +335,7 @@ class ClusterCallsTest {
 
     @Test
     void aStreamOutlivesTheTimeWithoutALeader() throws Exception {
-        Answers<RegionHeartbeatResponse> answers = new Answers<>();
+        Responses<RegionHeartbeatResponse> answers = new Responses<>();
         var store = PDGrpc.newStub(channel).regionHeartbeat(answers);
         store.onNext(report(0, "", "", 1, 1));
         assertTrue(answers.next().getHeader().hasError(), "region 0");
@@ -353,11 +356,11 @@ class ClusterCallsTest {
     }
 
     @Test
-    void aStreamEndsWithTheFirstMessageThatIsNoReport() throws Exception {
-        Answers<RegionHeartbeatResponse> answers = new Answers<>();
+    void anUnparsableHeartbeatClosesTheStream() throws Exception {
+        Responses<RegionHeartbeatResponse> answers = new Responses<>();
         var method =
                 PDGrpc.getRegionHeartbeatMethod().toBuilder(
-                                PlainBytes.INSTANCE,
+                                RawBytesMarshaller.INSTANCE,
                                 PDGrpc.getRegionHeartbeatMethod().getResponseMarshaller())
                         .build();
         ClientCalls.asyncBidiStreamingCall(channel.newCall(method, CallOptions.DEFAULT), answers)
@@ -367,15 +370,15 @@ class ClusterCallsTest {
 
     @Test
     void aCommandGoesToTheNewestStreamOfTheLeadersStore() throws Exception {
-        Answers<RegionHeartbeatResponse> old = new Answers<>();
+        Responses<RegionHeartbeatResponse> old = new Responses<>();
         PDGrpc.newStub(channel).regionHeartbeat(old).onNext(report(0, "", "", 1, 1));
         assertTrue(old.next().getHeader().hasError(), "region 0");
-        Answers<RegionHeartbeatResponse> answers = new Answers<>();
+        Responses<RegionHeartbeatResponse> answers = new Responses<>();
         PDGrpc.newStub(channel).regionHeartbeat(answers).onNext(report(0, "", "", 1, 1));
         answers.next();
         report(report(2, "", "", 5, 1));
         var region = cluster.regions().get(2);
-        streams.command(
+        streams.sendCommand(
                 new Command(region, new Command.TransferLeader(region.peers().get(1), List.of())));
         RegionHeartbeatResponse command = answers.next();
         assertEquals(2, command.getRegionId());
@@ -397,11 +400,11 @@ class ClusterCallsTest {
                     resigning   | 1     | not leader
                     follower    | 1     |
                     """)
-    void theStreamEndsWhereNoReportCanBeTaken(String node, long storeId, String end)
+    void theStreamClosesIfHeartbeatsCannotBeAccepted(String node, long storeId, String end)
             throws Exception {
         placement.serving = node.equals("leader");
         placement.bootstrapped = !node.equals("follower");
-        Answers<RegionHeartbeatResponse> answers = new Answers<>();
+        Responses<RegionHeartbeatResponse> answers = new Responses<>();
         PDGrpc.newStub(channel).regionHeartbeat(answers).onNext(report(2, "", "", 5, storeId));
         if (node.equals("follower")) {
             assertEquals(
@@ -426,10 +429,10 @@ class ClusterCallsTest {
     }
 
     @Test
-    void questionsOnAStreamAreAnsweredInTheirPlaces() throws Exception {
+    void queryRegionResultsKeepTheRequestOrder() throws Exception {
         report(report(2, "", "m", 5, 1));
         report(report(3, "m", "", 5, 2));
-        Answers<QueryRegionResponse> answers = new Answers<>();
+        Responses<QueryRegionResponse> answers = new Responses<>();
         var client = PDGrpc.newStub(channel).queryRegion(answers);
         client.onNext(
                 QueryRegionRequest.newBuilder()
@@ -457,9 +460,9 @@ class ClusterCallsTest {
     }
 
     @Test
-    void refusedQuestionsAreCountedByWhoAsked() throws Exception {
+    void failedLookupsAreCountedByCaller() throws Exception {
         placement.serving = false;
-        Answers<QueryRegionResponse> answers = new Answers<>();
+        Responses<QueryRegionResponse> answers = new Responses<>();
         var client = PDGrpc.newStub(channel).queryRegion(answers);
         for (int caller = 0; caller < 120; caller++) {
             RequestHeader header =
@@ -479,9 +482,9 @@ class ClusterCallsTest {
     }
 
     @Test
-    void reportsAboutThePartsOfARegionAreCounted() throws Exception {
+    void bucketReportsAreCounted() throws Exception {
         report(report(2, "", "m", 5, 1));
-        Answers<ReportBucketsResponse> answers = new Answers<>();
+        Responses<ReportBucketsResponse> answers = new Responses<>();
         var store = PDGrpc.newStub(channel).reportBuckets(answers);
         Buckets buckets =
                 Buckets.newBuilder()

@@ -25,10 +25,10 @@ import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.cluster.support.ScriptedScheduling;
 import org.pdtoolkit.net.work.AdapterTimer;
 import org.pdtoolkit.pdapi.grpc.gc.GcCalls;
-import org.pdtoolkit.pdapi.grpc.gc.OldGcCalls;
+import org.pdtoolkit.pdapi.grpc.gc.LegacyGcCalls;
 import org.pdtoolkit.pdapi.grpc.keyspace.KeyspaceCalls;
+import org.pdtoolkit.pdapi.grpc.metastorage.AuthenticatedKv;
 import org.pdtoolkit.pdapi.grpc.metastorage.GlobalConfigCalls;
-import org.pdtoolkit.pdapi.grpc.metastorage.GuardedKv;
 import org.pdtoolkit.pdapi.grpc.metastorage.MetaStorageService;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceGrpc;
@@ -52,9 +52,9 @@ class DataCallsTest {
                     placement,
                     List.of(
                             new GcCalls(safePoints),
-                            new OldGcCalls(safePoints, placement),
+                            new LegacyGcCalls(safePoints, placement),
                             new GlobalConfigCalls(
-                                    new GuardedKv(kv, new NoAuthentication()),
+                                    new AuthenticatedKv(kv, new NoAuthentication()),
                                     placement::clusterId),
                             new KeyspaceCalls(
                                     new PdChecks(placement, placement), keyspaces, kv, kv)),
@@ -76,7 +76,7 @@ class DataCallsTest {
     }
 
     @Test
-    void newCallsTellRefusalsInTheHeader() {
+    void gcErrorsAreInTheResponseHeader() {
         assertEquals(
                 "new_txn_safe_point: 100",
                 port.call(PDGrpc.getAdvanceTxnSafePointMethod(), "target: 100"));
@@ -92,7 +92,7 @@ class DataCallsTest {
     }
 
     @Test
-    void oldCallsFailAsAWhole() {
+    void legacyGcErrorsAreGrpcStatuses() {
         assertEquals(
                 "UNKNOWN [PD:gc:ErrGCSafePointExceedsTxnSafePoint]trying to update GC safe point to"
                         + " a too large value that exceeds the txn safe point, current value: 0,"
@@ -187,7 +187,7 @@ class DataCallsTest {
     }
 
     @Test
-    void changesOfGlobalSettingsAreTold() throws InterruptedException {
+    void globalConfigChangesAreWatched() throws InterruptedException {
         port.call(PDGrpc.getStoreGlobalConfigMethod(), "changes { name: 'a' payload: '1' }");
         BlockingQueue<String> changes =
                 port.stream(PDGrpc.getWatchGlobalConfigMethod(), "revision: 2");
@@ -200,7 +200,7 @@ class DataCallsTest {
     }
 
     @Test
-    void whoMissedSomethingIsTold() throws InterruptedException {
+    void aWatchFromACompactedRevisionFails() throws InterruptedException {
         kv.with("/global/config/a", "1").with("/global/config/a", "2").with("b", "").compact();
         BlockingQueue<String> changes =
                 port.stream(PDGrpc.getWatchGlobalConfigMethod(), "revision: 2");
@@ -213,7 +213,7 @@ class DataCallsTest {
     }
 
     @Test
-    void theStoreTellsWhatBecomesOfKeys() throws InterruptedException {
+    void metaStorageWatchReportsChanges() throws InterruptedException {
         BlockingQueue<String> changes =
                 port.stream(
                         MetaStorageGrpc.getWatchMethod(),
@@ -279,7 +279,7 @@ class DataCallsTest {
     }
 
     @Test
-    void whoFollowsKeyspacesSeesAllOfThemFirst() throws InterruptedException {
+    void aKeyspaceWatchStartsWithAllKeyspaces() throws InterruptedException {
         // Write the record directly, because the fake cluster does not write to this KV store.
         kv.with("/pd/7/keyspaces/meta/00000000", "\u0008\u0000\u0012\u0001a");
         BlockingQueue<String> seen = port.stream(KeyspaceGrpc.getWatchKeyspacesMethod(), "");

@@ -191,7 +191,7 @@ class ForwardingTest {
     }
 
     @Test
-    void withoutALeaderNobodyIsAsked() {
+    void withoutALeaderNothingIsForwarded() {
         followerPlacement.leader = Optional.empty();
         Status status = refused(naming(toFollower, "http://" + leaderHost));
         assertEquals(Status.Code.UNAVAILABLE, status.getCode());
@@ -199,7 +199,7 @@ class ForwardingTest {
     }
 
     @Test
-    void aLeaderThatHasLostItsOfficeAnswersInItsOwnWordsAndPassesNothingOn() {
+    void aFormerLeaderReturnsItsOwnErrorAndDoesNotForward() {
         leaderPlacement.serving = false;
         leaderPlacement.leader =
                 Optional.of(
@@ -210,7 +210,7 @@ class ForwardingTest {
     }
 
     @Test
-    void membersAreAnsweredByWhoeverIsAsked() {
+    void getMembersIsNeverForwarded() {
         followerPlacement.members = List.of(ScriptedPlacement.member(7));
         assertEquals(
                 "pd7",
@@ -221,7 +221,7 @@ class ForwardingTest {
     }
 
     @Test
-    void theDeadlineTravelsAlong() throws Exception {
+    void theDeadlineIsPropagated() throws Exception {
         CompletableFuture<Deadline> seen = new CompletableFuture<>();
         leaderPlacement.timestampSource =
                 count -> {

@@ -96,7 +96,7 @@ class LeaderChangeTest {
     }
 
     @Test
-    void theNextLeaderAnswersWhatCameBeforeItServed() throws Exception {
+    void theNewLeaderServesHeldRequests() throws Exception {
         Future<TsoResponse> answer = askWithoutLeader();
 
         elect(1);
@@ -105,7 +105,7 @@ class LeaderChangeTest {
     }
 
     @Test
-    void anyOtherMemberRefusesItThen() {
+    void aFollowerRejectsHeldRequestsOnceALeaderIsKnown() {
         Future<TsoResponse> answer = askWithoutLeader();
 
         elect(2);
@@ -136,15 +136,15 @@ class LeaderChangeTest {
         brief.poll();
         loseLeader();
 
-        brief.over().join();
+        brief.awaitLeader().join();
 
-        assertTrue(brief.over().isDone());
+        assertTrue(brief.awaitLeader().isDone());
     }
 
     @Test
     void aMemberThatNeverHadALeaderAnswersAtOnce() {
         placement.leader = Optional.empty();
 
-        assertTrue(change.over().isDone());
+        assertTrue(change.awaitLeader().isDone());
     }
 }

@@ -122,7 +122,7 @@ class PdServiceTest {
     }
 
     @Test
-    void aLeaderThatNobodyCanCallIsNotNamed() {
+    void aLeaderWithoutClientUrlsIsOmitted() {
         placement.leader = Optional.of(new Member(-1, "pd1", List.of(), List.of(), false));
         assertFalse(pd.getMembers(GetMembersRequest.getDefaultInstance()).hasLeader());
     }
@@ -200,7 +200,7 @@ class PdServiceTest {
             ID_EXHAUSTED | [PD:idalloc:ErrIDExhausted]id exhausted
             STORE        | etcdserver: request timed out
             """)
-    void failedIdsStandInTheHeaderAndTheIdStaysZero(PlacementError error, String text) {
+    void aFailedIdAllocationIsAHeaderErrorWithIdZero(PlacementError error, String text) {
         placement.failure =
                 Optional.of(
                         new PlacementException(error, "test", new KvException(KvError.TIMEOUT)));

@@ -38,7 +38,7 @@ import org.pdtoolkit.pdapi.http.operator.OperatorEndpoints;
 import org.pdtoolkit.pdapi.http.operator.SchedulerConfigEndpoints;
 import org.pdtoolkit.pdapi.http.operator.SchedulerEndpoints;
 import org.pdtoolkit.pdapi.http.region.HotEndpoints;
-import org.pdtoolkit.pdapi.http.region.RegionWorkEndpoints;
+import org.pdtoolkit.pdapi.http.region.RegionSchedulingEndpoints;
 import org.pdtoolkit.pdapi.http.rule.LabelEndpoints;
 import org.pdtoolkit.pdapi.http.rule.RuleEndpoints;
 import org.pdtoolkit.pdapi.http.store.StoreEndpoints;
@@ -84,7 +84,8 @@ class AdminEndpointsTest {
         }
         Peer leader = new Peer(11, 2, PeerRole.VOTER, false);
         List<Peer> peers = List.of(leader, new Peer(12, 3, PeerRole.VOTER, false));
-        cluster.report(Region.builder(117).peers(peers).leader(leader).reported(true).build());
+        cluster.submitHeartbeat(
+                Region.builder(117).peers(peers).leader(leader).reported(true).build());
         StoreDirectory stores = new StoreDirectory(cluster);
         StoreChanges changes = new StoreChanges(cluster, stores);
         new StoreEndpoints(
@@ -97,7 +98,7 @@ class AdminEndpointsTest {
         new LabelEndpoints(placement, cluster, new LabelRequests(cluster), () -> NOW, Runnable::run)
                 .addTo(router);
         RegionRequests requests = new RegionRequests(cluster, timer);
-        new RegionWorkEndpoints(placement, cluster, requests).addTo(router);
+        new RegionSchedulingEndpoints(placement, cluster, requests).addTo(router);
         GoTimes times = new GoTimes(() -> NOW, () -> 0);
         SchedulerRequests schedulers = new SchedulerRequests(cluster);
         new OperatorEndpoints(placement, new OperatorControl(cluster, times::text), times)
@@ -122,7 +123,7 @@ class AdminEndpointsTest {
                         body.getBytes(StandardCharsets.UTF_8),
                         new InetSocketAddress(0),
                         new CompletableFuture<>());
-        HttpReply reply = router.answer(call, call.rawPath()).toCompletableFuture().join();
+        HttpReply reply = router.route(call, call.rawPath()).toCompletableFuture().join();
         return reply.status() + " " + new String(reply.body(), StandardCharsets.UTF_8).strip();
     }
 
@@ -206,7 +207,7 @@ class AdminEndpointsTest {
     }
 
     @Test
-    void withoutPlacementRulesNoBodyIsLookedAt() {
+    void bodiesAreNotParsedWhilePlacementRulesAreDisabled() {
         String off =
                 "412 \"[PD:placement:ErrPlacementDisabled]placement rules feature is disabled\"";
         cluster.scheduling
@@ -229,7 +230,7 @@ class AdminEndpointsTest {
     }
 
     @Test
-    void whatIsNullCountsAsEmpty() {
+    void nullValuesAreTreatedAsEmpty() {
         answers(
                 "DELETE /store/1/label",
                 "null",

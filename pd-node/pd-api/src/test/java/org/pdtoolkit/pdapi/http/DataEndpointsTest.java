@@ -21,7 +21,7 @@ import org.pdtoolkit.cluster.gc.SafePoints;
 import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
 import org.pdtoolkit.cluster.keyspace.KeyspaceRecords;
 import org.pdtoolkit.cluster.keyspace.Keyspaces;
-import org.pdtoolkit.cluster.maintenance.Markers;
+import org.pdtoolkit.cluster.maintenance.RestoreMarkers;
 import org.pdtoolkit.cluster.replication.ReplicationMode;
 import org.pdtoolkit.cluster.replication.ReplicationRecords;
 import org.pdtoolkit.cluster.support.MemoryKv;
@@ -64,7 +64,7 @@ class DataEndpointsTest {
         ReplicationMode mode = new ReplicationMode(cluster, placement, replication, () -> NOW);
         new KeyspaceEndpoints(placement, keyspaces).addTo(router);
         new MetaGroupEndpoints(placement, keyspaces).addTo(router);
-        new MarkerEndpoints(new Markers(kv)).addTo(router);
+        new MarkerEndpoints(new RestoreMarkers(kv)).addTo(router);
         new GcEndpoints(placement, safePoints).addTo(router);
         new ReplicationEndpoints(placement, mode).addTo(router);
     }
@@ -83,7 +83,7 @@ class DataEndpointsTest {
                         body.getBytes(StandardCharsets.UTF_8),
                         new InetSocketAddress(0),
                         new CompletableFuture<>());
-        return router.answer(call, call.rawPath()).toCompletableFuture().join();
+        return router.route(call, call.rawPath()).toCompletableFuture().join();
     }
 
     @Test
@@ -178,7 +178,7 @@ class DataEndpointsTest {
     }
 
     @Test
-    void whatCannotBeDoneIsToldInPdsWords() {
+    void errorsMatchPds() {
         reply("POST", KEYSPACES, "{\"name\":\"ks1\"}");
         String unknown = "500 \"[PD:keyspace:ErrKeyspaceNotFound]keyspace does not exist\"";
         answers("GET /nosuch", "", unknown);
@@ -234,7 +234,7 @@ class DataEndpointsTest {
     }
 
     @Test
-    void aBodyOfNullIsAnEmptyOneAndOtherMethodsHaveNoPage() {
+    void aNullBodyIsEmptyAndOtherMethodsAreNotRouted() {
         answers("POST /id", "null", "500 \"keyspace id is empty\"");
         answers("PUT /id", "", "404 404 page not found");
     }
@@ -280,7 +280,7 @@ class DataEndpointsTest {
     }
 
     @Test
-    void marksComeAndGo() {
+    void markersCanBeSetAndCleared() {
         String path = "/pd/api/v1/admin/cluster/markers/snapshot-recovering";
         assertEquals("200 {\n  \"marked\": false\n}\n", answer("GET", path, ""));
         assertEquals("200 ", answer("POST", path, ""));

@@ -17,13 +17,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.cluster.record.LabelFormat;
 import org.pdtoolkit.units.GoDuration;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 
 /** The timeout only ends a test that would otherwise run for years. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class RequestPatternTest {
     private static String refusal(String regex) {
-        return assertThrows(Refusal.class, () -> RequestPattern.compile(regex)).getMessage();
+        return assertThrows(ApiException.class, () -> RequestPattern.compile(regex)).getMessage();
     }
 
     @ParameterizedTest
@@ -90,9 +90,9 @@ class RequestPatternTest {
     void boundsTheWorkOverAllNamesOfARequest() {
         RequestPattern pattern = RequestPattern.compile("x{1000}");
         String name = "a".repeat(1_000);
-        Refusal refusal =
+        ApiException refusal =
                 assertThrows(
-                        Refusal.class,
+                        ApiException.class,
                         () -> IntStream.range(0, 1_000).forEach(i -> pattern.test(name)));
         assertTrue(refusal.getMessage().contains("expression too expensive"));
     }
@@ -125,8 +125,8 @@ class RequestPatternTest {
     @Test
     void fixedFormatsSurviveLongValues() {
         String letters = "a".repeat(1_000_000);
-        assertThrows(Refusal.class, () -> LabelFormat.checkKey(letters + "-"));
-        assertThrows(Refusal.class, () -> LabelFormat.checkValue(letters + "!"));
+        assertThrows(ApiException.class, () -> LabelFormat.checkKey(letters + "-"));
+        assertThrows(ApiException.class, () -> LabelFormat.checkValue(letters + "!"));
         assertThrows(
                 IllegalArgumentException.class,
                 () -> GoDuration.parseNanos("0." + "1".repeat(1_000_000) + "s"));

@@ -16,7 +16,7 @@ import org.pdtoolkit.cluster.access.AuditStore;
 import org.pdtoolkit.cluster.access.ServiceMiddlewareStore;
 import org.pdtoolkit.cluster.maintenance.AllocatorReset;
 import org.pdtoolkit.cluster.maintenance.MaintenanceTasks;
-import org.pdtoolkit.cluster.maintenance.Markers;
+import org.pdtoolkit.cluster.maintenance.RestoreMarkers;
 import org.pdtoolkit.cluster.support.MemoryKv;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.net.observe.MetricRegistry;
@@ -27,15 +27,15 @@ import org.pdtoolkit.net.work.AdapterTimer;
 import org.pdtoolkit.net.work.Retry;
 import org.pdtoolkit.pdapi.access.Audit;
 import org.pdtoolkit.pdapi.access.AuditLog;
-import org.pdtoolkit.pdapi.access.RequestGuard;
-import org.pdtoolkit.pdapi.http.access.GuardEndpoints;
+import org.pdtoolkit.pdapi.access.RateLimiter;
+import org.pdtoolkit.pdapi.http.access.ServiceMiddlewareEndpoints;
 import org.pdtoolkit.pdapi.http.maintenance.MaintenanceEndpoints;
 import org.pdtoolkit.pdapi.http.maintenance.MarkerEndpoints;
 import org.pdtoolkit.pdapi.http.maintenance.RestoreEndpoints;
 import org.pdtoolkit.pdapi.http.region.CacheEndpoints;
 import org.pdtoolkit.placement.PdRegionCache;
 import org.pdtoolkit.placement.PdRestore;
-import org.pdtoolkit.placement.PdRestore.Lift;
+import org.pdtoolkit.placement.PdRestore.ResetResult;
 
 /**
  * Tests the endpoints that deployment and restore tools use. Most expected responses were recorded
@@ -55,16 +55,19 @@ class ToolsEndpointsTest {
     private final PdRestore restore =
             new PdRestore() {
                 @Override
-                public CompletableFuture<Lift> liftTimestamps(long timestamp, long aheadMillis) {
+                public CompletableFuture<ResetResult> resetTimestamp(
+                        long timestamp, long aheadMillis) {
                     done.add("tso " + timestamp);
                     return CompletableFuture.completedFuture(
                             timestamp < 100
-                                    ? Lift.BEHIND
-                                    : timestamp > aheadMillis ? Lift.TOO_FAR : Lift.DONE);
+                                    ? ResetResult.BEHIND
+                                    : timestamp > aheadMillis
+                                            ? ResetResult.TOO_FAR
+                                            : ResetResult.DONE);
                 }
 
                 @Override
-                public CompletableFuture<Void> liftIds(long id) {
+                public CompletableFuture<Void> advanceIdsPast(long id) {
                     done.add("id " + id);
                     return CompletableFuture.completedFuture(null);
                 }
@@ -73,13 +76,13 @@ class ToolsEndpointsTest {
     private final PdRegionCache cache =
             new PdRegionCache() {
                 @Override
-                public CompletableFuture<Boolean> forgetRegion(long id, boolean onDisk) {
+                public CompletableFuture<Boolean> removeRegion(long id, boolean onDisk) {
                     done.add("region " + id + " " + onDisk);
                     return CompletableFuture.completedFuture(id == 5);
                 }
 
                 @Override
-                public CompletableFuture<Void> forgetRegions() {
+                public CompletableFuture<Void> removeAllRegions() {
                     done.add("all regions");
                     return CompletableFuture.completedFuture(null);
                 }
@@ -88,11 +91,11 @@ class ToolsEndpointsTest {
     @BeforeEach
     void open() {
         placement.bootstrapped = true;
-        RequestGuard guard = new RequestGuard(new ServiceMiddlewareStore(kv), nanos::get);
+        RateLimiter guard = new RateLimiter(new ServiceMiddlewareStore(kv), nanos::get);
         AuditLog log =
                 new AuditLog(
                         new AuditStore(kv, kv::key, timer), new Retry(timer, 1, 1_000), nanos::get);
-        new GuardEndpoints(
+        new ServiceMiddlewareEndpoints(
                         placement,
                         guard,
                         new Audit(log, "pd1", () -> NOW, timer),
@@ -100,11 +103,12 @@ class ToolsEndpointsTest {
                         metrics)
                 .addTo(router);
         new MaintenanceEndpoints(new MaintenanceTasks(kv, () -> NOW)).addTo(router);
-        new RestoreEndpoints(placement, new AllocatorReset(restore, new Markers(kv), () -> 1_000))
+        new RestoreEndpoints(
+                        placement, new AllocatorReset(restore, new RestoreMarkers(kv), () -> 1_000))
                 .addTo(router);
-        new MarkerEndpoints(new Markers(kv)).addTo(router);
-        new CacheEndpoints(placement, cache, cache::forgetRegions).addTo(router);
-        new ServiceEndpoints(placement).addTo(router);
+        new MarkerEndpoints(new RestoreMarkers(kv)).addTo(router);
+        new CacheEndpoints(placement, cache, cache::removeAllRegions).addTo(router);
+        new MicroserviceEndpoints(placement).addTo(router);
     }
 
     private String answer(String request, String body) {
@@ -117,7 +121,7 @@ class ToolsEndpointsTest {
                         body.getBytes(StandardCharsets.UTF_8),
                         new InetSocketAddress(0),
                         new CompletableFuture<>());
-        HttpReply reply = router.answer(call, call.rawPath()).toCompletableFuture().join();
+        HttpReply reply = router.route(call, call.rawPath()).toCompletableFuture().join();
         return reply.status() + " " + new String(reply.body(), StandardCharsets.UTF_8).strip();
     }
 
@@ -172,7 +176,7 @@ class ToolsEndpointsTest {
     }
 
     @Test
-    void timestampsAreLiftedWithinBoundsOrByForce() {
+    void resetTsAdvancesWithinBoundsOrByForce() {
         String refusal = "403 \"[PD:tso:ErrResetUserTimestamp]reset user timestamp failed, ";
         String route = "POST v1/admin/reset-ts";
         String lifted = "200 \"Reset ts successfully.\"";
@@ -190,7 +194,7 @@ class ToolsEndpointsTest {
     }
 
     @Test
-    void idsAreLiftedOnlyWhileAClusterIsRestored() {
+    void theBaseIdIsSetOnlyDuringARestore() {
         String route = "POST v1/admin/base-alloc-id";
         answers(
                 route,
@@ -204,7 +208,7 @@ class ToolsEndpointsTest {
     }
 
     @Test
-    void regionsAreForgotten() {
+    void regionsAreRemovedFromTheCache() {
         answers(
                 "DELETE v1/admin/cache/region/7",
                 "",
@@ -226,7 +230,7 @@ class ToolsEndpointsTest {
     }
 
     @Test
-    void requestsAreLimitedAsOperatorsSay() {
+    void configuredRateLimitsAreEnforced() {
         String route = "POST v1/service-middleware/config/rate-limit";
         String version = "GET v2/ms/members/tso";
         answers(route, "{\"type\":\"path\"}", "400 The path is empty.");
@@ -268,7 +272,7 @@ class ToolsEndpointsTest {
     }
 
     @Test
-    void limitsThatAreNotThereAreRefused() {
+    void invalidRateLimitRequestsAreRejected() {
         String config = "POST v1/service-middleware/config";
         answers(config, "{\"nosuch.a\":\"1\"}", "400 config prefix nosuch not found");
         answers(config, "{\"audit.nosuch\":\"1\"}", "400 config item nosuch not found");

@@ -16,13 +16,13 @@ import org.pdtoolkit.net.observe.MetricRegistry;
 import org.pdtoolkit.net.support.MetricText;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorFactory;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
-import org.pdtoolkit.schedule.operator.Orders;
 import org.pdtoolkit.schedule.region.Epoch;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionFlow;
-import org.pdtoolkit.schedule.scheduler.Scatter;
+import org.pdtoolkit.schedule.scheduler.RegionScatterer;
 import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreInfo;
 import org.pdtoolkit.schedule.store.StoreStats;
@@ -39,7 +39,7 @@ class ClusterMetricsTest {
 
     @BeforeEach
     void begin() {
-        metrics.begun(scheduling.scheduling);
+        metrics.onSchedulingStarted(scheduling.scheduling);
         cluster.now(1_000);
         for (long id = 1; id <= 3; id++) {
             Map<String, String> labels = id == 3 ? Map.of("engine", "tiflash") : Map.of();
@@ -51,7 +51,7 @@ class ClusterMetricsTest {
     }
 
     private void report(Epoch epoch, Peer leader) {
-        scheduling.report(
+        scheduling.submitHeartbeat(
                 Region.builder(7)
                         .epoch(epoch)
                         .peers(List.of(Peer.voter(11, 1), Peer.voter(12, 2)))
@@ -101,9 +101,10 @@ class ClusterMetricsTest {
     }
 
     @Test
-    void operatorsAreCountedByWhatBecomesOfThem() {
+    void operatorsAreCountedByEvent() {
         Region region = cluster.regions().get(7);
-        Operator operator = Orders.transferLeader(cluster, region, "balance-leader-scheduler", 2);
+        Operator operator =
+                OperatorFactory.transferLeader(cluster, region, "balance-leader-scheduler", 2);
         assertTrue(scheduling.scheduling.operators().add(operator));
         cluster.now(4_000);
         report(new Epoch(1, 1), Peer.voter(12, 2));
@@ -125,8 +126,8 @@ class ClusterMetricsTest {
     }
 
     @Test
-    void scatteredRegionsAreCountedByTheirEnd() {
-        Scatter scatter = scheduling.scheduling.scatter();
+    void scatteredRegionsAreCountedByOutcome() {
+        RegionScatterer scatter = scheduling.scheduling.scatter();
         Region region = cluster.regions().get(7);
         assertThrows(OperatorRefused.class, () -> scatter.scatter(region, "", false));
         Map<String, Double> metrics = scrape();
@@ -135,7 +136,7 @@ class ClusterMetricsTest {
     }
 
     @Test
-    void checkersAndSchedulersTellWhatTheyLeft() {
+    void skipReasonsOfCheckersAndSchedulersAreCounted() {
         for (int second = 1; second < 400; second++) {
             cluster.now(1_000 + second * 1_000);
             cluster.stores().all().forEach(store -> store.heartbeat(store.stats(), cluster.now()));
@@ -153,7 +154,7 @@ class ClusterMetricsTest {
     @Test
     void aMemberThatDoesNotLeadShowsNoState() {
         scrape();
-        metrics.ended();
+        metrics.onSchedulingStopped();
         assertFalse(registry.scrape().contains("pd_cluster_status"));
         assertFalse(registry.scrape().contains("pd_regions_status"));
     }

@@ -31,14 +31,14 @@ class HeartbeatMetricsTest {
     @Test
     void reportsAndMessagesAreCountedByStore() {
         ScriptedScheduling cluster = new ScriptedScheduling();
-        cluster.listener = metrics::reported;
-        cluster.report(region(5));
-        cluster.report(region(5));
-        cluster.report(region(4));
-        metrics.handled(List.of(region(5), region(5)), 2_000_000);
+        cluster.listener = metrics::onRegionHeartbeat;
+        cluster.submitHeartbeat(region(5));
+        cluster.submitHeartbeat(region(5));
+        cluster.submitHeartbeat(region(4));
+        metrics.onRegionBatch(List.of(region(5), region(5)), 2_000_000);
         metrics.sent(1, true);
         metrics.sent(1, false);
-        metrics.answered(1, 3_000_000);
+        metrics.onStoreHeartbeat(1, 3_000_000);
         metrics.bucketsReported(1, true, 60_000);
         metrics.bucketsReported(0, false, 60_000);
         Map<String, Double> metrics = MetricText.read(registry.scrape());

@@ -199,7 +199,7 @@ class StoreConfigSyncTest {
                 });
 
         assertNotNull(tickAfter(0));
-        assertEquals(RegionSizes.STANDARD, cluster.regionSizes());
+        assertEquals(RegionSizes.DEFAULT, cluster.regionSizes());
         assertNull(tickAfter(StoreConfigSync.RETRY_MILLIS));
         assertNull(tickAfter(StoreConfigSync.INTERVAL_MILLIS));
 
@@ -213,9 +213,9 @@ class StoreConfigSyncTest {
         cluster.now(Store.DISCONNECTED_MILLIS + 1);
         store(2, HttpServer.create(), tikv, Map.of("engine", "tiflash"));
         Store leaving = store(3, tikv);
-        leaving.info(leaving.info().in(NodeState.REMOVING));
+        leaving.info(leaving.info().withState(NodeState.REMOVING));
         Store restored = new Store(store(4, tikv).info());
-        restored.heardBefore(cluster.now());
+        restored.restoreLastHeartbeat(cluster.now());
         cluster.stores().put(restored);
 
         sync.tick().join();
@@ -305,7 +305,7 @@ class StoreConfigSyncTest {
         if (config.startsWith("{")) {
             leader.with(KeyPath.CONFIG, Bytes.utf8("{\"store\":" + config + "}"));
         }
-        assertEquals(RegionSizes.STANDARD, cluster.regionSizes());
+        assertEquals(RegionSizes.DEFAULT, cluster.regionSizes());
     }
 
     @Test

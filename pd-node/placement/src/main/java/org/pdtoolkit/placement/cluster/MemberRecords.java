@@ -14,7 +14,7 @@ import org.pdtoolkit.placement.PlacementEvent;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.TimeSource;
 import org.pdtoolkit.placement.election.LeaderPriorities;
-import org.pdtoolkit.placement.election.OwnedKv;
+import org.pdtoolkit.placement.election.OwnerThreadKv;
 import org.pdtoolkit.placement.keys.KeyPath;
 
 /**
@@ -25,7 +25,7 @@ import org.pdtoolkit.placement.keys.KeyPath;
 public final class MemberRecords {
     private static final long RETRY_NANOS = 200_000_000L;
 
-    private final OwnedKv kv;
+    private final OwnerThreadKv kv;
     private final TimeSource time;
     private final KeyPath keys;
     private final long memberId;
@@ -37,7 +37,7 @@ public final class MemberRecords {
     private long nextTryNanos = Long.MIN_VALUE;
 
     public MemberRecords(
-            OwnedKv kv,
+            OwnerThreadKv kv,
             TimeSource time,
             KeyPath keys,
             long memberId,

@@ -13,8 +13,8 @@ import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
-import org.pdtoolkit.placement.election.OwnedKv;
-import org.pdtoolkit.placement.election.Term;
+import org.pdtoolkit.placement.election.LeaderTerm;
+import org.pdtoolkit.placement.election.OwnerThreadKv;
 import org.pdtoolkit.placement.keys.KeyPath;
 
 /**
@@ -37,9 +37,9 @@ final class RecordWriter {
      */
     private static final int GROUP_SIZE = 64;
 
-    private final OwnedKv kv;
+    private final OwnerThreadKv kv;
     private final KeyPath keys;
-    private final Term term;
+    private final LeaderTerm term;
 
     private long fenceRevision;
 
@@ -53,7 +53,7 @@ final class RecordWriter {
     /** A batch and the key at which it is staged. */
     record Staged(Bytes key, RecordBatch batch) {}
 
-    RecordWriter(OwnedKv kv, KeyPath keys, Term term) {
+    RecordWriter(OwnerThreadKv kv, KeyPath keys, LeaderTerm term) {
         this.kv = kv;
         this.keys = keys;
         this.term = term;

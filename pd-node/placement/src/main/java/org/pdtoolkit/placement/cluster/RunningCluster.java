@@ -8,7 +8,7 @@ import java.util.random.RandomGenerator;
 import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.ClusterListener;
-import org.pdtoolkit.placement.Owner;
+import org.pdtoolkit.placement.OwnerExecutor;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdLeadership;
 import org.pdtoolkit.placement.PdRegionCache;
@@ -18,9 +18,9 @@ import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.RecordReader;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.placement.TimeSource;
-import org.pdtoolkit.placement.election.Duty;
-import org.pdtoolkit.placement.election.OwnedKv;
-import org.pdtoolkit.placement.election.Term;
+import org.pdtoolkit.placement.election.LeaderService;
+import org.pdtoolkit.placement.election.LeaderTerm;
+import org.pdtoolkit.placement.election.OwnerThreadKv;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.RegionChange;
 import org.pdtoolkit.schedule.Scheduling;
@@ -30,7 +30,7 @@ import org.pdtoolkit.schedule.operator.Command;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionIndex;
-import org.pdtoolkit.schedule.region.RegionReads;
+import org.pdtoolkit.schedule.region.RegionReader;
 
 /**
  * Runs scheduling on the PD leader of a bootstrapped cluster, like PD's RaftCluster. Loads the
@@ -40,7 +40,7 @@ import org.pdtoolkit.schedule.region.RegionReads;
  * <p>Thread: "regions", which is separate from the placement owner thread so that a burst of
  * heartbeats cannot delay lease renewal. {@link PdScheduling} lists what other threads may call.
  */
-public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
+public final class RunningCluster implements LeaderService, PdScheduling, PdRegionCache {
     private static final String HEARTBEAT = "region-heartbeat";
     private static final long NANOS_PER_MILLI = 1_000_000L;
 
@@ -53,32 +53,32 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
     /** Time budget per tick for checking regions, during which heartbeats wait. */
     private static final long CHECKING_NANOS = 2 * NANOS_PER_MILLI;
 
-    private final Owner owner;
-    private final OwnedKv kv;
+    private final OwnerExecutor owner;
+    private final OwnerThreadKv kv;
     private final TimeSource time;
     private final PdCluster cluster;
     private final PdLeadership leadership;
     private final PeerIds ids;
     private final CompletableFuture<Void> restored;
-    private final RandomGenerator chance;
+    private final RandomGenerator random;
     private final List<RecordReader> readers;
     private final ClusterListener listener;
     private final RegionIndex regions = new RegionIndex();
-    private final ReportQueue reports;
+    private final HeartbeatQueue reports;
 
     /** The term in which the cluster should run on this member, or null. */
-    private Term wanted;
+    private LeaderTerm activeTerm;
 
     /** Null while the cluster is not running on this member, like {@link #ledger}. */
     private Scheduling scheduling;
 
-    private RecordLedger ledger;
+    private RecordStore ledger;
 
     /** Single writer: the owner. */
     private volatile Records records = Records.NONE;
 
     /** Single writer: the owner. */
-    private volatile RegionReads published = regions.snapshot();
+    private volatile RegionReader published = regions.snapshot();
 
     private long publishedNanos;
 
@@ -90,7 +90,7 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
      * @param readers the readers in load order; a reader may depend on earlier ones
      */
     public RunningCluster(
-            Owner owner,
+            OwnerExecutor owner,
             ReplicatedKv kv,
             TimeSource time,
             PdCluster cluster,
@@ -100,16 +100,19 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
             List<RecordReader> readers,
             ClusterListener listener) {
         this.owner = owner;
-        this.kv = new OwnedKv(kv.allowingRequestBytes(RecordLedger.TRANSACTION_BYTES_MAX), owner);
+        this.kv =
+                new OwnerThreadKv(
+                        kv.allowingRequestBytes(RecordStore.TRANSACTION_BYTES_MAX), owner);
         this.time = time;
         this.cluster = cluster;
         this.leadership = leadership;
         this.ids = cluster.idPool();
         this.restored = restored;
-        this.chance = chance;
+        this.random = chance;
         this.readers = List.copyOf(readers);
         this.listener = listener;
-        this.reports = new ReportQueue(time::monotonicNanos, report -> published.isRoutine(report));
+        this.reports =
+                new HeartbeatQueue(time::monotonicNanos, report -> published.isRoutine(report));
     }
 
     @Override
@@ -119,20 +122,20 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
 
     /** Thread: any; {@code done} is called on "regions". */
     @Override
-    public void enter(Term term, Consumer<String> done) {
+    public void startTerm(LeaderTerm term, Consumer<String> done) {
         owner.execute(
                 () -> {
-                    wanted = term;
+                    activeTerm = term;
                     var unused = restored.thenRun(() -> owner.execute(() -> begin(term, done)));
                 });
     }
 
     /** Thread: any. */
     @Override
-    public void leave() {
+    public void endTerm() {
         owner.execute(
                 () -> {
-                    wanted = null;
+                    activeTerm = null;
                     end();
                 });
     }
@@ -148,9 +151,9 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
                 () -> {
                     for (Region region : known) {
                         if (regions.newerThan(region) == null) {
-                            regions.put(region).forEach(listener::outdated);
+                            regions.put(region).forEach(listener::onRegionRemoved);
                         } else if (regions.get(region.id()) == null) {
-                            listener.outdated(region);
+                            listener.onRegionRemoved(region);
                         }
                     }
                     published = regions.snapshot();
@@ -164,17 +167,17 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
      *
      * @param then runs on "regions" if the regions were applied
      */
-    public void follow(List<Region> leaders, Runnable then) {
+    public void applySyncedRegions(List<Region> leaders, Runnable then) {
         owner.execute(
                 () -> {
-                    if (wanted != null) {
+                    if (activeTerm != null) {
                         return;
                     }
                     for (Region region : leaders) {
                         if (regions.newerThan(region) == null) {
                             Region before = regions.get(region.id());
                             Region known = regions.complete(region);
-                            listener.followed(
+                            listener.onRegionSynced(
                                     new RegionChange(known, before, regions.put(known), null));
                         }
                     }
@@ -183,19 +186,19 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
                 });
     }
 
-    private void begin(Term term, Consumer<String> done) {
-        if (wanted != term) {
+    private void begin(LeaderTerm term, Consumer<String> done) {
+        if (activeTerm != term) {
             return;
         }
         end();
-        regions.forgetReports();
-        Cluster state = new Cluster(regions, ids, chance);
+        regions.startLeadership();
+        Cluster state = new Cluster(regions, ids, random);
         state.now(nowMillis());
-        state.unix(time.wallMillis());
+        state.unixMillis(time.wallMillis());
         Scheduling begun = new Scheduling(state);
-        listener.begun(begun);
-        RecordLedger opened =
-                new RecordLedger(
+        listener.onStart(begun);
+        RecordStore opened =
+                new RecordStore(
                         kv,
                         new KeyPath(cluster.clusterId()),
                         term,
@@ -223,7 +226,7 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
         ledger = null;
         scheduling = null;
         records = Records.NONE;
-        listener.ended();
+        listener.onStop();
     }
 
     /** Runs periodic work. Called on "regions" about every 10 ms. */
@@ -237,16 +240,16 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
         long begin = time.monotonicNanos();
         scheduling.tick(nowMillis(), () -> time.monotonicNanos() - begin > CHECKING_NANOS);
         sendCommands();
-        List<Region> forgotten = scheduling.recovery().takeForgotten();
+        List<Region> forgotten = scheduling.recovery().takeEvicted();
         if (regions.takeBucketChanges() || !forgotten.isEmpty()) {
             published = regions.snapshot();
-            forgotten.forEach(listener::outdated);
+            forgotten.forEach(listener::onRegionRemoved);
         }
     }
 
     private void sendCommands() {
         for (Command command : scheduling.takeCommands()) {
-            scheduling.cluster().failures().contain("commands", () -> listener.command(command));
+            scheduling.cluster().failures().contain("commands", () -> listener.onCommand(command));
         }
     }
 
@@ -255,7 +258,7 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
     }
 
     @Override
-    public <T> CompletableFuture<T> ask(Function<Scheduling, T> question) {
+    public <T> CompletableFuture<T> query(Function<Scheduling, T> question) {
         return whileRunning(
                 answer -> {
                     try {
@@ -297,19 +300,19 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
     }
 
     @Override
-    public RegionReads regions() {
+    public RegionReader regions() {
         return published;
     }
 
     @Override
-    public CompletableFuture<Boolean> forgetRegion(long id, boolean onDisk) {
+    public CompletableFuture<Boolean> removeRegion(long id, boolean onDisk) {
         CompletableFuture<Boolean> answer = new CompletableFuture<>();
         owner.execute(
                 () -> {
                     Region known = regions.remove(id);
                     published = regions.snapshot();
                     if (known != null && onDisk) {
-                        listener.outdated(known);
+                        listener.onRegionRemoved(known);
                     }
                     answer.complete(known != null);
                 });
@@ -317,7 +320,7 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
     }
 
     @Override
-    public CompletableFuture<Void> forgetRegions() {
+    public CompletableFuture<Void> removeAllRegions() {
         CompletableFuture<Void> answer = new CompletableFuture<>();
         owner.execute(
                 () -> {
@@ -329,42 +332,42 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
     }
 
     @Override
-    public void report(Region region) {
+    public void submitHeartbeat(Region region) {
         if (reports.add(region)) {
-            owner.execute(this::takeReports);
+            owner.execute(this::drainHeartbeats);
         }
     }
 
     @Override
-    public void whenRoom(Runnable next) {
-        reports.whenRoom(next);
+    public void whenQueueHasCapacity(Runnable next) {
+        reports.whenHasCapacity(next);
     }
 
     /** Returns the number of queued region heartbeats. Thread: any. */
-    public int reportsWaiting() {
+    public int queuedHeartbeats() {
         return reports.waiting();
     }
 
     /** Returns the number of routine heartbeats dropped under overload. Thread: any. */
-    public long reportsShed() {
+    public long droppedHeartbeats() {
         return reports.shed();
     }
 
     /** Processes one batch of heartbeats, so that queries can run between batches. */
-    private void takeReports() {
+    private void drainHeartbeats() {
         List<Region> some = reports.take();
         if (scheduling != null) {
             scheduling.cluster().failures().contain(HEARTBEAT, () -> handle(some));
         }
-        reports.release();
-        boolean more = reports.taken();
+        reports.resumeProducers();
+        boolean more = reports.finishBatch();
         long now = time.monotonicNanos();
         if (!more || now - publishedNanos >= PUBLISH_NANOS) {
             published = regions.snapshot();
             publishedNanos = now;
         }
         if (more) {
-            owner.execute(this::takeReports);
+            owner.execute(this::drainHeartbeats);
         }
     }
 
@@ -372,14 +375,14 @@ public final class RunningCluster implements Duty, PdScheduling, PdRegionCache {
         long begin = time.monotonicNanos();
         for (Region region : heartbeats) {
             try {
-                listener.reported(scheduling.regionHeartbeat(region));
+                listener.onHeartbeat(scheduling.regionHeartbeat(region));
             } catch (RuntimeException | StackOverflowError e) {
                 scheduling.cluster().failures().report(HEARTBEAT, e);
             }
         }
-        listener.handled(heartbeats, time.monotonicNanos() - begin);
+        listener.onHeartbeatBatch(heartbeats, time.monotonicNanos() - begin);
         // Do not wait for the next tick: advance operators now and refill freed operator slots.
-        scheduling.goOn(nowMillis());
+        scheduling.resumeSchedulers(nowMillis());
         sendCommands();
     }
 }

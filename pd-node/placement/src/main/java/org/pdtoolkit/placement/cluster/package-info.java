@@ -3,6 +3,6 @@
  *
  * <p>May import the root packages of placement and kv, {@code placement.election}, {@code
  * placement.keys} and {@code org.pdtoolkit.bytes}. Start with {@link
- * org.pdtoolkit.placement.cluster.ClusterIdentity}.
+ * org.pdtoolkit.placement.cluster.ClusterIdLoader}.
  */
 package org.pdtoolkit.placement.cluster;

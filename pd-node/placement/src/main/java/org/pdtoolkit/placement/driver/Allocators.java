@@ -8,17 +8,17 @@ import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.placement.AllocatorPeers;
 import org.pdtoolkit.placement.EventSink;
-import org.pdtoolkit.placement.Owner;
-import org.pdtoolkit.placement.PdDatacentres.Introduction;
-import org.pdtoolkit.placement.PdDatacentres.Passed;
+import org.pdtoolkit.placement.OwnerExecutor;
+import org.pdtoolkit.placement.PdDatacentres.Registration;
+import org.pdtoolkit.placement.PdDatacentres.SyncResult;
 import org.pdtoolkit.placement.PlacementConfig;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.TimeSource;
-import org.pdtoolkit.placement.election.OwnedKv;
+import org.pdtoolkit.placement.election.OwnerThreadKv;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.placement.tso.TimestampWindow;
-import org.pdtoolkit.placement.tso.local.AllocatorTools;
+import org.pdtoolkit.placement.tso.local.AllocatorContext;
 import org.pdtoolkit.placement.tso.local.GlobalAllocator;
 import org.pdtoolkit.placement.tso.local.LocalAllocators;
 
@@ -33,7 +33,7 @@ final class Allocators {
     final LocalAllocators local;
 
     private final Consensus consensus;
-    private final Owner owner;
+    private final OwnerExecutor owner;
     private final AllocatorPeers peers;
     private final LongSupplier leaderId;
     private final BooleanSupplier serving;
@@ -45,12 +45,12 @@ final class Allocators {
      */
     Allocators(
             PlacementConfig config,
-            OwnedKv kv,
+            OwnerThreadKv kv,
             Consensus consensus,
             TimeSource time,
             KeyPath keys,
             EventSink events,
-            Owner owner,
+            OwnerExecutor owner,
             AllocatorPeers peers,
             TimestampWindow window,
             LongSupplier leaderId,
@@ -60,26 +60,26 @@ final class Allocators {
         this.peers = peers;
         this.leaderId = leaderId;
         this.serving = serving;
-        AllocatorTools tools =
-                new AllocatorTools(
+        AllocatorContext tools =
+                new AllocatorContext(
                         kv,
                         time,
                         keys,
                         consensus.memberId(),
                         config,
                         events,
-                        this::introduceToLeader);
-        this.global = new GlobalAllocator(tools, window, this::pass);
+                        this::registerWithLeader);
+        this.global = new GlobalAllocator(tools, window, this::syncMaxTimestamp);
         this.local = new LocalAllocators(tools, consensus);
     }
 
     /** Handles the registration of a Local TSO allocator, which may run on any member. */
-    CompletableFuture<Introduction> introduce(String datacentre) {
+    CompletableFuture<Registration> register(String datacentre) {
         // Check leadership on completion: a newer leader would not know of this registration.
-        return stillServing(global.introduce(datacentre));
+        return stillServing(global.register(datacentre));
     }
 
-    CompletableFuture<Long> agree(long count) {
+    CompletableFuture<Long> allocateGlobal(long count) {
         return stillServing(global.allocate(count));
     }
 
@@ -95,22 +95,22 @@ final class Allocators {
                 });
     }
 
-    private CompletableFuture<Introduction> introduceToLeader(String datacentre) {
+    private CompletableFuture<Registration> registerWithLeader(String datacentre) {
         long leader = leaderId.getAsLong();
         if (leader == consensus.memberId()) {
-            return introduce(datacentre);
+            return register(datacentre);
         }
         return member(leader)
-                .map(member -> onOwner(peers.introduceAllocator(member, datacentre)))
+                .map(member -> onOwner(peers.registerAllocator(member, datacentre)))
                 .orElseGet(() -> failed(PlacementError.NOT_LEADER, "no PD leader is known"));
     }
 
-    private CompletableFuture<Passed> pass(long memberId, long timestamp) {
+    private CompletableFuture<SyncResult> syncMaxTimestamp(long memberId, long timestamp) {
         if (memberId == consensus.memberId()) {
             return local.pass(timestamp);
         }
         return member(memberId)
-                .map(member -> onOwner(peers.passTimestamp(member, timestamp)))
+                .map(member -> onOwner(peers.syncMaxTimestamp(member, timestamp)))
                 .orElseGet(
                         () ->
                                 failed(

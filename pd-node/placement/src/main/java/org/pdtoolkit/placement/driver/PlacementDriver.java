@@ -16,27 +16,27 @@ import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.placement.AllocatorPeers;
 import org.pdtoolkit.placement.EventSink;
-import org.pdtoolkit.placement.Owner;
+import org.pdtoolkit.placement.OwnerExecutor;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdDatacentres;
-import org.pdtoolkit.placement.PdDatacentres.Introduction;
-import org.pdtoolkit.placement.PdDatacentres.Passed;
+import org.pdtoolkit.placement.PdDatacentres.Registration;
+import org.pdtoolkit.placement.PdDatacentres.SyncResult;
 import org.pdtoolkit.placement.PdIds;
 import org.pdtoolkit.placement.PdKv;
 import org.pdtoolkit.placement.PdLeadership;
 import org.pdtoolkit.placement.PdLeadership.MemberDetails;
 import org.pdtoolkit.placement.PdRestore;
-import org.pdtoolkit.placement.PdRestore.Lift;
+import org.pdtoolkit.placement.PdRestore.ResetResult;
 import org.pdtoolkit.placement.PdTimestamps;
 import org.pdtoolkit.placement.PlacementConfig;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.TimeSource;
-import org.pdtoolkit.placement.cluster.ClusterIdentity;
-import org.pdtoolkit.placement.election.Duty;
-import org.pdtoolkit.placement.election.DutyElsewhere;
+import org.pdtoolkit.placement.cluster.ClusterIdLoader;
+import org.pdtoolkit.placement.election.CrossThreadService;
+import org.pdtoolkit.placement.election.LeaderService;
 import org.pdtoolkit.placement.election.LeaderWriter;
-import org.pdtoolkit.placement.election.OwnedKv;
+import org.pdtoolkit.placement.election.OwnerThreadKv;
 import org.pdtoolkit.placement.election.Successors;
 import org.pdtoolkit.placement.id.IdPool;
 import org.pdtoolkit.placement.keys.KeyPath;
@@ -53,13 +53,13 @@ import org.pdtoolkit.schedule.cluster.PeerIds;
 public final class PlacementDriver
         implements PdLeadership, PdTimestamps, PdDatacentres, PdIds, PdCluster, PdKv, PdRestore {
     private final PlacementConfig config;
-    private final OwnedKv kv;
+    private final OwnerThreadKv kv;
     private final Consensus consensus;
     private final TimeSource time;
-    private final Owner owner;
+    private final OwnerExecutor owner;
     private final EventSink events;
     private final AllocatorPeers peers;
-    private final ClusterIdentity identity;
+    private final ClusterIdLoader identity;
     private final Successors successors;
     private final ReplicatedKv store;
     private final IdPool idPool = new IdPool();
@@ -68,12 +68,12 @@ public final class PlacementDriver
     private volatile long idsToSkip;
 
     /** Set before {@link #start}. */
-    private volatile Duty scheduling = Duty.NONE;
+    private volatile LeaderService scheduling = LeaderService.NONE;
 
     /**
      * Additional services that must be ready before the leader serves. Set before {@link #start}.
      */
-    private volatile List<Duty> others = List.of();
+    private volatile List<LeaderService> others = List.of();
 
     private boolean stopped;
 
@@ -91,11 +91,11 @@ public final class PlacementDriver
             ReplicatedKv kv,
             Consensus consensus,
             TimeSource time,
-            Owner owner,
+            OwnerExecutor owner,
             EventSink events,
             AllocatorPeers peers) {
         this.config = config;
-        this.kv = new OwnedKv(kv, owner);
+        this.kv = new OwnerThreadKv(kv, owner);
         this.consensus = consensus;
         this.time = time;
         this.owner = owner;
@@ -104,8 +104,8 @@ public final class PlacementDriver
         this.successors = new Successors(consensus);
         this.store = kv;
         this.identity =
-                new ClusterIdentity(
-                        this.kv, consensus, time, config.entropy(), events, this::identified);
+                new ClusterIdLoader(
+                        this.kv, consensus, time, config.entropy(), events, this::onClusterId);
     }
 
     /**
@@ -113,17 +113,17 @@ public final class PlacementDriver
      * before {@link #start}. The service is called on the owner thread and may complete on any
      * thread.
      */
-    public void runs(Duty whenBootstrapped) {
-        scheduling = new DutyElsewhere(whenBootstrapped, owner);
+    public void setClusterService(LeaderService whenBootstrapped) {
+        scheduling = new CrossThreadService(whenBootstrapped, owner);
     }
 
     /**
      * Adds a service that the leader always starts before serving. Call before {@link #start}. The
      * service is called on the owner thread and may complete on any thread.
      */
-    public void requires(Duty always) {
-        List<Duty> more = new ArrayList<>(others);
-        more.add(new DutyElsewhere(always, owner));
+    public void addLeaderService(LeaderService always) {
+        List<LeaderService> more = new ArrayList<>(others);
+        more.add(new CrossThreadService(always, owner));
         others = List.copyOf(more);
     }
 
@@ -175,7 +175,7 @@ public final class PlacementDriver
         return done;
     }
 
-    private void identified(long clusterId) {
+    private void onClusterId(long clusterId) {
         Services built =
                 new Services(
                         clusterId,
@@ -238,18 +238,18 @@ public final class PlacementDriver
     }
 
     @Override
-    public CompletableFuture<Long> agreeOnTimestamps(long count) {
+    public CompletableFuture<Long> allocateGlobalTimestamps(long count) {
         try {
             return CompletableFuture.completedFuture(allocateTimestamps(count));
         } catch (PlacementException refused) {
             return refused.error() == PlacementError.TSO_SHARED
-                    ? whileServing(current -> current.allocators.agree(count))
+                    ? whileServing(current -> current.allocators.allocateGlobal(count))
                     : CompletableFuture.failedFuture(refused);
         }
     }
 
     @Override
-    public boolean localTimestamps() {
+    public boolean localTsoEnabled() {
         return config.localTso();
     }
 
@@ -294,13 +294,13 @@ public final class PlacementDriver
     }
 
     @Override
-    public CompletableFuture<Passed> passTimestamp(long timestamp) {
+    public CompletableFuture<SyncResult> syncMaxTimestamp(long timestamp) {
         return onOwner(current -> current.allocators.local.pass(timestamp));
     }
 
     @Override
-    public CompletableFuture<Introduction> introduceAllocator(String datacentre) {
-        return whileServing(current -> current.allocators.introduce(datacentre));
+    public CompletableFuture<Registration> registerAllocator(String datacentre) {
+        return whileServing(current -> current.allocators.register(datacentre));
     }
 
     @Override
@@ -314,13 +314,13 @@ public final class PlacementDriver
     }
 
     @Override
-    public CompletableFuture<Lift> liftTimestamps(long timestamp, long aheadMillis) {
-        return whileServing(current -> current.timestamps.lift(timestamp, aheadMillis));
+    public CompletableFuture<ResetResult> resetTimestamp(long timestamp, long aheadMillis) {
+        return whileServing(current -> current.timestamps.reset(timestamp, aheadMillis));
     }
 
     @Override
-    public CompletableFuture<Void> liftIds(long id) {
-        return whileServing(current -> current.ids.lift(id));
+    public CompletableFuture<Void> advanceIdsPast(long id) {
+        return whileServing(current -> current.ids.advancePast(id));
     }
 
     @Override
@@ -400,7 +400,7 @@ public final class PlacementDriver
                                         + memberName
                                         + " is a learner or is not responding");
                     }
-                    return current.election.handOver(target.get().id(), "transfer requested");
+                    return current.election.transferTo(target.get().id(), "transfer requested");
                 });
     }
 
@@ -420,7 +420,7 @@ public final class PlacementDriver
                                 PlacementError.STORE,
                                 "cannot resign: no other voting member is responding");
                     }
-                    return current.election.handOver(successor.id(), "resignation requested");
+                    return current.election.transferTo(successor.id(), "resignation requested");
                 });
     }
 

@@ -6,21 +6,21 @@ import java.util.function.Consumer;
 import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.placement.AllocatorPeers;
 import org.pdtoolkit.placement.EventSink;
-import org.pdtoolkit.placement.Owner;
+import org.pdtoolkit.placement.OwnerExecutor;
 import org.pdtoolkit.placement.PlacementConfig;
 import org.pdtoolkit.placement.StepDownReason;
 import org.pdtoolkit.placement.TimeSource;
-import org.pdtoolkit.placement.cluster.ClusterState;
+import org.pdtoolkit.placement.cluster.ClusterBootstrap;
 import org.pdtoolkit.placement.cluster.MemberRecords;
-import org.pdtoolkit.placement.election.Duty;
 import org.pdtoolkit.placement.election.ElectionHistory;
-import org.pdtoolkit.placement.election.Fence;
 import org.pdtoolkit.placement.election.LeaderElection;
+import org.pdtoolkit.placement.election.LeaderFence;
 import org.pdtoolkit.placement.election.LeaderPriorities;
+import org.pdtoolkit.placement.election.LeaderService;
+import org.pdtoolkit.placement.election.LeaderTerm;
 import org.pdtoolkit.placement.election.Leadership;
-import org.pdtoolkit.placement.election.OwnedKv;
-import org.pdtoolkit.placement.election.Promotion;
-import org.pdtoolkit.placement.election.Term;
+import org.pdtoolkit.placement.election.OwnerThreadKv;
+import org.pdtoolkit.placement.election.ServingGate;
 import org.pdtoolkit.placement.id.IdAllocator;
 import org.pdtoolkit.placement.id.IdPool;
 import org.pdtoolkit.placement.keys.KeyPath;
@@ -39,7 +39,7 @@ final class Services {
     final long clusterId;
     final LeaderElection election;
     final LeaderPriorities priorities;
-    final ClusterState cluster;
+    final ClusterBootstrap cluster;
     final MemberRecords records;
     final IdAllocator ids;
 
@@ -50,20 +50,20 @@ final class Services {
     final TimestampWindow timestamps;
 
     /** The current term once all leader services are ready; otherwise null. */
-    private Term promoted;
+    private LeaderTerm promoted;
 
     Services(
             long clusterId,
             PlacementConfig config,
-            OwnedKv kv,
+            OwnerThreadKv kv,
             Consensus consensus,
             TimeSource time,
             EventSink events,
-            Owner owner,
+            OwnerExecutor owner,
             AllocatorPeers peers,
             IdPool idPool,
-            Duty scheduling,
-            List<Duty> others,
+            LeaderService scheduling,
+            List<LeaderService> others,
             Consumer<ServingTerm> publish) {
         this.clusterId = clusterId;
         KeyPath keys = new KeyPath(clusterId);
@@ -83,7 +83,7 @@ final class Services {
                         config,
                         events,
                         this::resign);
-        Fence fence = new Fence(consensus, time);
+        LeaderFence fence = new LeaderFence(consensus, time);
         allocators =
                 new Allocators(
                         config,
@@ -97,10 +97,10 @@ final class Services {
                         timestamps,
                         this::leaderId,
                         () -> promoted != null && fence.holds(promoted));
-        cluster = new ClusterState(kv, time, keys, events, scheduling, this::resign);
+        cluster = new ClusterBootstrap(kv, time, keys, events, scheduling, this::resign);
         ids = new IdAllocator(kv, keys.allocId(), idPool, events, this::resign);
         records = new MemberRecords(kv, time, keys, consensus.memberId(), config, events);
-        List<Duty> duties = new ArrayList<>(List.of(allocators.global, cluster, ids));
+        List<LeaderService> duties = new ArrayList<>(List.of(allocators.global, cluster, ids));
         duties.addAll(others);
         history = new ElectionHistory(kv, consensus, time, keys, events);
         election =
@@ -122,10 +122,10 @@ final class Services {
         priorities = new LeaderPriorities(kv, consensus, time, keys, election, config, events);
     }
 
-    private Promotion promotion(Fence fence, Consumer<ServingTerm> publish) {
-        return new Promotion() {
+    private ServingGate promotion(LeaderFence fence, Consumer<ServingTerm> publish) {
+        return new ServingGate() {
             @Override
-            public void open(Term term) {
+            public void open(LeaderTerm term) {
                 promoted = term;
                 publish.accept(
                         new ServingTerm(term, timestamps.oracle(), allocators.global, fence));
@@ -139,7 +139,7 @@ final class Services {
         };
     }
 
-    private void resign(Term term, StepDownReason reason) {
+    private void resign(LeaderTerm term, StepDownReason reason) {
         election.resign(term, reason);
     }
 
@@ -147,7 +147,7 @@ final class Services {
         return election.knownLeaderId();
     }
 
-    Term promoted() {
+    LeaderTerm promoted() {
         return promoted;
     }
 

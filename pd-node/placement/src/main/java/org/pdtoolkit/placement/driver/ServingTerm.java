@@ -2,8 +2,8 @@ package org.pdtoolkit.placement.driver;
 
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
-import org.pdtoolkit.placement.election.Fence;
-import org.pdtoolkit.placement.election.Term;
+import org.pdtoolkit.placement.election.LeaderFence;
+import org.pdtoolkit.placement.election.LeaderTerm;
 import org.pdtoolkit.placement.tso.TimestampOracle;
 import org.pdtoolkit.placement.tso.local.GlobalAllocator;
 
@@ -13,7 +13,8 @@ import org.pdtoolkit.placement.tso.local.GlobalAllocator;
  *
  * <p>Thread: any.
  */
-record ServingTerm(Term term, TimestampOracle oracle, GlobalAllocator global, Fence fence) {
+record ServingTerm(
+        LeaderTerm term, TimestampOracle oracle, GlobalAllocator global, LeaderFence fence) {
 
     boolean serving() {
         return fence.holds(term);
@@ -26,9 +27,9 @@ record ServingTerm(Term term, TimestampOracle oracle, GlobalAllocator global, Fe
                     PlacementError.NOT_LEADER,
                     "cannot confirm leadership: the lease, quorum or disk check failed");
         }
-        requireAlone();
+        requireNoLocalAllocators();
         long timestamp = oracle.allocate(count);
-        requireAlone();
+        requireNoLocalAllocators();
         if (!fence.holds(term)) {
             throw new PlacementException(
                     PlacementError.NOT_LEADER_ANYMORE, "leadership expired during the request");
@@ -36,8 +37,8 @@ record ServingTerm(Term term, TimestampOracle oracle, GlobalAllocator global, Fe
         return timestamp;
     }
 
-    private void requireAlone() {
-        if (!global.alone()) {
+    private void requireNoLocalAllocators() {
+        if (!global.standalone()) {
             throw new PlacementException(
                     PlacementError.TSO_SHARED,
                     "global timestamps must be synchronized with the Local TSO allocators");

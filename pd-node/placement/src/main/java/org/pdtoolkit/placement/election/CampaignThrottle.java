@@ -19,7 +19,7 @@ final class CampaignThrottle {
     private final Deque<Long> failuresNanos = new ArrayDeque<>();
 
     /** Records a failure. Returns true and resets the count if the limit is reached. */
-    boolean failed(long nowNanos) {
+    boolean recordFailure(long nowNanos) {
         failuresNanos.addLast(nowNanos);
         while (nowNanos - failuresNanos.getFirst() > WINDOW_NANOS) {
             failuresNanos.removeFirst();

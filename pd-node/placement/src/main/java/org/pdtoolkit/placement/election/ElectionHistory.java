@@ -24,7 +24,7 @@ import org.pdtoolkit.placement.keys.KeyPath;
  *
  * <p>Observes and forwards the events of {@link LeaderElection}. A new leader writes its record
  * after it starts serving, so clients do not wait for the write. After a leader transfer, the
- * record includes the reason stored by {@link LeaderElection#handOver}.
+ * record includes the reason stored by {@link LeaderElection#transferTo}.
  *
  * <p>Thread: owner.
  */
@@ -35,7 +35,7 @@ public final class ElectionHistory implements EventSink {
     static final char SEPARATOR = '\t';
     private static final int FIELDS = 8;
 
-    private final OwnedKv kv;
+    private final OwnerThreadKv kv;
     private final Consensus consensus;
     private final TimeSource time;
     private final KeyPath keys;
@@ -51,7 +51,7 @@ public final class ElectionHistory implements EventSink {
     private long wonNanos;
 
     public ElectionHistory(
-            OwnedKv kv, Consensus consensus, TimeSource time, KeyPath keys, EventSink next) {
+            OwnerThreadKv kv, Consensus consensus, TimeSource time, KeyPath keys, EventSink next) {
         this.kv = kv;
         this.consensus = consensus;
         this.time = time;
@@ -66,11 +66,11 @@ public final class ElectionHistory implements EventSink {
             previous = found.memberId();
             cause = "";
         } else if (event instanceof PlacementEvent.LeaderLost lost) {
-            lose(lost.memberId(), "gone");
+            onLeaderLost(lost.memberId(), "gone");
         } else if (event instanceof PlacementEvent.StaleLeaderKeyRemoved stale) {
-            lose(stale.memberId(), "gone");
+            onLeaderLost(stale.memberId(), "gone");
         } else if (event instanceof PlacementEvent.SteppedDown ended) {
-            lose(consensus.memberId(), ended.reason().text());
+            onLeaderLost(consensus.memberId(), ended.reason().text());
         } else if (event instanceof PlacementEvent.CampaignWon) {
             wonNanos = time.monotonicNanos();
         } else if (event instanceof PlacementEvent.LeaderElected elected) {
@@ -79,7 +79,7 @@ public final class ElectionHistory implements EventSink {
     }
 
     /** Records the loss of the leader. Keeps the first cause; its stale key is only found later. */
-    private void lose(long memberId, String reason) {
+    private void onLeaderLost(long memberId, String reason) {
         if (cause.isEmpty()) {
             previous = memberId;
             cause = reason;
@@ -131,14 +131,14 @@ public final class ElectionHistory implements EventSink {
     private void write(long revision, Election record, List<KeyValue> found) {
         List<Op> writes = new ArrayList<>();
         List<KeyValue> records = new ArrayList<>(found);
-        records.removeIf(pair -> pair.key().equals(keys.handOver()));
+        records.removeIf(pair -> pair.key().equals(keys.leaderTransfer()));
         Election told = record;
         if (records.size() < found.size()) {
             String[] order = found.get(found.size() - 1).value().toUtf8().split("\t", 2);
             if (order[0].equals(Long.toUnsignedString(consensus.memberId()))) {
-                told = record.because("handed over: " + order[order.length - 1]);
+                told = record.withCause("handed over: " + order[order.length - 1]);
             }
-            writes.add(Op.Delete.of(keys.handOver()));
+            writes.add(Op.Delete.of(keys.leaderTransfer()));
         }
         for (int i = 0; i <= records.size() - KEPT_MAX; i++) {
             writes.add(Op.Delete.of(records.get(i).key()));

@@ -16,7 +16,7 @@ import org.pdtoolkit.kv.WatchRequest;
  * <p>Thread: owner.
  */
 public final class KeyWatch {
-    private final OwnedKv kv;
+    private final OwnerThreadKv kv;
     private final KeyRange keys;
     private final Consumer<WatchListener.Event> changed;
     private final LongConsumer compacted;
@@ -30,12 +30,15 @@ public final class KeyWatch {
      * @param compacted called when the watch ends because its next revision was compacted
      */
     public KeyWatch(
-            OwnedKv kv, Bytes key, Consumer<WatchListener.Event> changed, LongConsumer compacted) {
+            OwnerThreadKv kv,
+            Bytes key,
+            Consumer<WatchListener.Event> changed,
+            LongConsumer compacted) {
         this(kv, KeyRange.single(key), changed, compacted);
     }
 
     public KeyWatch(
-            OwnedKv kv,
+            OwnerThreadKv kv,
             KeyRange keys,
             Consumer<WatchListener.Event> changed,
             LongConsumer compacted) {

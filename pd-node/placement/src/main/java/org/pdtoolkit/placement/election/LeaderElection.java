@@ -62,13 +62,13 @@ public final class LeaderElection {
     private static final long NANOS_PER_MILLI = 1_000_000L;
     private static final long RETRY_NANOS = 200 * NANOS_PER_MILLI;
 
-    private final OwnedKv kv;
+    private final OwnerThreadKv kv;
     private final Consensus consensus;
     private final TimeSource time;
-    private final Fence fence;
+    private final LeaderFence fence;
     private final Leadership leadership;
-    private final List<Duty> duties;
-    private final Promotion promotion;
+    private final List<LeaderService> duties;
+    private final ServingGate promotion;
     private final PlacementConfig config;
     private final EventSink events;
     private final CampaignThrottle throttle = new CampaignThrottle();
@@ -76,7 +76,7 @@ public final class LeaderElection {
     private final Bytes handOverKey;
     private final KeyWatch watch;
     private final Successors successors;
-    private final Deque<Duty> entered = new ArrayDeque<>();
+    private final Deque<LeaderService> entered = new ArrayDeque<>();
 
     private State state = State.STOPPED;
 
@@ -95,15 +95,15 @@ public final class LeaderElection {
     private boolean pauseAsFollower;
 
     /** Non-null exactly in the states ENTERING and LEADING. */
-    private Term term;
+    private LeaderTerm term;
 
     /** Whether this leader is persisting the reason for a leader transfer. */
-    private boolean parting;
+    private boolean savingTransferReason;
 
     /** Number of leader services that are not yet ready in this term. */
     private int unready;
 
-    private Leadership.Keeper keeper;
+    private Leadership.KeepAlive keeper;
     private long campaignStartNanos;
     private long diskRespondedNanos;
 
@@ -111,22 +111,22 @@ public final class LeaderElection {
     private volatile long knownLeaderId;
 
     public LeaderElection(
-            OwnedKv kv,
+            OwnerThreadKv kv,
             Consensus consensus,
             TimeSource time,
             Leadership leadership,
             KeyPath keys,
-            List<Duty> duties,
-            Promotion promotion,
+            List<LeaderService> duties,
+            ServingGate promotion,
             PlacementConfig config,
             EventSink events) {
         this.kv = kv;
         this.consensus = consensus;
         this.time = time;
-        this.fence = new Fence(consensus, time);
+        this.fence = new LeaderFence(consensus, time);
         this.leadership = leadership;
         this.leaderKey = keys.leader();
-        this.handOverKey = keys.handOver();
+        this.handOverKey = keys.leaderTransfer();
         this.watch = new KeyWatch(kv, leaderKey, this::keyChanged, revision -> watchCompacted());
         this.successors = new Successors(consensus);
         this.duties = List.copyOf(duties);
@@ -146,7 +146,7 @@ public final class LeaderElection {
 
     public void start() {
         if (state == State.STOPPED) {
-            seek();
+            findLeader();
         }
     }
 
@@ -164,18 +164,18 @@ public final class LeaderElection {
     /** Advances the loop and detects the loss of Raft leadership. Must be called frequently. */
     public void tick() {
         long now = time.monotonicNanos();
-        if (standsAnew()) {
+        if (campaignIfCandidate()) {
             return;
         }
         switch (state) {
             case STOPPED, HANDING_OVER -> {
                 // Nothing to do until the pending transfer, if any, completes.
             }
-            case SEEKING, CLEARING -> answerTick();
+            case SEEKING, CLEARING -> retryIfTermChanged();
             case PAUSING -> pauseTick(now);
             case FOLLOWING -> followTick(now);
             case CAMPAIGNING -> campaignTick();
-            case ENTERING, LEADING -> officeTick(now);
+            case ENTERING, LEADING -> leaderTick(now);
         }
     }
 
@@ -184,7 +184,7 @@ public final class LeaderElection {
      * leader directly follow its first log entry. Nothing is written if the local store was stale
      * or another member wins.
      */
-    private boolean standsAnew() {
+    private boolean campaignIfCandidate() {
         long standing = consensus.candidacy();
         boolean free = term == null && state != State.STOPPED && state != State.HANDING_OVER;
         if (!free || standing == 0 || standing == candidacy) {
@@ -205,7 +205,7 @@ public final class LeaderElection {
 
     // --- finding and following the leader
 
-    private void seek() {
+    private void findLeader() {
         attempt++;
         if (consensus.leaderId() == 0) {
             pause();
@@ -225,18 +225,18 @@ public final class LeaderElection {
                                         "reading the leader key", error.getMessage()));
                         pause();
                     } else {
-                        found(read);
+                        onLeaderKeyRead(read);
                     }
                 };
         if (consensus.leading()) {
             // The Raft leader has applied all writes of earlier leaders, so read locally.
-            kv.readHere(leaderKey, then);
+            kv.readLocal(leaderKey, then);
         } else {
             kv.read(leaderKey, then);
         }
     }
 
-    private void found(OpResult.Range read) {
+    private void onLeaderKeyRead(OpResult.Range read) {
         watch.open(read.revision() + 1);
         KeyValue pair = read.first();
         if (mayCampaign()) {
@@ -245,7 +245,7 @@ public final class LeaderElection {
         }
         long holder = pair == null ? 0 : holderOf(pair);
         if (pair == null) {
-            followNobody();
+            awaitLeader();
         } else if (holder == consensus.memberId()) {
             clear(pair);
         } else {
@@ -255,7 +255,7 @@ public final class LeaderElection {
 
     /** Returns whether this member is the confirmed Raft leader and its disk is responsive. */
     private boolean mayCampaign() {
-        return fence.leadsRaftAlone() && fence.diskResponds();
+        return fence.isConfirmedRaftLeader() && fence.diskResponds();
     }
 
     private long holderOf(KeyValue pair) {
@@ -273,26 +273,26 @@ public final class LeaderElection {
         }
     }
 
-    private void followNobody() {
+    private void awaitLeader() {
         follow(0, 0);
     }
 
     /** Retries in a new Raft term: a request to a dead leader can hang until its timeout. */
-    private void answerTick() {
+    private void retryIfTermChanged() {
         if (consensus.term() != attemptRaftTerm) {
-            seek();
+            findLeader();
         }
     }
 
     private void followTick(long now) {
         if (mayCampaign()) {
-            seek();
+            findLeader();
         } else if (knownLeaderId != 0 && consensus.leaderId() == 0) {
             // Without a Raft leader no member can serve, even if the leader key still exists.
             loseLeader();
-            followNobody();
+            awaitLeader();
         } else if (knownLeaderId == 0 && now >= pauseUntilNanos && consensus.leaderId() != 0) {
-            seek();
+            findLeader();
         }
     }
 
@@ -305,7 +305,7 @@ public final class LeaderElection {
 
     private void pauseTick(long now) {
         if (now >= pauseUntilNanos || (pauseAsFollower && consensus.leading())) {
-            seek();
+            findLeader();
         }
     }
 
@@ -329,17 +329,17 @@ public final class LeaderElection {
                                         "removing a stale leader key", error.getMessage()));
                         pause();
                     } else if (!result.succeeded()) {
-                        seek();
+                        findLeader();
                     } else if (mayCampaign()) {
                         campaign(consensus.term());
                     } else {
-                        followNobody();
+                        awaitLeader();
                     }
                 });
     }
 
     private void remove(
-            OwnedKv through, KeyValue pair, BiConsumer<OpResult.Txn, KvException> then) {
+            OwnerThreadKv through, KeyValue pair, BiConsumer<OpResult.Txn, KvException> then) {
         through.txn(
                 List.of(Compare.modRevision(leaderKey, pair.modRevision())),
                 List.of(Op.Delete.of(leaderKey)),
@@ -364,24 +364,24 @@ public final class LeaderElection {
                     resign(term, StepDownReason.LEADER_KEY_LOST);
                 } else if (state == State.FOLLOWING) {
                     loseLeader();
-                    followNobody();
+                    awaitLeader();
                 }
             }
             case PUT -> {
                 // Only the creation of the key means a new leader; an overwrite does not.
                 if (pair.createRevision() == pair.modRevision()) {
-                    claimed(holderOf(pair), pair.modRevision());
+                    onLeaderKeyCreated(holderOf(pair), pair.modRevision());
                 }
             }
         }
     }
 
-    private void claimed(long holder, long revision) {
+    private void onLeaderKeyCreated(long holder, long revision) {
         boolean own = holder == consensus.memberId();
         // Clients are waiting for the new leader, and the watch reports it sooner than a read.
         boolean looking = state == State.SEEKING || state == State.HANDING_OVER;
         if (state == State.FOLLOWING && own) {
-            seek(); // The write of an abandoned campaign was applied late.
+            findLeader(); // The write of an abandoned campaign was applied late.
         } else if (state == State.FOLLOWING || (looking && !own)) {
             attempt++;
             follow(holder, revision);
@@ -390,7 +390,7 @@ public final class LeaderElection {
 
     private void watchCompacted() {
         if (state == State.FOLLOWING) {
-            seek();
+            findLeader();
         } else {
             // A leader only needs future deletions; its conditional writes detect earlier ones.
             watch.open(0);
@@ -413,7 +413,8 @@ public final class LeaderElection {
         campaignStartNanos = time.monotonicNanos();
         List<Op> reads = new ArrayList<>();
         reads.add(Op.Range.of(leaderKey).asSerializable());
-        List<Duty> writing = duties.stream().filter(duty -> duty.firstKey() != null).toList();
+        List<LeaderService> writing =
+                duties.stream().filter(duty -> duty.firstKey() != null).toList();
         writing.forEach(duty -> reads.add(Op.Range.of(duty.firstKey()).asSerializable()));
         long mine = attempt;
         kv.txn(
@@ -433,8 +434,8 @@ public final class LeaderElection {
     }
 
     /** Pipelines the delete, lease grant and put. The put fails if a key changed since the read. */
-    private void claim(OpResult.Txn found, List<Duty> writing) {
-        OwnedKv ballot = kv.asLeaderOf(attemptRaftTerm);
+    private void claim(OpResult.Txn found, List<LeaderService> writing) {
+        OwnerThreadKv ballot = kv.asLeaderOf(attemptRaftTerm);
         KeyValue stale = pair(found, 0);
         if (stale != null) {
             remove(ballot, stale, (result, error) -> {});
@@ -465,7 +466,7 @@ public final class LeaderElection {
                     } else if (outcome.term() == null) {
                         campaignLost(outcome.reason());
                     } else {
-                        enterOffice(outcome.term());
+                        beginTerm(outcome.term());
                     }
                 });
         watch.open(found.revision() + 1);
@@ -478,7 +479,7 @@ public final class LeaderElection {
     private void campaignLost(String reason) {
         if (attemptRaftTerm == candidacy) {
             // The early campaign failed: this member lost the Raft election or read stale data.
-            seek();
+            findLeader();
         } else {
             events.accept(new PlacementEvent.CampaignLost(reason));
             pause();
@@ -493,11 +494,11 @@ public final class LeaderElection {
         // Read candidacy first: a winner is already leader when its candidacy ends.
         boolean standing = consensus.candidacy() == attemptRaftTerm;
         if (!standing && !(consensus.leading() && consensus.term() == attemptRaftTerm)) {
-            seek();
+            findLeader();
         }
     }
 
-    private void enterOffice(Term won) {
+    private void beginTerm(LeaderTerm won) {
         state = State.ENTERING;
         term = won;
         keeper =
@@ -511,16 +512,16 @@ public final class LeaderElection {
         diskRespondedNanos = time.monotonicNanos();
         events.accept(new PlacementEvent.CampaignWon(won.lease(), won.revision()));
         unready = duties.size();
-        for (Duty duty : duties) {
+        for (LeaderService duty : duties) {
             if (term != won) {
                 return; // A service failed synchronously and ended the term.
             }
             entered.push(duty);
-            duty.enter(won, reason -> ready(won, duty, reason));
+            duty.startTerm(won, reason -> ready(won, duty, reason));
         }
     }
 
-    private void ready(Term mine, Duty duty, String failure) {
+    private void ready(LeaderTerm mine, LeaderService duty, String failure) {
         if (term != mine) {
             return;
         }
@@ -535,7 +536,7 @@ public final class LeaderElection {
         }
     }
 
-    private void promote(Term mine) {
+    private void promote(LeaderTerm mine) {
         state = State.LEADING;
         promotion.open(mine);
         knownLeaderId = consensus.memberId();
@@ -543,7 +544,7 @@ public final class LeaderElection {
         events.accept(new PlacementEvent.LeaderElected(mine.lease(), mine.revision(), tookMillis));
     }
 
-    private void officeTick(long now) {
+    private void leaderTick(long now) {
         if (fence.diskResponds()) {
             diskRespondedNanos = now;
         }
@@ -553,23 +554,23 @@ public final class LeaderElection {
             resign(term, StepDownReason.LEASE_LOST);
         } else if (now - diskRespondedNanos > leadership.leaseNanos()) {
             stepDown(StepDownReason.DISK_STALLED);
-            handOverToAny("disk stalled");
+            transferToAny("disk stalled");
         } else {
             keeper.tick(now);
         }
     }
 
     /** Steps down if {@code of} is still the current term, then resumes the election loop. */
-    public void resign(Term of, StepDownReason reason) {
+    public void resign(LeaderTerm of, StepDownReason reason) {
         if (of == null || term != of) {
             return;
         }
         boolean servedNobody = state == State.ENTERING;
         stepDown(reason);
         if (reason == StepDownReason.RAFT_LEADERSHIP_LOST) {
-            seek();
-        } else if (servedNobody && throttle.failed(time.monotonicNanos())) {
-            handOverToAny("leader initialization failed repeatedly");
+            findLeader();
+        } else if (servedNobody && throttle.recordFailure(time.monotonicNanos())) {
+            transferToAny("leader initialization failed repeatedly");
         } else {
             pause();
         }
@@ -578,7 +579,7 @@ public final class LeaderElection {
     /** Ends the term. Stops serving first, so that no request is served during the later steps. */
     private void stepDown(StepDownReason reason) {
         attempt++;
-        Term ended = term;
+        LeaderTerm ended = term;
         promotion.close();
         if (reason == StepDownReason.HAND_OVER) {
             // Leave the key for the successor to delete: a write now would delay the transfer.
@@ -590,7 +591,7 @@ public final class LeaderElection {
         term = null;
         keeper = null;
         while (!entered.isEmpty()) {
-            entered.pop().leave();
+            entered.pop().endTerm();
         }
         events.accept(new PlacementEvent.SteppedDown(reason));
     }
@@ -602,45 +603,45 @@ public final class LeaderElection {
      * campaigns again if the transfer fails. Fails with NOT_LEADER if this member is not Raft
      * leader or a transfer is in progress, and with STORE if the transfer does not happen.
      */
-    public CompletableFuture<Void> handOver(long target, String reason) {
+    public CompletableFuture<Void> transferTo(long target, String reason) {
         CompletableFuture<Void> handedOver = new CompletableFuture<>();
-        if (!mayHandOver()) {
-            refuse(handedOver);
+        if (!canTransfer()) {
+            rejectTransfer(handedOver);
             return handedOver;
         }
         String text = Long.toUnsignedString(target) + ElectionHistory.SEPARATOR + reason;
         List<Op> note = List.of(Op.Put.of(handOverKey, Bytes.utf8(text)));
         if (term == null || state != State.LEADING) {
             kv.txn(List.of(), note, List.of(), (result, error) -> {});
-            handOverNow(target, reason, handedOver);
+            startTransfer(target, reason, handedOver);
             return handedOver;
         }
         // Keep serving until the reason is committed, so that the successor can read it.
-        parting = true;
+        savingTransferReason = true;
         kv.txn(
                 term,
                 List.of(),
                 note,
                 List.of(),
                 (result, error) -> {
-                    parting = false;
-                    if (mayHandOver()) {
-                        handOverNow(target, reason, handedOver);
+                    savingTransferReason = false;
+                    if (canTransfer()) {
+                        startTransfer(target, reason, handedOver);
                     } else {
-                        refuse(handedOver);
+                        rejectTransfer(handedOver);
                     }
                 });
         return handedOver;
     }
 
-    private boolean mayHandOver() {
+    private boolean canTransfer() {
         return state != State.STOPPED
                 && state != State.HANDING_OVER
-                && !parting
+                && !savingTransferReason
                 && consensus.leading();
     }
 
-    private static void refuse(CompletableFuture<Void> handedOver) {
+    private static void rejectTransfer(CompletableFuture<Void> handedOver) {
         handedOver.completeExceptionally(
                 new PlacementException(
                         PlacementError.NOT_LEADER,
@@ -648,28 +649,28 @@ public final class LeaderElection {
     }
 
     /** Stops serving, then starts the Raft leader transfer. */
-    private void handOverNow(long target, String reason, CompletableFuture<Void> handedOver) {
+    private void startTransfer(long target, String reason, CompletableFuture<Void> handedOver) {
         if (term != null) {
             stepDown(StepDownReason.HAND_OVER);
         }
         attempt++;
         state = State.HANDING_OVER;
         knownLeaderId = 0;
-        events.accept(new PlacementEvent.HandOverStarted(target, reason));
+        events.accept(new PlacementEvent.TransferStarted(target, reason));
         long mine = attempt;
         kv.deliver(
                 consensus.transferLeader(target),
-                (none, error) -> handOverEnded(mine, target, error, handedOver));
+                (none, error) -> onTransferDone(mine, target, error, handedOver));
     }
 
-    private void handOverEnded(
+    private void onTransferDone(
             long mine, long target, KvException error, CompletableFuture<Void> handedOver) {
         if (error != null) {
-            events.accept(new PlacementEvent.HandOverFailed(target, error.getMessage()));
+            events.accept(new PlacementEvent.TransferFailed(target, error.getMessage()));
         }
         if (mine == attempt) {
             if (error == null) {
-                seek();
+                findLeader();
             } else {
                 pause();
             }
@@ -685,13 +686,13 @@ public final class LeaderElection {
         }
     }
 
-    private void handOverToAny(String reason) {
+    private void transferToAny(String reason) {
         Member target = successors.next();
         if (target == null || !consensus.leading()) {
             pause();
         } else {
             // A failure is already reported as an event.
-            var unused = handOver(target.id(), reason);
+            var unused = transferTo(target.id(), reason);
         }
     }
 }

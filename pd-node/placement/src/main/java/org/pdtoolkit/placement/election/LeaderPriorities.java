@@ -31,7 +31,7 @@ public final class LeaderPriorities {
     /** Number of checks skipped after a failed transfer. */
     private static final int CHECKS_SKIPPED_AFTER_FAILURE = 10;
 
-    private final OwnedKv kv;
+    private final OwnerThreadKv kv;
     private final Consensus consensus;
     private final TimeSource time;
     private final KeyPath keys;
@@ -44,7 +44,7 @@ public final class LeaderPriorities {
     private boolean checking;
 
     public LeaderPriorities(
-            OwnedKv kv,
+            OwnerThreadKv kv,
             Consensus consensus,
             TimeSource time,
             KeyPath keys,
@@ -92,12 +92,12 @@ public final class LeaderPriorities {
                                 new PlacementEvent.StoreRetry(
                                         "reading leader priorities", error.getMessage()));
                     } else if (consensus.leading()) {
-                        handOverToBest(members, result.responses());
+                        transferToBest(members, result.responses());
                     }
                 });
     }
 
-    private void handOverToBest(List<Member> members, List<OpResult> reads) {
+    private void transferToBest(List<Member> members, List<OpResult> reads) {
         Member best = null;
         int bestPriority = 0;
         int own = 0;
@@ -117,7 +117,7 @@ public final class LeaderPriorities {
         String reason = "leader priority " + bestPriority + " is higher than " + own;
         // The derived future is unused: a failure is already reported as an event.
         var unused =
-                election.handOver(best.id(), reason)
+                election.transferTo(best.id(), reason)
                         .whenComplete(
                                 (none, failure) -> {
                                     if (failure != null) {
@@ -141,17 +141,17 @@ public final class LeaderPriorities {
     }
 
     /** Sets a member's priority, provided that {@code term} still holds the leader key. */
-    public CompletableFuture<Void> set(Term term, long memberId, int priority) {
+    public CompletableFuture<Void> set(LeaderTerm term, long memberId, int priority) {
         Bytes text = Bytes.utf8(Integer.toString(priority));
         return write(term, Op.Put.of(keys.leaderPriority(memberId), text));
     }
 
     /** Deletes a member's priority, which then defaults to 0. */
-    public CompletableFuture<Void> delete(Term term, long memberId) {
+    public CompletableFuture<Void> delete(LeaderTerm term, long memberId) {
         return write(term, Op.Delete.of(keys.leaderPriority(memberId)));
     }
 
-    private CompletableFuture<Void> write(Term term, Op op) {
+    private CompletableFuture<Void> write(LeaderTerm term, Op op) {
         try {
             kv.requireSpace(List.of(op));
         } catch (PlacementException full) {

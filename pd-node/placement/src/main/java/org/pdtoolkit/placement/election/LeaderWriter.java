@@ -12,11 +12,12 @@ import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 
 /**
- * The write path for all state that a leader owns. Adds the leader guard of one {@link Term} to
- * every transaction, so that a delayed write of a former leader has no effect.
+ * The write path for all state that a leader owns. Adds the leader guard of one {@link LeaderTerm}
+ * to every transaction, so that a delayed write of a former leader has no effect.
  *
  * <p>Most code uses it through {@code PdKv.write}, or through {@code PdScheduling.change} for
- * cached records. A {@link Duty} that writes before the leader serves creates its own writer.
+ * cached records. A {@link LeaderService} that writes before the leader serves creates its own
+ * writer.
  *
  * <p>Thread: any; never blocks.
  */
@@ -24,7 +25,7 @@ public final class LeaderWriter {
     private final ReplicatedKv kv;
     private final List<Compare> guard;
 
-    public LeaderWriter(ReplicatedKv kv, Term term) {
+    public LeaderWriter(ReplicatedKv kv, LeaderTerm term) {
         this(kv, term.guard());
     }
 

@@ -24,16 +24,17 @@ public final class Leadership {
     /** Renewals per lease period, which tolerates lost renewals. */
     private static final int RENEWALS_PER_LEASE = 3;
 
-    private final OwnedKv kv;
+    private final OwnerThreadKv kv;
     private final TimeSource time;
     private final Bytes key;
     private final Bytes value;
     private final long leaseSeconds;
 
     /** Result of a campaign: the new term, or a {@code null} term and the failure reason. */
-    public record Outcome(Term term, String reason) {}
+    public record Outcome(LeaderTerm term, String reason) {}
 
-    public Leadership(OwnedKv kv, TimeSource time, Bytes key, Bytes value, long leaseSeconds) {
+    public Leadership(
+            OwnerThreadKv kv, TimeSource time, Bytes key, Bytes value, long leaseSeconds) {
         this.kv = kv;
         this.time = time;
         this.key = key;
@@ -94,7 +95,7 @@ public final class Leadership {
      * @param conditions the conditions for writing {@code firstValues}
      */
     void campaignAsRaftLeader(
-            OwnedKv ballot,
+            OwnerThreadKv ballot,
             long raftTerm,
             long leaseId,
             List<Compare> conditions,
@@ -108,7 +109,7 @@ public final class Leadership {
     }
 
     private void claim(
-            OwnedKv ballot,
+            OwnerThreadKv ballot,
             long raftTerm,
             List<Compare> conditions,
             Map<Bytes, Bytes> firstValues,
@@ -129,7 +130,7 @@ public final class Leadership {
                         long revision = result.revision();
                         then.accept(
                                 new Outcome(
-                                        new Term(
+                                        new LeaderTerm(
                                                 key,
                                                 value,
                                                 raftTerm,
@@ -152,7 +153,7 @@ public final class Leadership {
     }
 
     /** Listener for the lease renewals of an active term. */
-    public interface Renewals {
+    public interface RenewalListener {
         /**
          * Called when a keep-alive request completes.
          *
@@ -161,18 +162,18 @@ public final class Leadership {
          * @param sinceLastNanos time since the previous request, or 0 for the first
          * @param leftNanos remaining lease time after the response
          */
-        void answered(boolean renewed, long tookNanos, long sinceLastNanos, long leftNanos);
+        void onRenewal(boolean renewed, long tookNanos, long sinceLastNanos, long leftNanos);
     }
 
     /** Keeps the lease of one term alive. */
-    public final class Keeper {
-        private final Term term;
+    public final class KeepAlive {
+        private final LeaderTerm term;
         private final Runnable leaseGone;
-        private final Renewals renewals;
+        private final RenewalListener renewals;
         private long lastNanos;
         private long nextNanos = Long.MIN_VALUE;
 
-        private Keeper(Term term, Runnable leaseGone, Renewals renewals) {
+        private KeepAlive(LeaderTerm term, Runnable leaseGone, RenewalListener renewals) {
             this.term = term;
             this.leaseGone = leaseGone;
             this.renewals = renewals;
@@ -194,21 +195,22 @@ public final class Leadership {
                     (lease, error) -> {
                         if (error != null) {
                             // Keep the deadline unchanged; the next renewal may succeed.
-                            tell(false, nowNanos, sinceLast);
+                            notifyListener(false, nowNanos, sinceLast);
                         } else if (lease.ttl() <= 0) {
                             leaseGone.run();
                         } else {
                             term.renew(deadline(nowNanos, lease.ttl()));
-                            tell(true, nowNanos, sinceLast);
+                            notifyListener(true, nowNanos, sinceLast);
                         }
                     });
         }
 
-        private void tell(boolean renewed, long sentNanos, long sinceLast) {
+        private void notifyListener(boolean renewed, long sentNanos, long sinceLast) {
             long deadline = term.leaseDeadlineNanos();
             if (deadline != Long.MIN_VALUE) {
                 long now = time.monotonicNanos();
-                renewals.answered(renewed, now - sentNanos, sinceLast, Math.max(0, deadline - now));
+                renewals.onRenewal(
+                        renewed, now - sentNanos, sinceLast, Math.max(0, deadline - now));
             }
         }
     }
@@ -217,15 +219,15 @@ public final class Leadership {
      * Returns a keep-alive for the lease of {@code term}. {@code leaseGone} runs if the lease no
      * longer exists.
      */
-    public Keeper keeper(Term term, Runnable leaseGone, Renewals renewals) {
-        return new Keeper(term, leaseGone, renewals);
+    public KeepAlive keeper(LeaderTerm term, Runnable leaseGone, RenewalListener renewals) {
+        return new KeepAlive(term, leaseGone, renewals);
     }
 
     /**
      * Returns a {@link LeaseReplacer}, which keeps {@code term} alive on a member that need not be
      * Raft leader.
      */
-    public LeaseReplacer replacer(Term term, Runnable keyGone) {
+    public LeaseReplacer replacer(LeaderTerm term, Runnable keyGone) {
         return new LeaseReplacer(kv, time, key, value, leaseSeconds, term, keyGone);
     }
 
@@ -233,14 +235,14 @@ public final class Leadership {
      * Ends a term kept alive by a {@link LeaseReplacer}. Invalidates the term immediately, then
      * deletes the key, because an in-flight replacement may attach the key to another lease.
      */
-    public void release(Term term) {
+    public void release(LeaderTerm term) {
         term.reset();
         // Ignore the response: if the delete fails, the key expires with its lease.
         kv.txn(term, List.of(), List.of(Op.Delete.of(key)), List.of(), (result, error) -> {});
     }
 
     /** Ends a term: invalidates it immediately and revokes its lease, which deletes the key. */
-    public void reset(Term term) {
+    public void reset(LeaderTerm term) {
         term.reset();
         revoke(term.lease());
     }
@@ -259,7 +261,7 @@ public final class Leadership {
      * Returns whether {@code branch}, a read of the leader key, shows that {@code term} holds the
      * key.
      */
-    public static boolean holds(Term term, OpResult branch) {
+    public static boolean holds(LeaderTerm term, OpResult branch) {
         return branch instanceof OpResult.Range read
                 && read.first() != null
                 && read.first().createRevision() == term.revision();

@@ -25,22 +25,22 @@ public final class LeaseReplacer {
     /** Replacements per lease period, which tolerates lost replacements. */
     private static final int REPLACEMENTS_PER_LEASE = 3;
 
-    private final OwnedKv kv;
+    private final OwnerThreadKv kv;
     private final TimeSource time;
     private final Bytes key;
     private final Bytes value;
     private final long leaseSeconds;
-    private final Term term;
+    private final LeaderTerm term;
     private final Runnable keyGone;
     private long nextNanos;
 
     LeaseReplacer(
-            OwnedKv kv,
+            OwnerThreadKv kv,
             TimeSource time,
             Bytes key,
             Bytes value,
             long leaseSeconds,
-            Term term,
+            LeaderTerm term,
             Runnable keyGone) {
         this.kv = kv;
         this.time = time;

@@ -5,7 +5,7 @@
  *
  * <p>May import the root packages of placement and kv, {@code placement.keys} and {@code
  * org.pdtoolkit.bytes}. Timestamps, ids and the cluster plug in through {@link
- * org.pdtoolkit.placement.election.Duty}. Start with {@link
+ * org.pdtoolkit.placement.election.LeaderService}. Start with {@link
  * org.pdtoolkit.placement.election.LeaderElection}; ADR 0002 has the safety argument.
  */
 package org.pdtoolkit.placement.election;

@@ -18,10 +18,10 @@ import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementEvent;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.StepDownReason;
-import org.pdtoolkit.placement.election.Duty;
+import org.pdtoolkit.placement.election.LeaderService;
+import org.pdtoolkit.placement.election.LeaderTerm;
 import org.pdtoolkit.placement.election.Leadership;
-import org.pdtoolkit.placement.election.OwnedKv;
-import org.pdtoolkit.placement.election.Term;
+import org.pdtoolkit.placement.election.OwnerThreadKv;
 
 /**
  * Allocates ids from a window that is first reserved in the KV store.
@@ -33,7 +33,7 @@ import org.pdtoolkit.placement.election.Term;
  *
  * <p>Thread: owner.
  */
-public final class IdAllocator implements Duty {
+public final class IdAllocator implements LeaderService {
     /** Ids reserved at a time. */
     static final long WINDOW = 1_000;
 
@@ -42,14 +42,14 @@ public final class IdAllocator implements Duty {
 
     private static final int TRIES_MAX = 3;
 
-    private final OwnedKv kv;
+    private final OwnerThreadKv kv;
     private final Bytes key;
     private final IdPool pool;
     private final EventSink events;
-    private final BiConsumer<Term, StepDownReason> resign;
+    private final BiConsumer<LeaderTerm, StepDownReason> resign;
     private final Deque<Request> waiting = new ArrayDeque<>();
 
-    private Term term;
+    private LeaderTerm term;
 
     /** Ids that the next term skips. */
     private long margin;
@@ -71,11 +71,11 @@ public final class IdAllocator implements Duty {
      * @param resign ends the term when a conditional write finds that the leader has changed
      */
     public IdAllocator(
-            OwnedKv kv,
+            OwnerThreadKv kv,
             Bytes key,
             IdPool pool,
             EventSink events,
-            BiConsumer<Term, StepDownReason> resign) {
+            BiConsumer<LeaderTerm, StepDownReason> resign) {
         this.pool = pool;
         this.kv = kv;
         this.key = key;
@@ -104,16 +104,16 @@ public final class IdAllocator implements Duty {
     }
 
     @Override
-    public void enter(Term entered, Consumer<String> done) {
+    public void startTerm(LeaderTerm entered, Consumer<String> done) {
         term = entered;
         Bytes written = entered.written(key);
         if (written != null) {
             open(written.toLong() - WINDOW);
-            settled(written.toLong(), entered.revision());
+            onReserved(written.toLong(), entered.revision());
             done.accept(null);
             return;
         }
-        kv.readHere(
+        kv.readLocal(
                 key,
                 (read, error) -> {
                     if (term != entered) {
@@ -153,7 +153,7 @@ public final class IdAllocator implements Duty {
         }
     }
 
-    private void reserveFirst(Term entered, Consumer<String> done) {
+    private void reserveFirst(LeaderTerm entered, Consumer<String> done) {
         reserving = true;
         write(
                 WINDOW,
@@ -167,7 +167,7 @@ public final class IdAllocator implements Duty {
     }
 
     @Override
-    public void leave() {
+    public void endTerm() {
         term = null;
         pool.close();
         reserving = false;
@@ -186,7 +186,7 @@ public final class IdAllocator implements Duty {
      */
     public CompletableFuture<Long> allocate(int count) {
         if (term == null || count < 0 || waiting.size() >= WAITING_MAX) {
-            return CompletableFuture.failedFuture(refusal(count));
+            return CompletableFuture.failedFuture(rejection(count));
         }
         Request request = new Request(Math.max(1, count), new CompletableFuture<>());
         waiting.add(request);
@@ -195,9 +195,9 @@ public final class IdAllocator implements Duty {
     }
 
     /** Marks all ids up to {@code last} as used, durably. Fails like {@link #allocate}. */
-    public CompletableFuture<Void> lift(long last) {
+    public CompletableFuture<Void> advancePast(long last) {
         if (term == null || last < 0 || waiting.size() >= WAITING_MAX) {
-            return CompletableFuture.failedFuture(refusal(last < 0 ? -1 : 0));
+            return CompletableFuture.failedFuture(rejection(last < 0 ? -1 : 0));
         }
         pool.observe(last);
         overtakingKnown = true;
@@ -207,7 +207,7 @@ public final class IdAllocator implements Duty {
         return request.answer().thenApply(done -> null);
     }
 
-    private PlacementException refusal(int count) {
+    private PlacementException rejection(int count) {
         if (term == null) {
             return new PlacementException(PlacementError.NOT_LEADER, "not leader");
         }
@@ -235,9 +235,9 @@ public final class IdAllocator implements Duty {
 
     /** Reserves whole windows until {@code count} more ids fit. */
     private void reserveFor(long count) {
-        if (pool.overtaken() && !overtakingKnown) {
+        if (pool.windowExceeded() && !overtakingKnown) {
             overtakingKnown = true;
-            events.accept(new PlacementEvent.IdsOvertaken(pool.highest(), pool.reserved()));
+            events.accept(new PlacementEvent.UnreservedIdSeen(pool.highest(), pool.reserved()));
         }
         long shortfall = pool.shortfall(count);
         if (shortfall != 0) {
@@ -247,7 +247,7 @@ public final class IdAllocator implements Duty {
 
     private void reserve(long count) {
         reserving = true;
-        Term mine = term;
+        LeaderTerm mine = term;
         write(
                 count,
                 TRIES_MAX,
@@ -272,7 +272,7 @@ public final class IdAllocator implements Duty {
             done.accept(new PlacementException(PlacementError.ID_EXHAUSTED, "id exhausted"));
             return;
         }
-        Term mine = term;
+        LeaderTerm mine = term;
         kv.txn(
                 mine,
                 List.of(Compare.modRevision(key, revision)),
@@ -285,7 +285,7 @@ public final class IdAllocator implements Duty {
                     if (error != null) {
                         retry(count, tries, error, done);
                     } else if (result.succeeded()) {
-                        settled(newReserved, result.revision());
+                        onReserved(newReserved, result.revision());
                         done.accept(null);
                     } else {
                         resolveConflict(mine, result, done);
@@ -312,7 +312,7 @@ public final class IdAllocator implements Duty {
      * come from its own earlier write, and is adopted. Otherwise the leader resigns.
      */
     private void resolveConflict(
-            Term mine, OpResult.Txn result, Consumer<PlacementException> done) {
+            LeaderTerm mine, OpResult.Txn result, Consumer<PlacementException> done) {
         KeyValue stored = ((OpResult.Range) result.responses().get(1)).first();
         boolean ours =
                 Leadership.holds(mine, result.responses().get(0))
@@ -320,7 +320,7 @@ public final class IdAllocator implements Duty {
                         && stored.value().size() == Long.BYTES
                         && Long.compareUnsigned(stored.value().toLong(), pool.reserved()) > 0;
         if (ours) {
-            settled(stored.value().toLong(), stored.modRevision());
+            onReserved(stored.value().toLong(), stored.modRevision());
             done.accept(null);
         } else {
             done.accept(
@@ -331,7 +331,7 @@ public final class IdAllocator implements Duty {
         }
     }
 
-    private void settled(long newReserved, long newRevision) {
+    private void onReserved(long newReserved, long newRevision) {
         pool.extend(newReserved);
         revision = newRevision;
         events.accept(new PlacementEvent.IdsReserved(newReserved));

@@ -60,7 +60,7 @@ public final class IdPool implements PeerIds {
 
     /** Returns by how much the window must grow to hold {@code count} more ids. */
     synchronized long shortfall(long count) {
-        if (overtaken()) {
+        if (windowExceeded()) {
             return highest - reserved + count;
         }
         long left = reserved - highest;
@@ -68,13 +68,13 @@ public final class IdPool implements PeerIds {
     }
 
     /** Returns whether an id beyond the reserved window is in use. */
-    synchronized boolean overtaken() {
+    synchronized boolean windowExceeded() {
         return Long.compareUnsigned(highest, reserved) > 0;
     }
 
     /** Returns whether the window should grow although no request waits. */
     synchronized boolean needsHeadroom() {
-        return open && (nextUsed || overtaken());
+        return open && (nextUsed || windowExceeded());
     }
 
     /** Returns the highest id that was allocated or observed. */

@@ -333,7 +333,7 @@ public final class KeyPath {
     /**
      * Returns the key for the target and reason of a leader transfer. It sorts after all elections.
      */
-    public Bytes handOver() {
+    public Bytes leaderTransfer() {
         return of("elections/order");
     }
 

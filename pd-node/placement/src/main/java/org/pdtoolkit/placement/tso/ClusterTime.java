@@ -4,7 +4,7 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.WatchListener;
 import org.pdtoolkit.placement.TimeSource;
 import org.pdtoolkit.placement.election.KeyWatch;
-import org.pdtoolkit.placement.election.OwnedKv;
+import org.pdtoolkit.placement.election.OwnerThreadKv;
 
 /**
  * Estimates the cluster time (the leader's TSO clock) by watching the leader extend the timestamp
@@ -16,18 +16,19 @@ import org.pdtoolkit.placement.election.OwnedKv;
 public final class ClusterTime {
 
     /** Number of samples kept. A delayed event underestimates the time, so the maximum is used. */
-    private static final int NEWS_KEPT = 16;
+    private static final int SAMPLES_KEPT = 16;
 
     private final TimeSource time;
     private final KeyWatch watch;
     private final long saveIntervalNanos;
 
     /** Recent samples of the cluster time minus the local monotonic clock. */
-    private final long[] offsetsNanos = new long[NEWS_KEPT];
+    private final long[] offsetsNanos = new long[SAMPLES_KEPT];
 
-    private long newsCount;
+    private long sampleCount;
 
-    public ClusterTime(OwnedKv kv, TimeSource time, Bytes timestampKey, long saveIntervalNanos) {
+    public ClusterTime(
+            OwnerThreadKv kv, TimeSource time, Bytes timestampKey, long saveIntervalNanos) {
         this.time = time;
         this.watch = new KeyWatch(kv, timestampKey, this::changed, revision -> start());
         this.saveIntervalNanos = saveIntervalNanos;
@@ -46,19 +47,19 @@ public final class ClusterTime {
         if (change.type() == WatchListener.EventType.PUT && end.size() == Long.BYTES) {
             // The writer's clock was one save interval before the end of the window.
             long clockNanos = end.toLong() - saveIntervalNanos;
-            offsetsNanos[(int) (newsCount++ % NEWS_KEPT)] = clockNanos - time.monotonicNanos();
+            offsetsNanos[(int) (sampleCount++ % SAMPLES_KEPT)] = clockNanos - time.monotonicNanos();
         }
     }
 
     /** Returns whether an extension of the window has been observed. */
     boolean known() {
-        return newsCount > 0;
+        return sampleCount > 0;
     }
 
     /** Returns the estimated cluster time in Unix nanoseconds. Requires {@link #known}. */
     long estimateNanos(long monotonicNanos) {
         long best = Long.MIN_VALUE;
-        for (int i = 0; i < Math.min(newsCount, NEWS_KEPT); i++) {
+        for (int i = 0; i < Math.min(sampleCount, SAMPLES_KEPT); i++) {
             best = Math.max(best, offsetsNanos[i]);
         }
         return monotonicNanos + best;

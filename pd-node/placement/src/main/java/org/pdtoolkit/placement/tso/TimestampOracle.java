@@ -121,7 +121,7 @@ public final class TimestampOracle {
      *
      * @return an upper bound of the timestamps allocated before this call
      */
-    long lift(long timestamp) {
+    long advancePast(long timestamp) {
         while (true) {
             long before = last;
             if (before >= timestamp || LAST.compareAndSet(this, before, timestamp)) {
@@ -136,7 +136,7 @@ public final class TimestampOracle {
     }
 
     /** Returns whether {@code timestamp} or a larger one may have been allocated. */
-    boolean passed(long timestamp) {
+    boolean hasReached(long timestamp) {
         return last >= timestamp;
     }
 

@@ -14,17 +14,17 @@ import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.placement.EventSink;
 import org.pdtoolkit.placement.PdRestore;
-import org.pdtoolkit.placement.PdRestore.Lift;
+import org.pdtoolkit.placement.PdRestore.ResetResult;
 import org.pdtoolkit.placement.PlacementConfig;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementEvent;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.StepDownReason;
 import org.pdtoolkit.placement.TimeSource;
-import org.pdtoolkit.placement.election.Duty;
+import org.pdtoolkit.placement.election.LeaderService;
+import org.pdtoolkit.placement.election.LeaderTerm;
 import org.pdtoolkit.placement.election.Leadership;
-import org.pdtoolkit.placement.election.OwnedKv;
-import org.pdtoolkit.placement.election.Term;
+import org.pdtoolkit.placement.election.OwnerThreadKv;
 
 /**
  * Keeps the persisted timestamp window ahead of the allocated timestamps.
@@ -37,7 +37,7 @@ import org.pdtoolkit.placement.election.Term;
  *
  * <p>Thread: owner; the {@linkplain #oracle oracle} may be used from any thread.
  */
-public final class TimestampWindow implements Duty {
+public final class TimestampWindow implements LeaderService {
     private static final long NANOS_PER_MILLI = 1_000_000L;
 
     /** PD's updateTimestampGuard. */
@@ -46,18 +46,18 @@ public final class TimestampWindow implements Duty {
     private static final long RETRY_NANOS = 50 * NANOS_PER_MILLI;
     private static final int FAILURES_MAX = 3;
 
-    private final OwnedKv kv;
+    private final OwnerThreadKv kv;
     private final TimeSource time;
     private final ClusterTime clusterTime;
     private final EventSink events;
-    private final BiConsumer<Term, StepDownReason> resign;
+    private final BiConsumer<LeaderTerm, StepDownReason> resign;
     private final Bytes timestampKey;
     private final Suffix suffix;
     private final long saveIntervalNanos;
     private final long updateIntervalNanos;
 
     /** Null outside a term. The oracle and the clock are null until the term's first save. */
-    private Term term;
+    private LeaderTerm term;
 
     private TimestampOracle oracle;
     private SlewedClock clock;
@@ -73,32 +73,33 @@ public final class TimestampWindow implements Duty {
     private boolean saving;
 
     /** Timestamp reset requests that wait for the window to be extended. */
-    private final Deque<Wanted> wanted = new ArrayDeque<>();
+    private final Deque<ResetRequest> pendingResets = new ArrayDeque<>();
 
     /** Synchronization requests from other allocators that wait for the window to be extended. */
-    private final Deque<Passed> passed = new ArrayDeque<>();
+    private final Deque<SyncRequest> pendingSyncs = new ArrayDeque<>();
 
     private int failures;
     private long nextSaveNanos;
     private long nextUpdateNanos;
 
-    private record Wanted(long timestamp, long aheadMillis, CompletableFuture<Lift> answer) {}
+    private record ResetRequest(
+            long timestamp, long aheadMillis, CompletableFuture<ResetResult> answer) {}
 
-    private record Passed(long timestamp, CompletableFuture<Long> answer) {}
+    private record SyncRequest(long timestamp, CompletableFuture<Long> answer) {}
 
     /**
      * @param suffix the low bits of the timestamps
      * @param resign ends the term if the window can no longer be extended
      */
     public TimestampWindow(
-            OwnedKv kv,
+            OwnerThreadKv kv,
             TimeSource time,
             ClusterTime clusterTime,
             Bytes timestampKey,
             Suffix suffix,
             PlacementConfig config,
             EventSink events,
-            BiConsumer<Term, StepDownReason> resign) {
+            BiConsumer<LeaderTerm, StepDownReason> resign) {
         this.kv = kv;
         this.time = time;
         this.clusterTime = clusterTime;
@@ -127,13 +128,13 @@ public final class TimestampWindow implements Duty {
 
     @Override
     public Bytes firstValue(KeyValue saved) {
-        return refusal(saved) == null
+        return validationError(saved) == null
                 ? Bytes.ofLong(startNanos(savedNanos(saved)) + saveIntervalNanos)
                 : null;
     }
 
     @Override
-    public void enter(Term entered, Consumer<String> done) {
+    public void startTerm(LeaderTerm entered, Consumer<String> done) {
         term = entered;
         Bytes written = entered.written(timestampKey);
         if (written != null) {
@@ -142,7 +143,7 @@ public final class TimestampWindow implements Duty {
             done.accept(null);
             return;
         }
-        kv.readHere(
+        kv.readLocal(
                 timestampKey,
                 (read, error) -> {
                     if (term != entered) {
@@ -157,14 +158,14 @@ public final class TimestampWindow implements Duty {
     }
 
     private void initialise(KeyValue saved, Consumer<String> done) {
-        String refusal = refusal(saved);
+        String refusal = validationError(saved);
         if (refusal != null) {
             done.accept(refusal);
             return;
         }
         long startNanos = startNanos(savedNanos(saved));
         long newEndNanos = startNanos + saveIntervalNanos;
-        Term mine = term;
+        LeaderTerm mine = term;
         save(
                 saved == null ? 0 : saved.modRevision(),
                 newEndNanos,
@@ -188,7 +189,7 @@ public final class TimestampWindow implements Duty {
     }
 
     /** Returns the error message if the stored timestamp is invalid, otherwise {@code null}. */
-    private static String refusal(KeyValue saved) {
+    private static String validationError(KeyValue saved) {
         if (saved != null && saved.value().size() != Long.BYTES) {
             return "the stored timestamp is not 8 bytes: " + saved.value();
         }
@@ -210,7 +211,7 @@ public final class TimestampWindow implements Duty {
             long estimate = clusterTime.estimateNanos(monotonic);
             long ahead = wall - estimate;
             if (ahead > SlewedClock.TRUSTED_AHEAD_NANOS) {
-                events.accept(new PlacementEvent.ClockDistrusted(ahead / NANOS_PER_MILLI));
+                events.accept(new PlacementEvent.ClockAhead(ahead / NANOS_PER_MILLI));
                 return Math.max(least, estimate);
             }
         }
@@ -244,15 +245,15 @@ public final class TimestampWindow implements Duty {
     }
 
     @Override
-    public void leave() {
+    public void endTerm() {
         term = null;
         oracle = null;
         clock = null;
-        while (!wanted.isEmpty()) {
-            wanted.remove().answer().completeExceptionally(notLeading());
+        while (!pendingResets.isEmpty()) {
+            pendingResets.remove().answer().completeExceptionally(notLeading());
         }
-        while (!passed.isEmpty()) {
-            passed.remove().answer().completeExceptionally(notLeading());
+        while (!pendingSyncs.isEmpty()) {
+            pendingSyncs.remove().answer().completeExceptionally(notLeading());
         }
     }
 
@@ -260,13 +261,13 @@ public final class TimestampWindow implements Duty {
         return new PlacementException(PlacementError.NOT_LEADER, "not leader");
     }
 
-    /** See {@link PdRestore#liftTimestamps}. */
-    public CompletableFuture<Lift> lift(long timestamp, long aheadMillis) {
+    /** See {@link PdRestore#resetTimestamp}. */
+    public CompletableFuture<ResetResult> reset(long timestamp, long aheadMillis) {
         if (oracle == null) {
             return CompletableFuture.failedFuture(notLeading());
         }
-        Wanted request = new Wanted(timestamp, aheadMillis, new CompletableFuture<>());
-        wanted.add(request);
+        ResetRequest request = new ResetRequest(timestamp, aheadMillis, new CompletableFuture<>());
+        pendingResets.add(request);
         return request.answer();
     }
 
@@ -277,7 +278,7 @@ public final class TimestampWindow implements Duty {
      *
      * @return an upper bound of the timestamps allocated until then
      */
-    public CompletableFuture<Long> pass(long timestamp) {
+    public CompletableFuture<Long> advancePast(long timestamp) {
         if (oracle == null) {
             return CompletableFuture.failedFuture(notLeading());
         }
@@ -288,43 +289,43 @@ public final class TimestampWindow implements Duty {
                             "timestamp is beyond the supported time range: " + timestamp));
         }
         if (Timestamps.physicalMillis(timestamp) < oracle.limitMillis()) {
-            return CompletableFuture.completedFuture(oracle.lift(timestamp));
+            return CompletableFuture.completedFuture(oracle.advancePast(timestamp));
         }
-        Passed request = new Passed(timestamp, new CompletableFuture<>());
-        passed.add(request);
+        SyncRequest request = new SyncRequest(timestamp, new CompletableFuture<>());
+        pendingSyncs.add(request);
         extendBeyond();
         return request.answer();
     }
 
     /** Extends the window past the largest timestamp of the waiting synchronization requests. */
     private void extendBeyond() {
-        if (saving || passed.isEmpty()) {
+        if (saving || pendingSyncs.isEmpty()) {
             return;
         }
-        long largest = passed.stream().mapToLong(Passed::timestamp).max().orElseThrow();
+        long largest = pendingSyncs.stream().mapToLong(SyncRequest::timestamp).max().orElseThrow();
         long nanos = Timestamps.physicalMillis(largest) * NANOS_PER_MILLI;
         // Add only half a window, because the next allocator starts where this window ends.
         extend(
                 Math.max(endNanos + NANOS_PER_MILLI, nanos + saveIntervalNanos / 2),
                 failure -> {
                     if (failure == null) {
-                        goOnFrom(nanos);
+                        advanceClockTo(nanos);
                     }
-                    answerPassed();
+                    completeSyncRequests();
                 });
     }
 
-    private void goOnFrom(long nanos) {
+    private void advanceClockTo(long nanos) {
         clock = clock(Math.max(nanos, clock.positionNanos()), time.monotonicNanos());
     }
 
-    private void answerPassed() {
-        for (int i = passed.size(); i > 0 && oracle != null; i--) {
-            Passed request = passed.remove();
+    private void completeSyncRequests() {
+        for (int i = pendingSyncs.size(); i > 0 && oracle != null; i--) {
+            SyncRequest request = pendingSyncs.remove();
             if (Timestamps.physicalMillis(request.timestamp()) < oracle.limitMillis()) {
-                request.answer().complete(oracle.lift(request.timestamp()));
+                request.answer().complete(oracle.advancePast(request.timestamp()));
             } else {
-                passed.add(request);
+                pendingSyncs.add(request);
             }
         }
     }
@@ -335,22 +336,22 @@ public final class TimestampWindow implements Duty {
         oracle.moveTo(nowNanos / NANOS_PER_MILLI);
     }
 
-    private void lift(Wanted request) {
+    private void reset(ResetRequest request) {
         long millis = Timestamps.physicalMillis(request.timestamp());
-        if (millis > SlewedClock.WALL_MILLIS_MAX || oracle.passed(request.timestamp())) {
+        if (millis > SlewedClock.WALL_MILLIS_MAX || oracle.hasReached(request.timestamp())) {
             // As in PD, a timestamp beyond the supported time range counts as too small.
-            request.answer().complete(Lift.BEHIND);
+            request.answer().complete(ResetResult.BEHIND);
         } else if (millis - oracle.nextMillis() >= request.aheadMillis()) {
-            request.answer().complete(Lift.TOO_FAR);
+            request.answer().complete(ResetResult.TOO_FAR);
         } else {
             long nanos = millis * NANOS_PER_MILLI;
             extend(
                     Math.max(endNanos + NANOS_PER_MILLI, nanos + saveIntervalNanos),
                     failure -> {
                         if (failure == null) {
-                            goOnFrom(nanos);
-                            oracle.lift(request.timestamp());
-                            request.answer().complete(Lift.DONE);
+                            advanceClockTo(nanos);
+                            oracle.advancePast(request.timestamp());
+                            request.answer().complete(ResetResult.DONE);
                         } else {
                             request.answer().completeExceptionally(failure);
                         }
@@ -372,9 +373,9 @@ public final class TimestampWindow implements Duty {
                 oracle.moveTo(nowMillis);
             }
         }
-        if (!saving && !wanted.isEmpty()) {
-            lift(wanted.remove());
-        } else if (!saving && !passed.isEmpty() && monotonic >= nextSaveNanos) {
+        if (!saving && !pendingResets.isEmpty()) {
+            reset(pendingResets.remove());
+        } else if (!saving && !pendingSyncs.isEmpty() && monotonic >= nextSaveNanos) {
             extendBeyond();
         } else if (!saving && monotonic >= nextSaveNanos) {
             extendIfNeeded(nowNanos);
@@ -398,7 +399,7 @@ public final class TimestampWindow implements Duty {
      */
     private void extend(long newEndNanos, Consumer<PlacementException> then) {
         saving = true;
-        Term mine = term;
+        LeaderTerm mine = term;
         save(
                 revision,
                 newEndNanos,

@@ -25,7 +25,7 @@ class ElectionHistoryTest {
     }
 
     @Test
-    void eachElectionIsToldWithItsCauseByAnyMember() {
+    void anyMemberReturnsEachElectionWithItsCause() {
         assertEquals("first election", history(2).get(0).cause());
         var moved = cluster.node(1).driver().transferLeader("pd2");
         cluster.await(() -> cluster.node(2).serving());

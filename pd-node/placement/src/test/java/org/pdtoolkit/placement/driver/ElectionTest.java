@@ -111,7 +111,7 @@ class ElectionTest {
      * valid and the quorum is back, but another member has served in between.
      */
     @Test
-    void aTermOfOfficeDoesNotOutliveItsRaftTerm() {
+    void aLeaderTermDoesNotOutliveItsRaftTerm() {
         SimCluster cluster = SimCluster.serving();
         SimNode first = cluster.node(1);
         SimNode second = cluster.node(2);
@@ -164,7 +164,7 @@ class ElectionTest {
     }
 
     @Test
-    void aValueThatNamesNobodyIsNoLeaderAndDoesNotBlockTheElection() {
+    void anInvalidLeaderValueDoesNotBlockTheElection() {
         SimCluster cluster = SimCluster.serving();
         cluster.run(SECOND);
         cluster.store.apply(Op.Put.of(cluster.keys().leader(), Bytes.utf8("?")));
@@ -199,7 +199,7 @@ class ElectionTest {
     }
 
     @Test
-    void aLookForTheLeaderThatDiedWithTheOldRaftLeaderIsRepeated() {
+    void aLeaderKeyReadSentToADeadRaftLeaderIsRetried() {
         SimCluster cluster = SimCluster.serving();
         cluster.run(SECOND);
         SimNode second = cluster.node(2);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.placement.PdDatacentres;
 import org.pdtoolkit.placement.PlacementException;
-import org.pdtoolkit.placement.sim.GivenRanges;
+import org.pdtoolkit.placement.sim.AllocatedRanges;
 import org.pdtoolkit.placement.sim.SimCluster;
 import org.pdtoolkit.placement.sim.SimNode;
 import org.pdtoolkit.placement.sim.World;
@@ -31,7 +31,7 @@ class LocalFaultsTest {
     private static final long STEP = 1L << PdDatacentres.SUFFIX_BITS;
 
     @Test
-    void promisesHoldUnderRandomFaults() {
+    void invariantsHoldUnderRandomFaults() {
         long locals = 0;
         long globals = 0;
         long given = 0;
@@ -49,7 +49,7 @@ class LocalFaultsTest {
 
     @Test
     @Tag("long")
-    void promisesHoldForLong() {
+    void invariantsHoldInALongRun() {
         for (long seed = 1_000_000; seed < 1_001_000; seed++) {
             run(seed, 120);
         }
@@ -71,7 +71,7 @@ class LocalFaultsTest {
         final SimCluster cluster;
         final World world;
 
-        final GivenRanges given = new GivenRanges();
+        final AllocatedRanges given = new AllocatedRanges();
 
         /** Largest timestamp returned, by datacentre; "" is global. */
         final Map<String, Long> answered = new HashMap<>();
@@ -161,7 +161,7 @@ class LocalFaultsTest {
             long count = world.chance(0.1) ? world.between(1, 1 << 18) : 3;
             long least = answered.values().stream().mapToLong(each -> each).max().orElse(0);
             CompletableFuture<Long> answer =
-                    node.call(() -> node.driver().agreeOnTimestamps(count));
+                    node.call(() -> node.driver().allocateGlobalTimestamps(count));
             var unused = answer.thenAccept(last -> answeredGlobal(last - count + 1, last, least));
         }
 

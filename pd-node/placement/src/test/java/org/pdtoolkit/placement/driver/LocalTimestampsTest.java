@@ -55,7 +55,7 @@ class LocalTimestampsTest {
 
     private long global(long count) {
         CompletableFuture<Long> answer =
-                cluster.servingNode().orElseThrow().driver().agreeOnTimestamps(count);
+                cluster.servingNode().orElseThrow().driver().allocateGlobalTimestamps(count);
         cluster.await(answer::isDone);
         return answer.join();
     }
@@ -193,10 +193,10 @@ class LocalTimestampsTest {
     void timestampsThatWereLiftedByDaysAreFollowedEverywhere() {
         awaitAll();
         long days = global(1) + (10 * 86_400_000L << 18);
-        CompletableFuture<PdRestore.Lift> lifted =
-                cluster.servingNode().orElseThrow().driver().liftTimestamps(days, Long.MAX_VALUE);
+        CompletableFuture<PdRestore.ResetResult> lifted =
+                cluster.servingNode().orElseThrow().driver().resetTimestamp(days, Long.MAX_VALUE);
         cluster.await(lifted::isDone);
-        assertEquals(PdRestore.Lift.DONE, lifted.join());
+        assertEquals(PdRestore.ResetResult.DONE, lifted.join());
         long next = global(3);
         assertTrue(next > days);
         for (String datacentre : DATACENTRES) {

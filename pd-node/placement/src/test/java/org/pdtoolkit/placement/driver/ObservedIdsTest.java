@@ -55,9 +55,9 @@ class ObservedIdsTest {
             cluster.run(World.SECOND);
         }
         assertEquals(
-                List.of(new PlacementEvent.IdsOvertaken(50_000, 1_000)),
+                List.of(new PlacementEvent.UnreservedIdSeen(50_000, 1_000)),
                 leader.events.stream()
-                        .filter(PlacementEvent.IdsOvertaken.class::isInstance)
+                        .filter(PlacementEvent.UnreservedIdSeen.class::isInstance)
                         .toList());
         assertTrue(allocate(failOver()) > 90_000);
     }

@@ -13,7 +13,7 @@ import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.placement.PlacementEvent;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.keys.KeyPath;
-import org.pdtoolkit.placement.sim.GivenRanges;
+import org.pdtoolkit.placement.sim.AllocatedRanges;
 import org.pdtoolkit.placement.sim.SimCluster;
 import org.pdtoolkit.placement.sim.SimNode;
 import org.pdtoolkit.placement.sim.World;
@@ -29,7 +29,7 @@ class RandomFaultsTest {
     private static final long FIRST_SEED = Long.getLong("placement.seed", 1);
 
     @Test
-    void promisesHoldUnderRandomFaults() {
+    void invariantsHoldUnderRandomFaults() {
         long timestamps = 0;
         long given = 0;
         long terms = 0;
@@ -58,7 +58,7 @@ class RandomFaultsTest {
 
     @Test
     @Tag("long")
-    void promisesHoldForLong() {
+    void invariantsHoldInALongRun() {
         for (long seed = 1_000_000; seed < 1_005_000; seed++) {
             try {
                 new Run(seed).run(120);
@@ -70,7 +70,7 @@ class RandomFaultsTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void oneSeedIsOneHistory(long seed) {
+    void theSameSeedGivesTheSameHistory(long seed) {
         Run first = new Run(seed);
         Run second = new Run(seed);
         first.run(20);
@@ -83,9 +83,9 @@ class RandomFaultsTest {
         final SimCluster cluster;
         final World world;
 
-        final GivenRanges timestamps = new GivenRanges();
+        final AllocatedRanges timestamps = new AllocatedRanges();
 
-        final GivenRanges ids = new GivenRanges();
+        final AllocatedRanges ids = new AllocatedRanges();
         long largestAnswered;
         boolean calm;
 
@@ -181,7 +181,7 @@ class RandomFaultsTest {
             }
         }
 
-        private void checkUnique(GivenRanges given, long first, long last) {
+        private void checkUnique(AllocatedRanges given, long first, long last) {
             check(given.add(first, last), "given out twice: " + first + ".." + last);
         }
 

@@ -68,7 +68,7 @@ class RecordChangesTest {
         for (int id = FIRST; id < FIRST + count; id++) {
             writes.put(KeyPath.storePath(id), SimRegions.record(value));
         }
-        return node.regions().cluster.change(state -> writes.answer(true));
+        return node.regions().cluster.change(state -> writes.returning(true));
     }
 
     /** Counts the records of {@link #set} by value. */
@@ -187,7 +187,7 @@ class RecordChangesTest {
                             .put(KeyPath.storePath(FIRST + 1), bad);
             assertThrows(
                     CompletionException.class,
-                    () -> join(leader.regions().cluster.change(state -> writes.answer(true))));
+                    () -> join(leader.regions().cluster.change(state -> writes.returning(true))));
             assertEquals(Map.of("none", MANY), stored());
         }
     }
@@ -203,7 +203,7 @@ class RecordChangesTest {
         cluster.node(2).regions().onFailure = (source, cause) -> failed.add(source);
 
         SimNode next = failOver(leader);
-        Scheduling state = join(next.regions().cluster.ask(Function.identity()));
+        Scheduling state = join(next.regions().cluster.query(Function.identity()));
         assertEquals(List.of("records", "records"), failed, "the journal and the record");
         assertEquals(
                 List.of(KeyPath.storePath(FIRST)),

@@ -29,8 +29,8 @@ import org.pdtoolkit.placement.sim.SimRegions;
 import org.pdtoolkit.placement.sim.World;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.operator.Command;
-import org.pdtoolkit.schedule.operator.Kind;
-import org.pdtoolkit.schedule.operator.Orders;
+import org.pdtoolkit.schedule.operator.OperatorFactory;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.region.Epoch;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
@@ -67,7 +67,7 @@ class RunningClusterTest {
     }
 
     private String address(SimNode node, long id) {
-        return join(node.regions().cluster.ask(state -> address(state, id)));
+        return join(node.regions().cluster.query(state -> address(state, id)));
     }
 
     private static CompletableFuture<String> put(SimNode node, long id, String address) {
@@ -92,17 +92,18 @@ class RunningClusterTest {
     @Test
     void itRunsFromTheBootstrapOnAndOnTheLeaderOnly() {
         assertEquals(
-                PlacementError.NOT_BOOTSTRAPPED, failure(leader.regions().cluster.ask(s -> 1)));
+                PlacementError.NOT_BOOTSTRAPPED, failure(leader.regions().cluster.query(s -> 1)));
         bootstrap();
         assertTrue(leader.driver().bootstrapped());
         assertEquals("one:20160", address(leader, 1));
         assertEquals(
-                PlacementError.NOT_LEADER, failure(cluster.node(2).regions().cluster.ask(s -> 1)));
+                PlacementError.NOT_LEADER,
+                failure(cluster.node(2).regions().cluster.query(s -> 1)));
         assertEquals(Records.NONE, cluster.node(2).regions().cluster.records());
     }
 
     @Test
-    void whatEveryClusterHasIsThereWhenItRunsAndStaysAsItIs() {
+    void defaultRecordsAreWrittenAtStartAndNotOverwritten() {
         leader.regions().required = Map.of(KeyPath.storePath(9), SimRegions.record("nine:20160"));
         cluster.node(2).regions().required =
                 Map.of(
@@ -156,7 +157,7 @@ class RunningClusterTest {
                                 s ->
                                         new Change.Writes()
                                                 .delete(KeyPath.storePath(2))
-                                                .answer(true)));
+                                                .returning(true)));
         assertNull(address(leader, 2));
         assertNull(cluster.store.get(cluster.keys().store(2)));
     }
@@ -211,11 +212,11 @@ class RunningClusterTest {
                         .leader(Peer.voter(3, 1))
                         .reported(true)
                         .build();
-        leader.regions().cluster.report(region);
-        leader.regions().cluster.report(region.toBuilder().epoch(new Epoch(1, 1)).build());
-        cluster.await(() -> leader.regions().reported.size() == 2);
-        assertTrue(leader.regions().reported.get(0).ofMetadata());
-        assertTrue(leader.regions().reported.get(1).refused());
+        leader.regions().cluster.submitHeartbeat(region);
+        leader.regions().cluster.submitHeartbeat(region.toBuilder().epoch(new Epoch(1, 1)).build());
+        cluster.await(() -> leader.regions().onHeartbeat.size() == 2);
+        assertTrue(leader.regions().onHeartbeat.get(0).metadataChanged());
+        assertTrue(leader.regions().onHeartbeat.get(1).refused());
         assertEquals(2, leader.regions().cluster.regions().at(Bytes.utf8("x")).epoch().confVer());
     }
 
@@ -229,7 +230,7 @@ class RunningClusterTest {
         while (room[0]) {
             room[0] = false;
             reports++;
-            regions.report(
+            regions.submitHeartbeat(
                     Region.builder(reports + 2)
                             .span(new KeySpan(key(reports), key(reports + 1)))
                             .epoch(new Epoch(1, 1))
@@ -237,12 +238,12 @@ class RunningClusterTest {
                             .leader(Peer.voter(3, 1))
                             .reported(true)
                             .build());
-            regions.whenRoom(() -> room[0] = true);
+            regions.whenQueueHasCapacity(() -> room[0] = true);
         }
-        assertEquals(reports, regions.reportsWaiting());
+        assertEquals(reports, regions.queuedHeartbeats());
         cluster.await(() -> room[0]);
         int sent = reports;
-        cluster.await(() -> leader.regions().reported.size() == sent);
+        cluster.await(() -> leader.regions().onHeartbeat.size() == sent);
     }
 
     private static Bytes key(int number) {
@@ -264,28 +265,28 @@ class RunningClusterTest {
                         .leader(one)
                         .reported(true)
                         .build();
-        leader.regions().cluster.report(region);
+        leader.regions().cluster.submitHeartbeat(region);
         boolean added =
                 join(
                         leader.regions()
                                 .cluster
-                                .ask(
+                                .query(
                                         state -> {
                                             state.storeHeartbeat(1, StoreStats.NONE);
                                             state.storeHeartbeat(2, StoreStats.NONE);
                                             return state.operators()
                                                     .add(
-                                                            Orders.removePeer(
+                                                            OperatorFactory.removePeer(
                                                                     state.cluster(),
                                                                     region,
                                                                     "test",
                                                                     1,
-                                                                    Kind.ADMIN));
+                                                                    OperatorKind.ADMIN));
                                         }));
         assertTrue(added);
         List<Command> commands = leader.regions().commands;
         cluster.await(() -> commands.size() == 1);
-        leader.regions().cluster.report(region.toBuilder().leader(two).build());
+        leader.regions().cluster.submitHeartbeat(region.toBuilder().leader(two).build());
         cluster.run(1);
         assertEquals(2, commands.size());
     }

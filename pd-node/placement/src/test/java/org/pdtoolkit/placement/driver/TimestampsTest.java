@@ -130,8 +130,9 @@ class TimestampsTest {
         leader.driver().allocateTimestamps(1);
     }
 
-    private static PdRestore.Lift lift(SimCluster cluster, long timestamp, long aheadMillis) {
-        var lifted = cluster.node(1).driver().liftTimestamps(timestamp, aheadMillis);
+    private static PdRestore.ResetResult lift(
+            SimCluster cluster, long timestamp, long aheadMillis) {
+        var lifted = cluster.node(1).driver().resetTimestamp(timestamp, aheadMillis);
         cluster.await(lifted::isDone);
         return lifted.join();
     }
@@ -142,13 +143,15 @@ class TimestampsTest {
         SimNode leader = cluster.node(1);
         cluster.run(SECOND);
         long now = leader.driver().allocateTimestamps(1);
-        assertEquals(PdRestore.Lift.BEHIND, lift(cluster, now, HOUR_MILLIS));
+        assertEquals(PdRestore.ResetResult.BEHIND, lift(cluster, now, HOUR_MILLIS));
         assertEquals(
-                PdRestore.Lift.BEHIND, lift(cluster, -1, Long.MAX_VALUE), "no clock goes there");
+                PdRestore.ResetResult.BEHIND,
+                lift(cluster, -1, Long.MAX_VALUE),
+                "no clock goes there");
         long ahead = Timestamps.of(Timestamps.physicalMillis(now) + 2 * HOUR_MILLIS, 77);
-        assertEquals(PdRestore.Lift.TOO_FAR, lift(cluster, ahead, HOUR_MILLIS));
+        assertEquals(PdRestore.ResetResult.TOO_FAR, lift(cluster, ahead, HOUR_MILLIS));
         assertTrue(leader.driver().allocateTimestamps(1) < ahead);
-        assertEquals(PdRestore.Lift.DONE, lift(cluster, ahead, Long.MAX_VALUE));
+        assertEquals(PdRestore.ResetResult.DONE, lift(cluster, ahead, Long.MAX_VALUE));
         long first = leader.driver().allocateTimestamps(1);
         assertTrue(first > ahead && Timestamps.physicalMillis(first - ahead) < 1_000);
         // The clock and the window continue from the new timestamp.
@@ -220,7 +223,7 @@ class TimestampsTest {
         assertTrue(off >= 0 && off <= 3_100, "off by " + off);
         assertTrue(
                 cluster.node(2).events.stream()
-                        .anyMatch(PlacementEvent.ClockDistrusted.class::isInstance));
+                        .anyMatch(PlacementEvent.ClockAhead.class::isInstance));
     }
 
     @Test
@@ -273,7 +276,7 @@ class TimestampsTest {
     }
 
     @Test
-    void aWriterBesideTheLeaderEndsTheTerm() {
+    void overwritingTheLeaderKeyEndsTheTerm() {
         SimCluster cluster = SimCluster.serving();
         SimNode leader = cluster.node(1);
         cluster.run(SECOND);
@@ -288,7 +291,7 @@ class TimestampsTest {
     }
 
     @Test
-    void aTimestampSetBackBehindTheLeadersBackEndsTheTerm() {
+    void externallyLoweringTheStoredTimestampEndsTheTerm() {
         SimCluster cluster = SimCluster.serving();
         SimNode leader = cluster.node(1);
         cluster.run(SECOND);

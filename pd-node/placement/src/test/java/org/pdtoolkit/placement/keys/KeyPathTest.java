@@ -123,7 +123,7 @@ class KeyPathTest {
         assertEquals("/pd/5/lta/dc/next-leader", cluster.nextAllocator("dc").toUtf8());
         assertEquals("/pd/5/elections/", cluster.elections().toUtf8());
         assertEquals("/pd/5/elections/00000000000000000007", cluster.election(7).toUtf8());
-        assertEquals("/pd/5/elections/order", cluster.handOver().toUtf8());
+        assertEquals("/pd/5/elections/order", cluster.leaderTransfer().toUtf8());
         assertEquals("/pd/5/record_writer/fence", cluster.recordFence().toUtf8());
         assertEquals("/pd/5/record_writer/journal/", cluster.journal().toUtf8());
         assertEquals(

@@ -90,7 +90,7 @@ public final class SimCluster {
             int from = Math.max(0, node.events.size() - 8);
             node.events
                     .subList(from, node.events.size())
-                    .forEach(event -> text.append("\n    ").append(event.text()));
+                    .forEach(event -> text.append("\n    ").append(event.message()));
         }
         return text.toString();
     }

@@ -12,7 +12,7 @@ import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.kv.WatchListener;
 import org.pdtoolkit.kv.WatchRequest;
-import org.pdtoolkit.kv.txn.OpCheck;
+import org.pdtoolkit.kv.txn.OpValidator;
 
 /**
  * One member's client of the simulated store. Requests have latency, wait for a Raft leader, and
@@ -69,7 +69,7 @@ final class SimKv implements ReplicatedKv {
 
     @Override
     public CompletableFuture<OpResult.Txn> txn(Op.Txn txn) {
-        if (OpCheck.readOnly(txn) && OpCheck.serializable(txn)) {
+        if (OpValidator.readOnly(txn) && OpValidator.serializable(txn)) {
             try {
                 return CompletableFuture.completedFuture((OpResult.Txn) store.apply(txn));
             } catch (KvException refused) {

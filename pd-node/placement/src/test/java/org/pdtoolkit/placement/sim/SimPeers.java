@@ -4,8 +4,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.placement.AllocatorPeers;
-import org.pdtoolkit.placement.PdDatacentres.Introduction;
-import org.pdtoolkit.placement.PdDatacentres.Passed;
+import org.pdtoolkit.placement.PdDatacentres.Registration;
+import org.pdtoolkit.placement.PdDatacentres.SyncResult;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.driver.PlacementDriver;
@@ -25,13 +25,13 @@ final class SimPeers implements AllocatorPeers {
     }
 
     @Override
-    public CompletableFuture<Passed> passTimestamp(Member target, long timestamp) {
-        return call(target, driver -> driver.passTimestamp(timestamp));
+    public CompletableFuture<SyncResult> syncMaxTimestamp(Member target, long timestamp) {
+        return call(target, driver -> driver.syncMaxTimestamp(timestamp));
     }
 
     @Override
-    public CompletableFuture<Introduction> introduceAllocator(Member leader, String datacentre) {
-        return call(leader, driver -> driver.introduceAllocator(datacentre));
+    public CompletableFuture<Registration> registerAllocator(Member leader, String datacentre) {
+        return call(leader, driver -> driver.registerAllocator(datacentre));
     }
 
     private <T> CompletableFuture<T> call(

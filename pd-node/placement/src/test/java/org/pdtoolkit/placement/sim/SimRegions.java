@@ -42,7 +42,7 @@ public final class SimRegions implements RecordReader, ClusterListener {
     public final RunningCluster cluster;
 
     /** All processed heartbeats. */
-    public final List<RegionChange> reported = new ArrayList<>();
+    public final List<RegionChange> onHeartbeat = new ArrayList<>();
 
     /** All commands sent to stores. */
     public final List<Command> commands = new ArrayList<>();
@@ -68,7 +68,7 @@ public final class SimRegions implements RecordReader, ClusterListener {
                         world.random,
                         List.of(this),
                         this);
-        driver.runs(cluster);
+        driver.setClusterService(cluster);
     }
 
     private void post(Runnable task) {
@@ -117,7 +117,7 @@ public final class SimRegions implements RecordReader, ClusterListener {
     }
 
     @Override
-    public void begun(Scheduling scheduling) {
+    public void onStart(Scheduling scheduling) {
         if (onFailure != null) {
             scheduling.cluster().failures().listener(onFailure);
         }
@@ -139,27 +139,27 @@ public final class SimRegions implements RecordReader, ClusterListener {
     }
 
     @Override
-    public void reported(RegionChange change) {
-        reported.add(change);
+    public void onHeartbeat(RegionChange change) {
+        onHeartbeat.add(change);
     }
 
     @Override
-    public void followed(RegionChange change) {
+    public void onRegionSynced(RegionChange change) {
         throw new AssertionError("nobody is followed here: " + change);
     }
 
     @Override
-    public void outdated(Region region) {
+    public void onRegionRemoved(Region region) {
         throw new AssertionError("nothing is restored here: " + region);
     }
 
     @Override
-    public void command(Command command) {
+    public void onCommand(Command command) {
         commands.add(command);
     }
 
     @Override
-    public void ended() {
+    public void onStop() {
         // No per-term state to clear.
     }
 }

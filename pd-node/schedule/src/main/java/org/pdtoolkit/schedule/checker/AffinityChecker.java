@@ -9,15 +9,15 @@ import java.util.function.LongUnaryOperator;
 import org.pdtoolkit.schedule.cluster.AffinityGroup;
 import org.pdtoolkit.schedule.cluster.AffinityGroups;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.MergeEligibility;
 import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.Replicas;
-import org.pdtoolkit.schedule.cluster.Trail;
-import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.OperatorBuilder;
+import org.pdtoolkit.schedule.operator.OperatorFactory;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
-import org.pdtoolkit.schedule.operator.Orders;
 import org.pdtoolkit.schedule.option.RegionSizes;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Peer;
@@ -89,9 +89,9 @@ final class AffinityChecker {
      * Returns one move operator, the two operators of a merge, or an empty list if there is nothing
      * to do.
      */
-    List<Operator> check(Region region, Trail trail) {
+    List<Operator> check(Region region, DiagnosisListener trail) {
         if (region.leader() == null || !region.healthy()) {
-            trail.passedOver(NAME, Reason.REGION_UNHEALTHY, region.id(), 0);
+            trail.onSkipped(NAME, Reason.REGION_UNHEALTHY, region.id(), 0);
             return List.of();
         }
         AffinityGroup group = groups.observe(region);
@@ -99,7 +99,7 @@ final class AffinityChecker {
             return List.of();
         }
         if (!wellPlaced(region)) {
-            trail.passedOver(NAME, Reason.REGION_NOT_MATCH_RULE, region.id(), 0);
+            trail.onSkipped(NAME, Reason.REGION_NOT_MATCH_RULE, region.id(), 0);
             return List.of();
         }
         if (groups.enforced(group.id())
@@ -112,7 +112,7 @@ final class AffinityChecker {
             group = groups.observe(region);
         }
         if (!groups.enforced(group.id())) {
-            trail.passedOver(NAME, Reason.NO_TARGET_REGION, region.id(), 0);
+            trail.onSkipped(NAME, Reason.NO_TARGET_REGION, region.id(), 0);
             return List.of();
         }
         return group.matches(region) ? merge(region, group, trail) : move(region, group, trail);
@@ -129,7 +129,7 @@ final class AffinityChecker {
         RegionFit fit = Replicas.fit(cluster, region);
         return fit.satisfied()
                 && fit.rules().stream().allMatch(AffinityChecker::isolated)
-                && rules.check(region, fit, Trail.SILENT) == null;
+                && rules.check(region, fit, DiagnosisListener.SILENT) == null;
     }
 
     private static boolean isolated(RuleFit served) {
@@ -172,7 +172,7 @@ final class AffinityChecker {
                 : region.toBuilder().peers(peers).leader(leader).build();
     }
 
-    private List<Operator> move(Region region, AffinityGroup group, Trail trail) {
+    private List<Operator> move(Region region, AffinityGroup group, DiagnosisListener trail) {
         Map<Long, Peer> peers = new TreeMap<>(Long::compareUnsigned);
         for (Peer peer : region.peers()) {
             if (peer.isLearner()) {
@@ -182,14 +182,14 @@ final class AffinityChecker {
         for (long store : group.voters()) {
             if (peers.put(store, Peer.voter(0, store)) != null) {
                 // The store already holds a learner that the placement rules require.
-                trail.passedOver(NAME, Reason.STORE_ALREADY_HAS_PEER, region.id(), store);
+                trail.onSkipped(NAME, Reason.STORE_ALREADY_HAS_PEER, region.id(), store);
                 return List.of();
             }
         }
-        Kind[] kinds =
+        OperatorKind[] kinds =
                 region.leader().storeId() == group.leader()
-                        ? new Kind[] {Kind.AFFINITY}
-                        : new Kind[] {Kind.AFFINITY, Kind.LEADER};
+                        ? new OperatorKind[] {OperatorKind.AFFINITY}
+                        : new OperatorKind[] {OperatorKind.AFFINITY, OperatorKind.LEADER};
         try {
             return List.of(
                     OperatorBuilder.of(cluster, region, "affinity-move-region")
@@ -198,12 +198,12 @@ final class AffinityChecker {
                             .kinds(kinds)
                             .build());
         } catch (OperatorRefused e) {
-            trail.passedOver(NAME, Reason.CREATE_OPERATOR_FAILED, region.id(), 0);
+            trail.onSkipped(NAME, Reason.CREATE_OPERATOR_FAILED, region.id(), 0);
             return List.of();
         }
     }
 
-    private List<Operator> merge(Region region, AffinityGroup group, Trail trail) {
+    private List<Operator> merge(Region region, AffinityGroup group, DiagnosisListener trail) {
         long mib = cluster.settings().count(Setting.MAX_AFFINITY_MERGE_REGION_SIZE);
         if (mib == 0
                 || cluster.settings().count(Setting.MAX_MERGE_REGION_SIZE) == 0
@@ -211,7 +211,7 @@ final class AffinityChecker {
             return List.of();
         }
         if (recentlyMerged(region)) {
-            trail.passedOver(NAME, Reason.RECENTLY_STARTED, region.id(), 0);
+            trail.onSkipped(NAME, Reason.RECENTLY_STARTED, region.id(), 0);
             return List.of();
         }
         Region target = null;
@@ -223,18 +223,22 @@ final class AffinityChecker {
             }
         }
         if (target == null) {
-            trail.passedOver(NAME, Reason.NO_TARGET_REGION, region.id(), 0);
+            trail.onSkipped(NAME, Reason.NO_TARGET_REGION, region.id(), 0);
             return List.of();
         }
         try {
             List<Operator> pair =
-                    Orders.mergePair(
-                            cluster, region, target, "affinity-merge-region", Kind.AFFINITY);
+                    OperatorFactory.mergePair(
+                            cluster,
+                            region,
+                            target,
+                            "affinity-merge-region",
+                            OperatorKind.AFFINITY);
             merged.put(region.id(), cluster.now());
             merged.put(target.id(), cluster.now());
             return pair;
         } catch (OperatorRefused e) {
-            trail.passedOver(NAME, Reason.CREATE_OPERATOR_FAILED, region.id(), 0);
+            trail.onSkipped(NAME, Reason.CREATE_OPERATOR_FAILED, region.id(), 0);
             return List.of();
         }
     }
@@ -242,7 +246,7 @@ final class AffinityChecker {
     private List<Region> neighbours(Region region) {
         List<Region> neighbours = new ArrayList<>();
         neighbours.add(cluster.regions().next(region));
-        if (!cluster.settings().on(Setting.ENABLE_ONE_WAY_MERGE)) {
+        if (!cluster.settings().enabled(Setting.ENABLE_ONE_WAY_MERGE)) {
             neighbours.add(cluster.regions().previous(region));
         }
         return neighbours;

@@ -7,11 +7,11 @@ import java.util.Objects;
 import java.util.function.LongUnaryOperator;
 import java.util.function.ToIntFunction;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.Replicas;
-import org.pdtoolkit.schedule.cluster.Trail;
-import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
@@ -23,8 +23,8 @@ import org.pdtoolkit.schedule.store.Store;
  * Runs the checkers on a region until one creates an operator. Repairs come before affinity moves
  * and merges.
  *
- * <p>A {@link Trail} receives the reasons why no operator is created. The order and the limits are
- * those of PD's checker controller ({@code Controller.CheckRegion}).
+ * <p>A {@link DiagnosisListener} receives the reasons why no operator is created. The order and the
+ * limits are those of PD's checker controller ({@code Controller.CheckRegion}).
  *
  * <p>Thread: the owner of the cluster.
  */
@@ -38,7 +38,7 @@ public final class CheckerController {
     static final long MERGE_SETTLE_MILLIS = 1_000;
 
     private final Cluster cluster;
-    private final ToIntFunction<Kind> running;
+    private final ToIntFunction<OperatorKind> running;
     private final PendingRegions pending;
     private final PriorityRegions priorities;
     private final RuleFitCache fitCache;
@@ -63,7 +63,7 @@ public final class CheckerController {
      *     negative if they remove data
      */
     public CheckerController(
-            Cluster cluster, ToIntFunction<Kind> running, LongUnaryOperator pendingMib) {
+            Cluster cluster, ToIntFunction<OperatorKind> running, LongUnaryOperator pendingMib) {
         this.cluster = Objects.requireNonNull(cluster, "cluster");
         this.running = Objects.requireNonNull(running, "running");
         pending = new PendingRegions(cluster);
@@ -84,7 +84,7 @@ public final class CheckerController {
      * Like {@link #check}, but for diagnostics: bypasses the rule fit cache and does not update the
      * priority queue, so that {@code trail} receives every reason.
      */
-    public List<Operator> explain(Region region, Trail trail) {
+    public List<Operator> explain(Region region, DiagnosisListener trail) {
         explaining = true;
         try {
             fitCache.refresh();
@@ -98,7 +98,7 @@ public final class CheckerController {
      * Returns one operator, the two operators of a merge, or an empty list if none is possible or
      * needed. Skips the rule fit if the cache shows that the region satisfies its rules.
      */
-    public List<Operator> check(Region region, Trail trail) {
+    public List<Operator> check(Region region, DiagnosisListener trail) {
         if (region.leader() != null && !cluster.regions().reported(region)) {
             // The region comes from an earlier term or from follower sync, so its size and down
             // peers are unknown.
@@ -126,16 +126,16 @@ public final class CheckerController {
 
     /** Returns whether a split that the store ignores is blocking the repair of the region. */
     boolean blocksRepair(Operator running, Region region) {
-        return split.isIgnored(running) && repair(region, Trail.SILENT) != null;
+        return split.isIgnored(running) && repair(region, DiagnosisListener.SILENT) != null;
     }
 
-    private Operator repair(Region region, Trail trail) {
-        return cluster.settings().on(Setting.ENABLE_PLACEMENT_RULES)
+    private Operator repair(Region region, DiagnosisListener trail) {
+        return cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES)
                 ? checkRules(region, trail)
                 : checkReplicas(region, trail);
     }
 
-    private Operator checkRules(Region region, Trail trail) {
+    private Operator checkRules(Region region, DiagnosisListener trail) {
         long print = fitCache.fingerprint(region);
         if (!explaining && fitCache.isCached(region.id(), print)) {
             return null;
@@ -145,7 +145,7 @@ public final class CheckerController {
         if (!explaining) {
             priorities.update(region.id(), missingVoters(fit));
         }
-        if (atLimit(Kind.REPLICA, Setting.REPLICA_SCHEDULE_LIMIT)) {
+        if (atLimit(OperatorKind.REPLICA, Setting.REPLICA_SCHEDULE_LIMIT)) {
             recordSkip(RuleChecker.NAME, Reason.SCHEDULE_LIMIT_REACHED, region, trail);
             if (needsRepair(region, fit)) {
                 pending.recheckSoon(region.id());
@@ -156,7 +156,7 @@ public final class CheckerController {
             return null;
         }
         Operator operator = rules.check(region, fit, trail);
-        trail.looked(RuleChecker.NAME, operator != null);
+        trail.onChecked(RuleChecker.NAME, operator != null);
         if (operator == null && fit.satisfied() && !needsRepair(region, fit)) {
             recordSkip(RuleChecker.NAME, Reason.REGION_FITS, region, trail);
             if (!pending.isQueued(region.id())) {
@@ -190,7 +190,7 @@ public final class CheckerController {
         return false;
     }
 
-    private Operator checkReplicas(Region region, Trail trail) {
+    private Operator checkReplicas(Region region, DiagnosisListener trail) {
         fitCount++;
         Operator operator =
                 isPaused(Checker.LEARNER, region, trail) ? null : learners.check(region, trail);
@@ -198,8 +198,8 @@ public final class CheckerController {
             return operator;
         }
         operator = replicas.check(region, trail);
-        trail.looked(ReplicaChecker.NAME, operator != null);
-        if (operator != null && atLimit(Kind.REPLICA, Setting.REPLICA_SCHEDULE_LIMIT)) {
+        trail.onChecked(ReplicaChecker.NAME, operator != null);
+        if (operator != null && atLimit(OperatorKind.REPLICA, Setting.REPLICA_SCHEDULE_LIMIT)) {
             recordSkip(ReplicaChecker.NAME, Reason.SCHEDULE_LIMIT_REACHED, region, trail);
             pending.recheckSoon(region.id());
             return null;
@@ -207,24 +207,24 @@ public final class CheckerController {
         return operator;
     }
 
-    private List<Operator> checkAffinity(Region region, Trail trail) {
+    private List<Operator> checkAffinity(Region region, DiagnosisListener trail) {
         if (cluster.affinity().isEmpty()
-                || !cluster.settings().on(Setting.ENABLE_PLACEMENT_RULES)
+                || !cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES)
                 || isPaused(Checker.AFFINITY, region, trail)) {
             return List.of();
         }
-        if (atLimit(Kind.AFFINITY, Setting.AFFINITY_SCHEDULE_LIMIT)) {
+        if (atLimit(OperatorKind.AFFINITY, Setting.AFFINITY_SCHEDULE_LIMIT)) {
             recordSkip(AffinityChecker.NAME, Reason.SCHEDULE_LIMIT_REACHED, region, trail);
             return List.of();
         }
         List<Operator> found =
                 ifSettled(AffinityChecker.NAME, affinity.check(region, trail), trail);
-        trail.looked(AffinityChecker.NAME, !found.isEmpty());
+        trail.onChecked(AffinityChecker.NAME, !found.isEmpty());
         return found;
     }
 
-    private List<Operator> checkMerge(Region region, Trail trail) {
-        if (atLimit(Kind.MERGE, Setting.MERGE_SCHEDULE_LIMIT)) {
+    private List<Operator> checkMerge(Region region, DiagnosisListener trail) {
+        if (atLimit(OperatorKind.MERGE, Setting.MERGE_SCHEDULE_LIMIT)) {
             recordSkip(MergeChecker.NAME, Reason.SCHEDULE_LIMIT_REACHED, region, trail);
             return List.of();
         }
@@ -232,27 +232,29 @@ public final class CheckerController {
             return List.of();
         }
         List<Operator> found = ifSettled(MergeChecker.NAME, merges.check(region, trail), trail);
-        trail.looked(MergeChecker.NAME, !found.isEmpty());
+        trail.onChecked(MergeChecker.NAME, !found.isEmpty());
         return found;
     }
 
     /** Drops a merge whose source or target has just absorbed another region. */
-    private List<Operator> ifSettled(String checker, List<Operator> found, Trail trail) {
+    private List<Operator> ifSettled(
+            String checker, List<Operator> found, DiagnosisListener trail) {
         for (Operator operator : found) {
             if (operator.partner() != null && merged.contains(operator.regionId())) {
-                trail.passedOver(checker, Reason.REGION_RECENTLY_MERGED, operator.regionId(), 0);
+                trail.onSkipped(checker, Reason.REGION_RECENTLY_MERGED, operator.regionId(), 0);
                 return List.of();
             }
         }
         return found;
     }
 
-    private boolean atLimit(Kind kind, Setting limit) {
+    private boolean atLimit(OperatorKind kind, Setting limit) {
         return running.applyAsInt(kind) >= cluster.settings().count(limit);
     }
 
-    private static void recordSkip(String checker, Reason reason, Region region, Trail trail) {
-        trail.passedOver(checker, reason, region.id(), 0);
+    private static void recordSkip(
+            String checker, Reason reason, Region region, DiagnosisListener trail) {
+        trail.onSkipped(checker, reason, region.id(), 0);
     }
 
     /**
@@ -269,7 +271,7 @@ public final class CheckerController {
         return until != null && cluster.now() < until;
     }
 
-    private boolean isPaused(Checker checker, Region region, Trail trail) {
+    private boolean isPaused(Checker checker, Region region, DiagnosisListener trail) {
         boolean paused = !pauses.isEmpty() && isPaused(checker);
         if (paused) {
             recordSkip(checker.text() + "-checker", Reason.CHECKER_PAUSED, region, trail);
@@ -309,12 +311,12 @@ public final class CheckerController {
     }
 
     /** Returns the number of regions queued for an early check. */
-    public int soon() {
+    public int pendingCount() {
         return pending.size();
     }
 
     /** Returns the number of regions in the priority queue, which lack voters. */
-    public int urgent() {
+    public int priorityCount() {
         return priorities.all().size();
     }
 

@@ -1,11 +1,11 @@
 package org.pdtoolkit.schedule.checker;
 
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
-import org.pdtoolkit.schedule.cluster.Trail;
 import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorFactory;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
-import org.pdtoolkit.schedule.operator.Orders;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.store.Priority;
 
@@ -22,14 +22,14 @@ final class JointStateChecker {
     /**
      * Returns the operator, or null if the region is not in a joint state or cannot leave it now.
      */
-    Operator check(Region region, Trail trail) {
+    Operator check(Region region, DiagnosisListener trail) {
         if (!region.inJointState()) {
             return null;
         }
         try {
-            return Orders.leaveJoint(cluster, region).priority(Priority.HIGH);
+            return OperatorFactory.leaveJoint(cluster, region).priority(Priority.HIGH);
         } catch (OperatorRefused e) {
-            trail.passedOver(NAME, Reason.CREATE_OPERATOR_FAILED, region.id(), 0);
+            trail.onSkipped(NAME, Reason.CREATE_OPERATOR_FAILED, region.id(), 0);
             return null;
         }
     }

@@ -1,8 +1,8 @@
 package org.pdtoolkit.schedule.checker;
 
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
-import org.pdtoolkit.schedule.cluster.Trail;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.OperatorBuilder;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
@@ -23,7 +23,7 @@ final class LearnerChecker {
     }
 
     /** Returns the operator, or null if no learner can be promoted. */
-    Operator check(Region region, Trail trail) {
+    Operator check(Region region, DiagnosisListener trail) {
         for (Peer peer : region.peers()) {
             if (peer.isLearner()) {
                 try {
@@ -31,7 +31,7 @@ final class LearnerChecker {
                             .promote(peer.storeId())
                             .build();
                 } catch (OperatorRefused e) {
-                    trail.passedOver(
+                    trail.onSkipped(
                             NAME, Reason.CREATE_OPERATOR_FAILED, region.id(), peer.storeId());
                 }
             }

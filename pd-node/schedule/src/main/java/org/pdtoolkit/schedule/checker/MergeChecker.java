@@ -2,14 +2,14 @@ package org.pdtoolkit.schedule.checker;
 
 import java.util.List;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.MergeEligibility;
 import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.Replicas;
-import org.pdtoolkit.schedule.cluster.Trail;
-import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorFactory;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
-import org.pdtoolkit.schedule.operator.Orders;
 import org.pdtoolkit.schedule.option.RegionSizes;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Peer;
@@ -49,32 +49,33 @@ final class MergeChecker {
     }
 
     /** Returns the two operators of a merge, or an empty list if the region is not merged. */
-    List<Operator> check(Region region, Trail trail) {
+    List<Operator> check(Region region, DiagnosisListener trail) {
         Reason reason = rejectReason(region);
         if (reason != null) {
-            trail.passedOver(NAME, reason, region.id(), 0);
+            trail.onSkipped(NAME, reason, region.id(), 0);
             return List.of();
         }
         Region target = target(region, trail);
         if (target == null) {
-            trail.passedOver(NAME, Reason.NO_TARGET_REGION, region.id(), 0);
+            trail.onSkipped(NAME, Reason.NO_TARGET_REGION, region.id(), 0);
             return List.of();
         }
         long targetMax = Math.max(TARGET_MIB, TARGET_FACTOR * cluster.regionSizes().maxMib());
         if (target.flow().sizeMib() > targetMax) {
-            trail.passedOver(NAME, Reason.REGION_TOO_LARGE, target.id(), 0);
+            trail.onSkipped(NAME, Reason.REGION_TOO_LARGE, target.id(), 0);
             return List.of();
         }
         long mib = region.flow().sizeMib() + target.flow().sizeMib();
         long keys = region.flow().keys() + target.flow().keys();
         if (cluster.regionSizes().splitsOffSmallPart(mib, keys, smallMib(), smallKeys())) {
-            trail.passedOver(NAME, Reason.REGION_TOO_LARGE_AFTER_MERGE, region.id(), 0);
+            trail.onSkipped(NAME, Reason.REGION_TOO_LARGE_AFTER_MERGE, region.id(), 0);
             return List.of();
         }
         try {
-            return Orders.mergePair(cluster, region, target, "merge-region", Kind.MERGE);
+            return OperatorFactory.mergePair(
+                    cluster, region, target, "merge-region", OperatorKind.MERGE);
         } catch (OperatorRefused e) {
-            trail.passedOver(NAME, Reason.CREATE_OPERATOR_FAILED, region.id(), 0);
+            trail.onSkipped(NAME, Reason.CREATE_OPERATOR_FAILED, region.id(), 0);
             return List.of();
         }
     }
@@ -118,9 +119,9 @@ final class MergeChecker {
      * Returns the smaller eligible neighbour, preferring the next region on a tie, or null if
      * neither is eligible.
      */
-    private Region target(Region region, Trail trail) {
+    private Region target(Region region, DiagnosisListener trail) {
         Region next = eligibleNeighbour(region, cluster.regions().next(region), trail);
-        if (cluster.settings().on(Setting.ENABLE_ONE_WAY_MERGE)) {
+        if (cluster.settings().enabled(Setting.ENABLE_ONE_WAY_MERGE)) {
             return next;
         }
         Region previous = eligibleNeighbour(region, cluster.regions().previous(region), trail);
@@ -130,7 +131,7 @@ final class MergeChecker {
         return smaller ? previous : next;
     }
 
-    private Region eligibleNeighbour(Region region, Region neighbour, Trail trail) {
+    private Region eligibleNeighbour(Region region, Region neighbour, DiagnosisListener trail) {
         if (neighbour == null) {
             return null;
         }
@@ -145,7 +146,7 @@ final class MergeChecker {
             reason = checkRegionState(neighbour);
         }
         if (reason != null) {
-            trail.passedOver(NAME, reason, neighbour.id(), 0);
+            trail.onSkipped(NAME, reason, neighbour.id(), 0);
         }
         return reason == null ? neighbour : null;
     }

@@ -2,12 +2,12 @@ package org.pdtoolkit.schedule.checker;
 
 import java.util.List;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
-import org.pdtoolkit.schedule.cluster.Trail;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.OperatorBuilder;
-import org.pdtoolkit.schedule.operator.Orders;
+import org.pdtoolkit.schedule.operator.OperatorFactory;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.RegionFit;
@@ -22,9 +22,9 @@ final class OrphanRepair {
     private final Cluster cluster;
     private final Region region;
     private final RegionFit fit;
-    private final Trail trail;
+    private final DiagnosisListener trail;
 
-    OrphanRepair(Cluster cluster, Region region, RegionFit fit, Trail trail) {
+    OrphanRepair(Cluster cluster, Region region, RegionFit fit, DiagnosisListener trail) {
         this.cluster = cluster;
         this.region = region;
         this.fit = fit;
@@ -62,7 +62,7 @@ final class OrphanRepair {
         }
         if (operator == null) {
             for (Peer orphan : orphans) {
-                trail.passedOver(
+                trail.onSkipped(
                         RuleChecker.NAME, Reason.REGION_UNHEALTHY, region.id(), orphan.storeId());
             }
         }
@@ -180,6 +180,6 @@ final class OrphanRepair {
     }
 
     private Operator remove(String description, Peer peer) {
-        return Orders.removePeer(cluster, region, description, peer.storeId());
+        return OperatorFactory.removePeer(cluster, region, description, peer.storeId());
     }
 }

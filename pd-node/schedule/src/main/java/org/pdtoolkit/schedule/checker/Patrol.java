@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
-import org.pdtoolkit.schedule.cluster.Trail;
 import org.pdtoolkit.schedule.operator.CancelReason;
 import org.pdtoolkit.schedule.operator.Operator;
-import org.pdtoolkit.schedule.operator.Operators;
+import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
@@ -41,7 +41,7 @@ public final class Patrol {
     private static final int PENDING_A_TICK = 128;
 
     private final Cluster cluster;
-    private final Operators operators;
+    private final OperatorController operators;
     private final CheckerController check;
     private final ChangedRanges changed;
     private final PrepareChecker readiness;
@@ -51,7 +51,7 @@ public final class Patrol {
     private long roundStartedAt;
     private long lastRoundMillis;
 
-    public Patrol(Cluster cluster, Operators operators) {
+    public Patrol(Cluster cluster, OperatorController operators) {
         this.cluster = Objects.requireNonNull(cluster, "cluster");
         this.operators = Objects.requireNonNull(operators, "operators");
         check =
@@ -87,7 +87,7 @@ public final class Patrol {
      * @param enough returns true to end each list and the scan early, after at least one region
      * @return the number of regions checked
      */
-    public int tick(Trail trail, BooleanSupplier enough) {
+    public int tick(DiagnosisListener trail, BooleanSupplier enough) {
         long now = cluster.now();
         if (now < nextAt || cluster.halted() || !prepared()) {
             return 0;
@@ -101,7 +101,7 @@ public final class Patrol {
                 + scan(trail, check.fitCount() + FITS_A_TICK * workers, enough);
     }
 
-    private int checkPriorities(Trail trail, BooleanSupplier enough) {
+    private int checkPriorities(DiagnosisListener trail, BooleanSupplier enough) {
         int looked = 0;
         for (long id : check.priorities().due(PRIORITIES_A_TICK)) {
             Region region = cluster.regions().get(id);
@@ -125,7 +125,7 @@ public final class Patrol {
         return looked;
     }
 
-    private int checkPending(Trail trail, int limit, BooleanSupplier enough) {
+    private int checkPending(DiagnosisListener trail, int limit, BooleanSupplier enough) {
         int looked = 0;
         // Take one region at a time, so that unchecked regions stay at the head of the list.
         for (int left = Math.min(limit, check.pending().size()); left > 0; left--) {
@@ -148,7 +148,7 @@ public final class Patrol {
     /**
      * @param fitsUntil the value of {@link CheckerController#fitCount} at which to stop
      */
-    private int scan(Trail trail, int fitsUntil, BooleanSupplier enough) {
+    private int scan(DiagnosisListener trail, int fitsUntil, BooleanSupplier enough) {
         int looked = 0;
         List<Region> regions = cluster.regions().page(reached, batch);
         for (Region region : regions) {
@@ -175,7 +175,7 @@ public final class Patrol {
         return looked;
     }
 
-    private void checkRegion(Region region, Trail trail) {
+    private void checkRegion(Region region, DiagnosisListener trail) {
         Operator running = operators.get(region.id());
         if (running != null && check.blocksRepair(running, region)) {
             check.recordSplitTimeout(region.id());
@@ -202,7 +202,7 @@ public final class Patrol {
      * Checks the region and reports any exception, so that one failure does not block the repair of
      * other regions.
      */
-    private List<Operator> checkCatching(Region region, Trail trail) {
+    private List<Operator> checkCatching(Region region, DiagnosisListener trail) {
         try {
             return check.check(region, trail);
         } catch (RuntimeException | StackOverflowError e) {
@@ -216,7 +216,7 @@ public final class Patrol {
      *
      * @return the region's next operators, or an empty list if none is possible or needed
      */
-    public List<Operator> explain(Region region, Trail trail) {
+    public List<Operator> explain(Region region, DiagnosisListener trail) {
         Reason reason = null;
         if (cluster.halted() || cluster.failures().blocksScheduling()) {
             reason = Reason.SCHEDULING_HALTED;
@@ -226,12 +226,12 @@ public final class Patrol {
             reason = Reason.REGION_HAS_OPERATOR;
         }
         if (reason != null) {
-            trail.passedOver(NAME, reason, region.id(), 0);
+            trail.onSkipped(NAME, reason, region.id(), 0);
             return List.of();
         }
         List<Operator> found = check.explain(region, trail);
         if (!found.isEmpty() && operators.exceedsLimits(found)) {
-            trail.passedOver(NAME, Reason.STORE_LIMIT_EXCEEDED, region.id(), 0);
+            trail.onSkipped(NAME, Reason.STORE_LIMIT_EXCEEDED, region.id(), 0);
             return List.of();
         }
         return found;
@@ -243,7 +243,7 @@ public final class Patrol {
     }
 
     /** Queues a region for an early check. */
-    public void lookSoon(long regionId) {
+    public void checkSoon(long regionId) {
         check.pending().recheckSoon(regionId);
     }
 

@@ -40,7 +40,7 @@ final class PrepareChecker {
             return false;
         }
         for (Store store : cluster.stores().all()) {
-            StoreRegions regions = cluster.regions().on(store.id());
+            StoreRegions regions = cluster.regions().onStore(store.id());
             int known = Math.max(regions.count(), store.stats().regionCount());
             if (store.up() && regions.reported() < REPORTED_RATIO_MIN * known) {
                 return false;

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
-import org.pdtoolkit.schedule.cluster.Trail;
-import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorFactory;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
-import org.pdtoolkit.schedule.operator.Orders;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
@@ -41,29 +41,29 @@ final class ReplicaChecker {
     }
 
     /** Returns the next operator for the region, or null if none is possible or needed. */
-    Operator check(Region region, Trail trail) {
+    Operator check(Region region, DiagnosisListener trail) {
         if (region.leader() == null) {
-            trail.passedOver(NAME, Reason.REGION_NO_LEADER, region.id(), 0);
+            trail.onSkipped(NAME, Reason.REGION_NO_LEADER, region.id(), 0);
             return null;
         }
-        RuleSet asked = RuleSet.standard(cluster.settings());
+        RuleSet asked = RuleSet.defaults(cluster.settings());
         return new Repair(region, asked.of(region).get(0), trail).repair();
     }
 
     private boolean on(Setting setting) {
-        return cluster.settings().on(setting);
+        return cluster.settings().enabled(setting);
     }
 
     /** One check of one region. */
     private final class Repair {
         private final Region region;
         private final Rule rule;
-        private final Trail trail;
+        private final DiagnosisListener trail;
         private final StorePicker picker;
         private final List<Store> stores = new ArrayList<>();
         private final long voters;
 
-        Repair(Region region, Rule rule, Trail trail) {
+        Repair(Region region, Rule rule, DiagnosisListener trail) {
             this.region = region;
             this.rule = rule;
             this.trail = trail;
@@ -152,7 +152,13 @@ final class ReplicaChecker {
             }
             Peer peer = Peer.voter(0, target.id());
             return orNull(
-                    () -> Orders.addPeer(cluster, region, "make-up-replica", peer, Kind.REPLICA));
+                    () ->
+                            OperatorFactory.addPeer(
+                                    cluster,
+                                    region,
+                                    "make-up-replica",
+                                    peer,
+                                    OperatorKind.REPLICA));
         }
 
         private Operator removeExtra() {
@@ -187,16 +193,25 @@ final class ReplicaChecker {
         private Operator remove(String description, Store store) {
             return orNull(
                     () ->
-                            Orders.removePeer(
-                                    cluster, region, description, store.id(), Kind.REPLICA));
+                            OperatorFactory.removePeer(
+                                    cluster,
+                                    region,
+                                    description,
+                                    store.id(),
+                                    OperatorKind.REPLICA));
         }
 
         private Operator move(String description, Store from, Store to) {
             Peer peer = Peer.voter(0, to.id());
             return orNull(
                     () ->
-                            Orders.movePeer(
-                                    cluster, region, description, from.id(), peer, Kind.REPLICA));
+                            OperatorFactory.movePeer(
+                                    cluster,
+                                    region,
+                                    description,
+                                    from.id(),
+                                    peer,
+                                    OperatorKind.REPLICA));
         }
 
         private Operator orNull(Supplier<Operator> order) {
@@ -209,7 +224,7 @@ final class ReplicaChecker {
         }
 
         private void recordSkip(Reason reason, long storeId) {
-            trail.passedOver(NAME, reason, region.id(), storeId);
+            trail.onSkipped(NAME, reason, region.id(), storeId);
         }
     }
 }

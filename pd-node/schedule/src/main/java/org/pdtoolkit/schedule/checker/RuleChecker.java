@@ -4,8 +4,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongUnaryOperator;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
-import org.pdtoolkit.schedule.cluster.Trail;
 import org.pdtoolkit.schedule.operator.Hazards;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
@@ -49,13 +49,13 @@ final class RuleChecker {
     }
 
     /** Returns the next operator for the region, or null if none is possible or needed. */
-    Operator check(Region region, RegionFit fit, Trail trail) {
+    Operator check(Region region, RegionFit fit, DiagnosisListener trail) {
         if (region.leader() == null) {
-            trail.passedOver(NAME, Reason.REGION_NO_LEADER, region.id(), 0);
+            trail.onSkipped(NAME, Reason.REGION_NO_LEADER, region.id(), 0);
             return null;
         }
         if (fit.rules().isEmpty()) {
-            trail.passedOver(NAME, Reason.REGION_NOT_MATCH_RULE, region.id(), 0);
+            trail.onSkipped(NAME, Reason.REGION_NOT_MATCH_RULE, region.id(), 0);
             return null;
         }
         if (!leaderMoves.isEmpty() && cluster.now() - lastLeaderMove > LEADER_MOVES_MILLIS) {
@@ -68,7 +68,7 @@ final class RuleChecker {
         return operator;
     }
 
-    private Operator repair(Region region, RegionFit fit, Trail trail) {
+    private Operator repair(Region region, RegionFit fit, DiagnosisListener trail) {
         OrphanRepair orphans = new OrphanRepair(cluster, region, fit, trail);
         RuleRepair repair = new RuleRepair(cluster, region, fit, orphans, this, trail);
         boolean atRisk = false;
@@ -80,12 +80,12 @@ final class RuleChecker {
                 }
                 atRisk |= operator != null;
             } catch (OperatorRefused e) {
-                trail.passedOver(NAME, Reason.CREATE_OPERATOR_FAILED, region.id(), 0);
+                trail.onSkipped(NAME, Reason.CREATE_OPERATOR_FAILED, region.id(), 0);
             }
         }
         if (atRisk) {
             // PD would run the operator anyway and leave the region unable to write.
-            trail.passedOver(NAME, Reason.REGION_AT_RISK, region.id(), 0);
+            trail.onSkipped(NAME, Reason.REGION_AT_RISK, region.id(), 0);
             return orphans.removeDownOrphan();
         }
         return null;
@@ -100,7 +100,7 @@ final class RuleChecker {
         }
     }
 
-    StorePicker picker(Region region, Rule rule, boolean witness, Trail trail) {
+    StorePicker picker(Region region, Rule rule, boolean witness, DiagnosisListener trail) {
         return new StorePicker(cluster, region, rule, witness, pendingMib, NAME, trail);
     }
 

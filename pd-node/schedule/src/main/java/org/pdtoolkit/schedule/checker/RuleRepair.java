@@ -3,14 +3,14 @@ package org.pdtoolkit.schedule.checker;
 import java.util.ArrayList;
 import java.util.List;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
-import org.pdtoolkit.schedule.cluster.Trail;
-import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.OperatorBuilder;
+import org.pdtoolkit.schedule.operator.OperatorFactory;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
-import org.pdtoolkit.schedule.operator.Orders;
 import org.pdtoolkit.schedule.option.Feature;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Peer;
@@ -32,7 +32,7 @@ final class RuleRepair {
     private final RegionFit fit;
     private final OrphanRepair orphans;
     private final RuleChecker checker;
-    private final Trail trail;
+    private final DiagnosisListener trail;
     private final boolean witnesses;
 
     RuleRepair(
@@ -41,7 +41,7 @@ final class RuleRepair {
             RegionFit fit,
             OrphanRepair orphans,
             RuleChecker checker,
-            Trail trail) {
+            DiagnosisListener trail) {
         this.cluster = cluster;
         this.region = region;
         this.fit = fit;
@@ -49,7 +49,7 @@ final class RuleRepair {
         this.checker = checker;
         this.trail = trail;
         witnesses =
-                cluster.settings().on(Setting.ENABLE_WITNESS)
+                cluster.settings().enabled(Setting.ENABLE_WITNESS)
                         && Feature.SWITCH_WITNESS.supported(cluster.settings());
     }
 
@@ -107,7 +107,7 @@ final class RuleRepair {
 
     private Operator addTo(Rule rule, Store store) {
         Peer peer = newPeer(rule, store, asWitness(rule));
-        return Orders.addPeer(cluster, region, "add-rule-peer", peer, Kind.REPLICA)
+        return OperatorFactory.addPeer(cluster, region, "add-rule-peer", peer, OperatorKind.REPLICA)
                 .priority(Priority.HIGH);
     }
 
@@ -199,12 +199,13 @@ final class RuleRepair {
                             .remove(store.id())
                             .add(added)
                             .leader(leader.storeId())
-                            .kinds(Kind.REPLICA)
+                            .kinds(OperatorKind.REPLICA)
                             .build();
         } else {
             String description = (fast ? "fast-" : "") + "replace-rule-" + why + "-peer";
             operator =
-                    Orders.movePeer(cluster, region, description, store.id(), added, Kind.REPLICA);
+                    OperatorFactory.movePeer(
+                            cluster, region, description, store.id(), added, OperatorKind.REPLICA);
         }
         if (leader != null) {
             checker.leaderMovesTo(leader.storeId(), 1);
@@ -240,7 +241,7 @@ final class RuleRepair {
         Reason reason =
                 StoreFilter.check(cluster, store, StoreFilter.Role.LEADER_TARGET, Priority.MEDIUM);
         if (reason != null) {
-            trail.passedOver(RuleChecker.NAME, reason, region.id(), store.id());
+            trail.onSkipped(RuleChecker.NAME, reason, region.id(), store.id());
             return false;
         }
         return fit.rules().stream()
@@ -282,7 +283,7 @@ final class RuleRepair {
     private Operator transferLeader(String description, List<Peer> candidates) {
         for (Peer peer : candidates) {
             if (mayLead(peer)) {
-                return Orders.transferLeader(cluster, region, description, peer.storeId());
+                return OperatorFactory.transferLeader(cluster, region, description, peer.storeId());
             }
         }
         throw new OperatorRefused("no peer can become the leader");
@@ -291,7 +292,7 @@ final class RuleRepair {
     private Operator switchWitness(String description, Peer peer, boolean witness) {
         return OperatorBuilder.of(cluster, region, description)
                 .witness(peer.storeId(), witness)
-                .kinds(Kind.WITNESS)
+                .kinds(OperatorKind.WITNESS)
                 .build();
     }
 
@@ -313,13 +314,13 @@ final class RuleRepair {
         }
         return better.store() == null
                 ? null
-                : Orders.movePeer(
+                : OperatorFactory.movePeer(
                         cluster,
                         region,
                         "move-to-better-location",
                         old.store().id(),
                         newPeer(served.rule(), better.store(), asWitness(served.rule())),
-                        Kind.REPLICA);
+                        OperatorKind.REPLICA);
     }
 
     /**

@@ -7,13 +7,13 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
-import org.pdtoolkit.schedule.cluster.Trail;
 import org.pdtoolkit.schedule.operator.Command;
-import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorFactory;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
-import org.pdtoolkit.schedule.operator.Orders;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Region;
 
@@ -73,16 +73,16 @@ final class SplitChecker {
      * Returns the split operator, or null if the region spans no boundary or its split at label
      * boundaries failed recently.
      */
-    Operator check(Region region, Trail trail) {
+    Operator check(Region region, DiagnosisListener trail) {
         if (cluster.labels().splits(region.span())) {
             Long failed = failures.get(region.id());
             if (failed != null && cluster.now() - failed < RETRY_MILLIS) {
-                trail.passedOver(NAME, Reason.REGION_NOT_SPLIT, region.id(), 0);
+                trail.onSkipped(NAME, Reason.REGION_NOT_SPLIT, region.id(), 0);
                 return null;
             }
             return split(region, AT_LABELS, cluster.labels().splitKeys(region.span()), trail);
         }
-        if (cluster.settings().on(Setting.ENABLE_PLACEMENT_RULES)
+        if (cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES)
                 && cluster.rules().splits(region.span())) {
             return split(
                     region, "rule-split-region", cluster.rules().splitKeys(region.span()), trail);
@@ -90,17 +90,23 @@ final class SplitChecker {
         return null;
     }
 
-    private Operator split(Region region, String description, List<Bytes> keys, Trail trail) {
+    private Operator split(
+            Region region, String description, List<Bytes> keys, DiagnosisListener trail) {
         int step = 1 + (keys.size() - 1) / KEYS_MAX;
         List<Bytes> some =
                 IntStream.iterate(0, i -> i < keys.size(), i -> i + step)
                         .mapToObj(keys::get)
                         .toList();
         try {
-            return Orders.split(
-                    cluster, region, description, Command.SplitPolicy.USE_KEY, some, Kind.SPLIT);
+            return OperatorFactory.split(
+                    cluster,
+                    region,
+                    description,
+                    Command.SplitPolicy.USE_KEY,
+                    some,
+                    OperatorKind.SPLIT);
         } catch (OperatorRefused e) {
-            trail.passedOver(NAME, Reason.CREATE_OPERATOR_FAILED, region.id(), 0);
+            trail.onSkipped(NAME, Reason.CREATE_OPERATOR_FAILED, region.id(), 0);
             return null;
         }
     }

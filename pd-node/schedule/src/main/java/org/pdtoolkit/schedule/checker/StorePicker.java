@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
-import org.pdtoolkit.schedule.cluster.Scores;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
-import org.pdtoolkit.schedule.cluster.Trail;
+import org.pdtoolkit.schedule.cluster.StoreScores;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.Isolation;
@@ -41,7 +41,7 @@ final class StorePicker {
     private final boolean witness;
     private final LongUnaryOperator pendingMib;
     private final String checker;
-    private final Trail trail;
+    private final DiagnosisListener trail;
 
     /**
      * @param witness whether the new peer is a witness, which needs no data and is exempt from
@@ -57,7 +57,7 @@ final class StorePicker {
             boolean witness,
             LongUnaryOperator pendingMib,
             String checker,
-            Trail trail) {
+            DiagnosisListener trail) {
         this.cluster = cluster;
         this.region = region;
         this.rule = rule;
@@ -152,7 +152,7 @@ final class StorePicker {
             return Reason.STORE_NOT_MATCH_ISOLATION;
         }
         // Label constraints apply only if placement rules are enabled.
-        boolean ruled = cluster.settings().on(Setting.ENABLE_PLACEMENT_RULES);
+        boolean ruled = cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES);
         return !ruled || rule.allows(store) ? null : Reason.STORE_NOT_MATCH_RULE;
     }
 
@@ -230,7 +230,7 @@ final class StorePicker {
     }
 
     private double score(Store store) {
-        return Scores.region(cluster, store, pendingMib.applyAsLong(store.id()));
+        return StoreScores.region(cluster, store, pendingMib.applyAsLong(store.id()));
     }
 
     private Priority priority() {
@@ -238,6 +238,6 @@ final class StorePicker {
     }
 
     private void recordSkip(Store store, Reason reason) {
-        trail.passedOver(checker, reason, region.id(), store.id());
+        trail.onSkipped(checker, reason, region.id(), store.id());
     }
 }

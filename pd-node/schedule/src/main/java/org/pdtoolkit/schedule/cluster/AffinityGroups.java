@@ -94,7 +94,7 @@ public final class AffinityGroups {
     private final Cluster cluster;
     private final Map<String, GroupState> groups = new TreeMap<>();
     private final Set<String> decided = new HashSet<>();
-    private Map<Long, Reason> troubles = Map.of();
+    private Map<Long, Reason> unavailableStores = Map.of();
     private long nextLook;
 
     AffinityGroups(Cluster cluster) {
@@ -125,7 +125,7 @@ public final class AffinityGroups {
      *
      * @param stored null if the group was deleted
      */
-    public void follow(String id, AffinityGroup stored) {
+    public void applyStored(String id, AffinityGroup stored) {
         GroupState standing = groups.get(id);
         decided.remove(id);
         if (stored == null) {
@@ -176,7 +176,7 @@ public final class AffinityGroups {
     }
 
     /** Marks the group's stores as healthy at an administrator's request. */
-    public void trust(String id) {
+    public void markAvailable(String id) {
         GroupState standing = groups.get(id);
         if (standing != null) {
             place(standing, standing.group);
@@ -197,7 +197,8 @@ public final class AffinityGroups {
         GroupState standing = groups.get(id);
         AffinityGroup there = standing.group.at(region);
         boolean free = !standing.group.placed() || standing.lost(cluster.now());
-        if ((free || there.voters().equals(standing.group.voters())) && troubles(there).isEmpty()) {
+        if ((free || there.voters().equals(standing.group.voters()))
+                && unavailableStores(there).isEmpty()) {
             if (!there.equals(standing.group)) {
                 decided.add(id);
             }
@@ -227,13 +228,13 @@ public final class AffinityGroups {
                 seen.put(store.id(), reason);
             }
         }
-        if (seen.equals(troubles)) {
+        if (seen.equals(unavailableStores)) {
             return;
         }
-        troubles = seen;
+        unavailableStores = seen;
         for (GroupState standing : groups.values()) {
             if (standing.group.placed() && !standing.lost(now)) {
-                Collection<Reason> found = troubles(standing.group).values();
+                Collection<Reason> found = unavailableStores(standing.group).values();
                 Availability changed =
                         found.isEmpty() ? Availability.FINE : Availability.IN_TROUBLE;
                 if (found.stream().anyMatch(AffinityGroups::isPermanent)) {
@@ -263,10 +264,10 @@ public final class AffinityGroups {
      * Returns the group's unavailable stores with their reasons. A store that only rejects leaders
      * is still available for followers.
      */
-    public Map<Long, Reason> troubles(AffinityGroup group) {
+    public Map<Long, Reason> unavailableStores(AffinityGroup group) {
         Map<Long, Reason> found = new TreeMap<>(Long::compareUnsigned);
         for (long storeId : group.voters()) {
-            Reason reason = troubles.get(storeId);
+            Reason reason = unavailableStores.get(storeId);
             boolean onlyLeaders =
                     reason == Reason.STORE_REJECT_LEADER || reason == Reason.STORE_BUSY;
             if (reason != null && (!onlyLeaders || storeId == group.leader())) {
@@ -280,7 +281,7 @@ public final class AffinityGroups {
      * Returns whether automatic splits of the region must be rejected, because the parts would be
      * merged again immediately.
      */
-    public boolean keepsWhole(Region region) {
+    public boolean blocksAutoSplit(Region region) {
         long mib = cluster.settings().count(Setting.MAX_AFFINITY_MERGE_REGION_SIZE);
         long most = (mib + SPARE_MIB) * SPLIT_FACTOR;
         return mib != 0

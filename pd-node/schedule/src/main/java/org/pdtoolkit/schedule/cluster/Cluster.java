@@ -29,10 +29,10 @@ public final class Cluster {
     private final Failures failures = new Failures();
     private final PeerIds ids;
     private final RandomGenerator random;
-    private Settings settings = Settings.STANDARD;
-    private RuleSet rules = RuleSet.standard(settings);
+    private Settings settings = Settings.DEFAULTS;
+    private RuleSet rules = RuleSet.defaults(settings);
     private RegionLabels labels = RegionLabels.NONE;
-    private RegionSizes regionSizes = RegionSizes.STANDARD;
+    private RegionSizes regionSizes = RegionSizes.DEFAULT;
     private List<KeySpan> reserved = List.of();
     private boolean recovering;
     private long unixAhead;
@@ -140,7 +140,7 @@ public final class Cluster {
 
     /** Returns whether scheduling is halted, by {@code halt-scheduling} or by unsafe recovery. */
     public boolean halted() {
-        return recovering || settings.on(Setting.HALT_SCHEDULING);
+        return recovering || settings.enabled(Setting.HALT_SCHEDULING);
     }
 
     /** Returns whether unsafe recovery is running. */
@@ -170,12 +170,12 @@ public final class Cluster {
     }
 
     /** Returns the Unix time in milliseconds, for timestamps that outlive this term. */
-    public long unix() {
+    public long unixMillis() {
         return now + unixAhead;
     }
 
     /** Sets the current Unix time in milliseconds. */
-    public void unix(long millis) {
+    public void unixMillis(long millis) {
         unixAhead = millis - now;
     }
 

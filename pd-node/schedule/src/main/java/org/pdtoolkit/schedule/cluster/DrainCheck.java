@@ -39,19 +39,19 @@ public final class DrainCheck {
 
     public Result check(Store store) {
         RegionIndex regions = cluster.regions();
-        if (regions.on(store.id()).count() > 0) {
+        if (regions.onStore(store.id()).count() > 0) {
             return Result.HAS_PEERS;
         }
-        boolean reportsNone = store.heardInTerm() && store.stats().regionCount() == 0;
+        boolean reportsNone = store.hasHeartbeatInTerm() && store.stats().regionCount() == 0;
         // A stalled TiKV sends a substitute heartbeat, marked busy, that can count too few regions.
         if (reportsNone && !store.stats().busy()) {
             return Result.DRAINED;
         }
         if (!reportsNone && !store.removed() && !store.silent(cluster.now())) {
-            return store.heardInTerm() ? Result.REPORTS_REGIONS : Result.NOT_HEARD_YET;
+            return store.hasHeartbeatInTerm() ? Result.REPORTS_REGIONS : Result.NOT_HEARD_YET;
         }
         // A store that never sent a heartbeat to any leader was never the target of an operator.
-        boolean neverRan = !store.inherited() && !store.heardInTerm();
+        boolean neverRan = !store.inherited() && !store.hasHeartbeatInTerm();
         return regions.reported() == regions.size() && (neverRan || coversAllKeys())
                 ? Result.DRAINED
                 : Result.CACHE_INCOMPLETE;

@@ -27,7 +27,7 @@ public final class MergeEligibility {
         return switch (cluster.settings().text(Setting.KEY_TYPE)) {
             case "raw", "txn" -> true;
             default ->
-                    cluster.settings().on(Setting.ENABLE_CROSS_TABLE_MERGE)
+                    cluster.settings().enabled(Setting.ENABLE_CROSS_TABLE_MERGE)
                             || sameTable(one, other);
         };
     }
@@ -49,7 +49,7 @@ public final class MergeEligibility {
                 before
                         ? new KeySpan(one.startKey(), other.endKey())
                         : new KeySpan(other.startKey(), one.endKey());
-        boolean ruled = cluster.settings().on(Setting.ENABLE_PLACEMENT_RULES);
+        boolean ruled = cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES);
         return !(ruled && cluster.rules().splits(both)) && !cluster.labels().splits(both);
     }
 

@@ -33,7 +33,7 @@ public final class PeerShare {
     }
 
     public double of(Store store, KeySpan span) {
-        if (!cluster.settings().on(Setting.ENABLE_PLACEMENT_RULES)) {
+        if (!cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES)) {
             return cluster.regions().count(span) * perRegion(store, weights.withoutRules());
         }
         Map<Rule, Double> regions =

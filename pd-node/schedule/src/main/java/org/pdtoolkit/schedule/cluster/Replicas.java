@@ -18,7 +18,7 @@ public final class Replicas {
      * as present.
      */
     public static boolean fullyReplicated(Cluster cluster, Region region) {
-        if (cluster.settings().on(Setting.ENABLE_PLACEMENT_RULES)) {
+        if (cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES)) {
             return fit(cluster, region).satisfied();
         }
         return region.peers().stream().noneMatch(Peer::isLearner)
@@ -31,16 +31,16 @@ public final class Replicas {
      */
     public static RegionFit fit(Cluster cluster, Region region) {
         List<Rule> rules =
-                cluster.settings().on(Setting.ENABLE_PLACEMENT_RULES)
+                cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES)
                         ? cluster.rules().of(region)
-                        : List.of(RuleSet.standardRule(cluster.settings()));
-        if (!cluster.settings().on(Setting.ENABLE_WITNESS)) {
+                        : List.of(RuleSet.defaultRule(cluster.settings()));
+        if (!cluster.settings().enabled(Setting.ENABLE_WITNESS)) {
             return RegionFit.of(cluster.stores(), rules, region);
         }
         return RegionFit.withWitnesses(
                 cluster.stores(),
                 rules,
                 region,
-                storeId -> cluster.regions().on(storeId).count(StoreRegions.Part.WITNESS));
+                storeId -> cluster.regions().onStore(storeId).count(StoreRegions.Part.WITNESS));
     }
 }

@@ -43,6 +43,6 @@ final class RuleDemand {
     private static Rule kind(Rule rule) {
         return Rule.of("", "", rule.role(), rule.count())
                 .withConstraints(rule.constraints().toArray(LabelConstraint[]::new))
-                .spread(rule.count(), rule.locationLabels(), "");
+                .withReplicas(rule.count(), rule.locationLabels(), "");
     }
 }

@@ -10,5 +10,5 @@ import org.pdtoolkit.schedule.option.RegionSizes;
  */
 public record StoreConfig(RegionSizes sizes, boolean buckets, boolean raftKv2) {
     /** Applies until the configuration of a store has been read. */
-    public static final StoreConfig DEFAULT = new StoreConfig(RegionSizes.STANDARD, false, false);
+    public static final StoreConfig DEFAULT = new StoreConfig(RegionSizes.DEFAULT, false, false);
 }

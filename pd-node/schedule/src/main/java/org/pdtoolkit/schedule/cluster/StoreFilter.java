@@ -148,7 +148,7 @@ public final class StoreFilter {
         long available = store.stats().availableBytes();
         boolean fresh =
                 available > NEW_STORE_AVAILABLE_BYTES
-                        && cluster.regions().on(store.id()).count() < NEW_STORE_REGIONS;
+                        && cluster.regions().onStore(store.id()).count() < NEW_STORE_REGIONS;
         return capacity != 0
                 && !fresh
                 && (double) available / capacity
@@ -157,7 +157,7 @@ public final class StoreFilter {
 
     /** Returns whether the store has a label with the {@code reject-leader} property. */
     public static boolean rejectsLeaders(Cluster cluster, Store store) {
-        List<String> rejected = cluster.settings().words(Setting.REJECT_LEADER_LABELS);
+        List<String> rejected = cluster.settings().strings(Setting.REJECT_LEADER_LABELS);
         if (rejected.isEmpty()) {
             return false;
         }
@@ -199,6 +199,7 @@ public final class StoreFilter {
 
     private static boolean tooManyPending(Cluster cluster, Store store) {
         long most = cluster.settings().count(Setting.MAX_PENDING_PEER_COUNT);
-        return most > 0 && cluster.regions().on(store.id()).count(StoreRegions.Part.PENDING) > most;
+        return most > 0
+                && cluster.regions().onStore(store.id()).count(StoreRegions.Part.PENDING) > most;
     }
 }

@@ -35,7 +35,7 @@ public record StoreProgress(Action action, double done, double mibPerSecond, dou
         }
 
         private static int samples(long millis) {
-            return (int) (millis / StoreLife.TICK_MILLIS);
+            return (int) (millis / StoreLifecycle.TICK_MILLIS);
         }
 
         Action action() {
@@ -70,7 +70,7 @@ public record StoreProgress(Action action, double done, double mibPerSecond, dou
             int window = Math.max(SAMPLES_STANDARD, Math.min(SAMPLES_MAX - 1, samples(overMillis)));
             int steps = Math.min(sampled - 1, window);
             double first = samplesMib[(sampled - 1 - steps) % SAMPLES_MAX];
-            double seconds = steps * StoreLife.TICK_MILLIS / 1_000.0;
+            double seconds = steps * StoreLifecycle.TICK_MILLIS / 1_000.0;
             double speed = steps == 0 ? 0 : Math.max(0, (doneMib - first) / seconds);
             double left = Math.max(0, targetMib - doneMib);
             double secondsLeft = left == 0 ? 0 : speed == 0 ? Double.MAX_VALUE : left / speed;

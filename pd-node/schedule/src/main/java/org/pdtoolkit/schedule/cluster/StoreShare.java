@@ -40,7 +40,7 @@ final class StoreShare {
                             cluster, cluster.stores().all().stream().filter(Store::up).toList());
             weighedAt = cluster.now();
         }
-        if (!cluster.settings().on(Setting.ENABLE_PLACEMENT_RULES)) {
+        if (!cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES)) {
             return weights.withoutRules().replicas(store) * cluster.regions().sizeMib();
         }
         double share = 0;

@@ -81,7 +81,7 @@ final class StoreWeights {
                 withoutRules =
                         new StoreWeights(
                                 stores,
-                                settings.words(Setting.LOCATION_LABELS),
+                                settings.strings(Setting.LOCATION_LABELS),
                                 (int) settings.count(Setting.MAX_REPLICAS));
             }
             return withoutRules;

@@ -24,7 +24,7 @@ public final class HotPeer {
 
     private boolean leads;
     private int degree;
-    private int patience;
+    private int antiCount;
 
     /** Whether a new peer of the region may inherit these statistics. */
     private boolean settled;
@@ -48,7 +48,7 @@ public final class HotPeer {
         this.regionId = regionId;
         this.storeId = storeId;
         rates = new RecentRates(traffic.intervalSeconds());
-        patience = fromNowOn ? traffic.defaultAntiCount() : 0;
+        antiCount = fromNowOn ? traffic.defaultAntiCount() : 0;
     }
 
     private HotPeer(HotPeer other, long storeId) {
@@ -58,7 +58,7 @@ public final class HotPeer {
         rates = other.rates.copy();
         peers = other.peers;
         degree = other.degree;
-        patience = other.patience;
+        antiCount = other.antiCount;
         leaderMovedAt = other.leaderMovedAt;
         amounts = other.amounts;
         seconds = other.seconds;
@@ -105,11 +105,11 @@ public final class HotPeer {
         }
         boolean hot = reported && amounts.times(1.0 / seconds).reaches(thresholds);
         degree += hot ? 1 : -1;
-        patience = hot ? Math.min(patience + 1, traffic.defaultAntiCount()) : patience - 1;
+        antiCount = hot ? Math.min(antiCount + 1, traffic.defaultAntiCount()) : antiCount - 1;
         settled = true;
         amounts = Loads.NONE;
         seconds = 0;
-        return patience <= 0;
+        return antiCount <= 0;
     }
 
     public Traffic traffic() {
@@ -144,8 +144,8 @@ public final class HotPeer {
      * Returns PD's anti-count: the number of cold intervals left until the peer is removed from the
      * cache.
      */
-    public int patience() {
-        return patience;
+    public int antiCount() {
+        return antiCount;
     }
 
     /** Returns the rates per second, rounded to whole numbers. */
@@ -160,7 +160,7 @@ public final class HotPeer {
 
     /** Returns whether the peer has reached {@code degreeMin} and has not cooled down recently. */
     boolean steady(long degreeMin) {
-        return degree >= degreeMin && !unreported && patience == traffic.defaultAntiCount();
+        return degree >= degreeMin && !unreported && antiCount == traffic.defaultAntiCount();
     }
 
     /**

@@ -17,7 +17,7 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionFlow;
 import org.pdtoolkit.schedule.region.RegionIndex;
 import org.pdtoolkit.schedule.store.Store;
-import org.pdtoolkit.schedule.store.StoreReads.PeerReads;
+import org.pdtoolkit.schedule.store.StoreReadStats.PeerReads;
 import org.pdtoolkit.schedule.store.StoreStats;
 import org.pdtoolkit.schedule.store.StoreTable;
 
@@ -106,7 +106,7 @@ public final class HotPeers {
         long time = now.getAsLong();
         long seconds = stats.intervalSeconds();
         StoreRates store = rates.computeIfAbsent(storeId, id -> new StoreRates());
-        store.sample(regions.on(storeId), time);
+        store.sample(regions.onStore(storeId), time);
         if (seconds >= INTERVAL_SECONDS_MIN) {
             store.add(stats);
             HotPeerCache reads = caches.get(Traffic.READ);
@@ -198,7 +198,7 @@ public final class HotPeers {
      * Returns each store's load over all its peers, in store id order. Omits removed stores and
      * TiFlash compute nodes.
      */
-    public List<StoreLoad> asPeers(Traffic traffic) {
+    public List<StoreLoad> peerLoads(Traffic traffic) {
         List<StoreLoad> loads = new ArrayList<>();
         for (Store store : stores.all()) {
             if (store.removed() || store.info().tiflashCompute()) {
@@ -221,7 +221,7 @@ public final class HotPeers {
      * Returns each store's leader load, in store id order. Omits removed stores, TiFlash stores,
      * and stores whose leader transfers are paused.
      */
-    public List<StoreLoad> asLeaders(Traffic traffic) {
+    public List<StoreLoad> leaderLoads(Traffic traffic) {
         List<StoreLoad> loads = new ArrayList<>();
         for (Store store : stores.all()) {
             boolean closed = store.leaderInPaused() || store.leaderOutPaused();

@@ -3,7 +3,7 @@ package org.pdtoolkit.schedule.hot;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.pdtoolkit.schedule.region.StoreRegions;
-import org.pdtoolkit.schedule.store.StoreReads;
+import org.pdtoolkit.schedule.store.StoreReadStats;
 import org.pdtoolkit.schedule.store.StoreStats;
 
 /** The total read and write rates of a store. */
@@ -23,7 +23,7 @@ final class StoreRates {
     private long sampledAt = Long.MIN_VALUE;
 
     void add(StoreStats stats) {
-        StoreReads read = stats.reads();
+        StoreReadStats read = stats.reads();
         long seconds = stats.intervalSeconds();
         double cpu = (double) read.cpuPercent() * seconds;
         reads.add(new Loads(stats.readBytes(), stats.readKeys(), read.queries(), cpu), seconds);

@@ -38,7 +38,7 @@ final class JointPlan {
         switchWitnesses();
         if (!draft.toPromoteFull.isEmpty()) {
             draft.toPromote.putAll(draft.toPromoteFull);
-            draft.kinds.add(Kind.REGION);
+            draft.kinds.add(OperatorKind.REGION);
             changeVotes(false);
         }
     }

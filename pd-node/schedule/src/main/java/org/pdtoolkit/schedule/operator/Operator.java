@@ -14,8 +14,8 @@ import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.units.GoDuration;
 
 /**
- * A sequence of steps that changes a region. {@link OperatorBuilder} and {@link Orders} create
- * operators, and {@link Operators} runs them.
+ * A sequence of steps that changes a region. {@link OperatorBuilder} and {@link OperatorFactory}
+ * create operators, and {@link OperatorController} runs them.
  *
  * <p>Status transitions: CREATED becomes STARTED, CANCELED or EXPIRED; STARTED becomes SUCCESS,
  * CANCELED, REPLACED or TIMEOUT; all other statuses are final.
@@ -51,7 +51,7 @@ public final class Operator {
     private final List<Step> steps;
     private final long timeoutMillis;
     private final long createdAt;
-    private final Set<Kind> kinds = EnumSet.noneOf(Kind.class);
+    private final Set<OperatorKind> kinds = EnumSet.noneOf(OperatorKind.class);
     private final Map<String, String> info = new TreeMap<>();
     private String description;
     private Priority priority;
@@ -61,7 +61,7 @@ public final class Operator {
     private long endedAt = NOT_YET;
     private int currentStep;
     private final int votersMin;
-    private Kind countedAs;
+    private OperatorKind countedAs;
     private Operator partner;
     private Influence total;
 
@@ -69,7 +69,7 @@ public final class Operator {
             String description,
             String brief,
             Region region,
-            Set<Kind> kinds,
+            Set<OperatorKind> kinds,
             List<Step> steps,
             long now) {
         this(description, brief, region, kinds, steps, now, timeout(steps, region));
@@ -79,7 +79,7 @@ public final class Operator {
             String description,
             String brief,
             Region region,
-            Set<Kind> kinds,
+            Set<OperatorKind> kinds,
             List<Step> steps,
             long now,
             long timeoutMillis) {
@@ -93,7 +93,7 @@ public final class Operator {
         this.createdAt = now;
         this.votersMin = Hazards.votersMin(region, steps);
         this.kinds.addAll(kinds);
-        this.priority = kinds.contains(Kind.ADMIN) ? Priority.URGENT : Priority.MEDIUM;
+        this.priority = kinds.contains(OperatorKind.ADMIN) ? Priority.URGENT : Priority.MEDIUM;
     }
 
     private static long timeout(List<Step> steps, Region region) {
@@ -141,11 +141,11 @@ public final class Operator {
         return brief;
     }
 
-    public Set<Kind> kinds() {
+    public Set<OperatorKind> kinds() {
         return Collections.unmodifiableSet(kinds);
     }
 
-    public Operator addKind(Kind kind) {
+    public Operator addKind(OperatorKind kind) {
         kinds.add(kind);
         return this;
     }
@@ -254,7 +254,7 @@ public final class Operator {
     }
 
     /** Returns the kind that the operator was counted under when it started, or null. */
-    Kind countedAs() {
+    OperatorKind countedAs() {
         return countedAs;
     }
 
@@ -284,7 +284,7 @@ public final class Operator {
      * Returns the time from start to end, or null if the operator has not started or not ended. For
      * an unsuccessful operator, the time is measured from the start of the failed step.
      */
-    public Long lastedMillis() {
+    public Long durationMillis() {
         if (startedAt == NOT_YET || endedAt == NOT_YET) {
             return null;
         }
@@ -298,7 +298,7 @@ public final class Operator {
         status = Status.STARTED;
         startedAt = now;
         stepStartedAt = now;
-        countedAs = Kind.counted(kinds);
+        countedAs = OperatorKind.counted(kinds);
         return true;
     }
 
@@ -383,7 +383,7 @@ public final class Operator {
      */
     public String text(LongFunction<String> time) {
         StringBuilder text = new StringBuilder(description);
-        text.append(" {").append(brief).append("} (kind:").append(Kind.text(kinds));
+        text.append(" {").append(brief).append("} (kind:").append(OperatorKind.text(kinds));
         text.append(", region:").append(Long.toUnsignedString(regionId));
         text.append('(').append(Long.toUnsignedString(epoch.version())).append(", ");
         text.append(Long.toUnsignedString(epoch.confVer())).append("), createAt:");

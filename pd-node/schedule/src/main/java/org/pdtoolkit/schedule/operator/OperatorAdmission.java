@@ -23,17 +23,17 @@ final class OperatorAdmission {
      *
      * @param waited whether the operators come from the waiting queue
      */
-    CancelReason rejectReason(List<Operator> operators, boolean waited, OperatorWatch watch) {
+    CancelReason rejectReason(List<Operator> operators, boolean waited, OperatorListener watch) {
         for (Operator operator : operators) {
             CancelReason reason = rejectReason(operator, waited);
             if (reason != null) {
-                watch.happened(operator, event(reason));
+                watch.onEvent(operator, event(reason));
                 return reason;
             }
         }
         for (Operator operator : operators) {
             if (operator.expired(cluster.now())) {
-                watch.happened(operator, OperatorEvent.EXPIRED);
+                watch.onEvent(operator, OperatorEvent.EXPIRED);
                 return CancelReason.EXPIRED;
             }
         }

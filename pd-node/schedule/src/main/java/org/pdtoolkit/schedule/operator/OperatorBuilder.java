@@ -31,7 +31,7 @@ public final class OperatorBuilder {
     private final String description;
     private final List<Rule> rules;
     private final TreeMap<Long, Peer> wanted = new TreeMap<>(Long::compareUnsigned);
-    private final Set<Kind> kinds = EnumSet.noneOf(Kind.class);
+    private final Set<OperatorKind> kinds = EnumSet.noneOf(OperatorKind.class);
     private Map<Long, Rule.Role> roles = Map.of();
     private List<Long> leaders = List.of();
     private long leader;
@@ -64,7 +64,7 @@ public final class OperatorBuilder {
 
     /** Like {@link #of}, but allows the joint state. Use this only for leader transfers. */
     static OperatorBuilder allowingJointState(Cluster cluster, Region region, String description) {
-        boolean ruled = cluster.settings().on(Setting.ENABLE_PLACEMENT_RULES);
+        boolean ruled = cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES);
         List<Rule> rules = ruled ? cluster.rules().of(region) : List.of();
         if (ruled && rules.isEmpty()) {
             throw new OperatorRefused("cannot build operator for region match no placement rule");
@@ -232,19 +232,19 @@ public final class OperatorBuilder {
         return this;
     }
 
-    /** Sets the priority. The default is MEDIUM, or URGENT for {@link Kind#ADMIN}. */
+    /** Sets the priority. The default is MEDIUM, or URGENT for {@link OperatorKind#ADMIN}. */
     public OperatorBuilder priority(Priority value) {
         priority = value;
         return this;
     }
 
     /** Adds operator kinds. REGION and LEADER are added automatically, based on the steps. */
-    public OperatorBuilder kinds(Kind... more) {
+    public OperatorBuilder kinds(OperatorKind... more) {
         kinds.addAll(List.of(more));
         return this;
     }
 
-    OperatorBuilder kinds(Set<Kind> more) {
+    OperatorBuilder kinds(Set<OperatorKind> more) {
         kinds.addAll(more);
         return this;
     }

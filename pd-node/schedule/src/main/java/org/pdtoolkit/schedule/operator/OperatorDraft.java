@@ -54,7 +54,7 @@ final class OperatorDraft {
     final TreeMap<Long, Peer> toPromoteFull = new TreeMap<>(Long::compareUnsigned);
 
     final List<Step> steps = new ArrayList<>();
-    final Set<Kind> kinds = EnumSet.noneOf(Kind.class);
+    final Set<OperatorKind> kinds = EnumSet.noneOf(OperatorKind.class);
 
     /** For each store with a new peer, the number of steps after which the peer exists. */
     private final Map<Long, Integer> addedAfter = new HashMap<>();
@@ -77,7 +77,7 @@ final class OperatorDraft {
         current.putAll(origin);
         currentLeader = originLeader;
         joint =
-                cluster.settings().on(Setting.ENABLE_JOINT_CONSENSUS)
+                cluster.settings().enabled(Setting.ENABLE_JOINT_CONSENSUS)
                         && Feature.JOINT_CONSENSUS.supported(cluster.settings());
     }
 
@@ -222,7 +222,7 @@ final class OperatorDraft {
     private double[] leaderScores(long storeId) {
         Store store = cluster.stores().get(storeId);
         double weight = store == null ? 1 : Math.max(store.leaderWeight(), LEAST_WEIGHT);
-        StoreRegions regions = cluster.regions().on(storeId);
+        StoreRegions regions = cluster.regions().onStore(storeId);
         return new double[] {
             roles.get(storeId) == Rule.Role.LEADER ? 1 : 0,
             up(storeId) ? 1 : 0,
@@ -249,7 +249,7 @@ final class OperatorDraft {
 
     void transferLeader(long storeId) {
         steps.add(new TransferLeader(currentLeader, storeId, leaders));
-        kinds.add(Kind.LEADER);
+        kinds.add(OperatorKind.LEADER);
         currentLeader = storeId;
     }
 
@@ -259,7 +259,7 @@ final class OperatorDraft {
         if (!peer.isLearner()) {
             steps.add(new PromoteLearner(peer));
         }
-        kinds.add(Kind.REGION);
+        kinds.add(OperatorKind.REGION);
         current.put(peer.storeId(), peer);
         addedAfter.put(peer.storeId(), steps.size());
         toAdd.remove(peer.storeId());
@@ -269,7 +269,7 @@ final class OperatorDraft {
         Store store = cluster.stores().get(peer.storeId());
         boolean down = store != null && StoreFilter.down(cluster, store);
         steps.add(new RemovePeer(peer, lightRemovals, down));
-        kinds.add(Kind.REGION);
+        kinds.add(OperatorKind.REGION);
         current.remove(peer.storeId());
         toRemove.remove(peer.storeId());
     }

@@ -4,7 +4,7 @@ package org.pdtoolkit.schedule.operator;
 public final class OperatorRefused extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    private final boolean passing;
+    private final boolean retryable;
 
     public OperatorRefused(String message) {
         this(message, false);
@@ -12,11 +12,11 @@ public final class OperatorRefused extends RuntimeException {
 
     OperatorRefused(String message, boolean passing) {
         super(message, null, false, false);
-        this.passing = passing;
+        this.retryable = passing;
     }
 
     /** Returns whether the failure is temporary, so that a retry may succeed. */
-    public boolean passing() {
-        return passing;
+    public boolean retryable() {
+        return retryable;
     }
 }

@@ -99,7 +99,7 @@ final class ResumableReplacements {
     /** Returns whether the operator replaces the same peer with a different new peer. */
     private static boolean repeats(Operator found, Replacement earlier) {
         List<RemovePeer> removed = found.stepsOf(RemovePeer.class);
-        return found.kinds().contains(Kind.REPLICA)
+        return found.kinds().contains(OperatorKind.REPLICA)
                 && found.stepsOf(AddLearner.class).size() == 1
                 && removed.size() == 1
                 && removed.get(0).peer().id() == earlier.old.id();

@@ -70,7 +70,7 @@ final class SinglePlan {
     private void switchWitnesses() {
         for (Peer peer : draft.toFull.values()) {
             draft.steps.add(new SwitchWitnesses(List.of(peer), draft.originLeader, false));
-            draft.kinds.add(Kind.REGION);
+            draft.kinds.add(OperatorKind.REGION);
         }
         for (Peer peer : draft.toPromoteFull.values()) {
             draft.steps.add(new PromoteLearner(peer));
@@ -78,7 +78,7 @@ final class SinglePlan {
         }
         for (Peer peer : draft.toWitness.values()) {
             draft.steps.add(new SwitchWitnesses(List.of(peer), draft.originLeader, false));
-            draft.kinds.add(Kind.REGION);
+            draft.kinds.add(OperatorKind.REGION);
         }
     }
 
@@ -211,7 +211,7 @@ final class SinglePlan {
             return 0;
         }
         int common = 0;
-        for (String label : draft.cluster.settings().words(Setting.LOCATION_LABELS)) {
+        for (String label : draft.cluster.settings().strings(Setting.LOCATION_LABELS)) {
             if (!first.info().label(label).equals(second.info().label(label))) {
                 break;
             }

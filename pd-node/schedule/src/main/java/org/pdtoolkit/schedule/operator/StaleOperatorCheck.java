@@ -31,7 +31,7 @@ final class StaleOperatorCheck {
         if (reported && growth > operator.confVerGrowth(region)) {
             return CancelReason.EPOCH_NOT_MATCH;
         }
-        if (operator.kinds().contains(Kind.ADMIN)) {
+        if (operator.kinds().contains(OperatorKind.ADMIN)) {
             // The administrator who requested the operator may know that the store will return.
             return null;
         }

@@ -37,7 +37,7 @@ public enum Feature {
 
     public boolean supported(Settings settings) {
         String version = settings.text(Setting.CLUSTER_VERSION);
-        return version.equals(Setting.CLUSTER_VERSION.standard())
+        return version.equals(Setting.CLUSTER_VERSION.defaultValue())
                 || Arrays.compare(parts(version), since) >= 0;
     }
 

@@ -14,7 +14,7 @@ public record RegionSizes(long maxMib, long splitMib, long maxKeys, long splitKe
     public static final long KEYS_PER_MIB = 10_000;
 
     /** The defaults of TiKV before 8.3, which PD assumes until it has read a store's values. */
-    public static final RegionSizes STANDARD = new RegionSizes(144, 96, 1_440_000, 960_000);
+    public static final RegionSizes DEFAULT = new RegionSizes(144, 96, 1_440_000, 960_000);
 
     /**
      * Returns whether a region of this size would be split immediately, leaving a part small enough

@@ -113,12 +113,12 @@ public enum Setting {
 
     private final String path;
     private final Kind kind;
-    private final Object standard;
+    private final Object defaultValue;
 
     Setting(String path, Kind kind, Object standard) {
         this.path = path;
         this.kind = kind;
-        this.standard = standard;
+        this.defaultValue = standard;
     }
 
     /** Returns {@code section.name}, or only the name for a top-level setting. */
@@ -131,8 +131,8 @@ public enum Setting {
     }
 
     /** Returns the default value. */
-    public Object standard() {
-        return standard;
+    public Object defaultValue() {
+        return defaultValue;
     }
 
     public static Optional<Setting> of(String path) {

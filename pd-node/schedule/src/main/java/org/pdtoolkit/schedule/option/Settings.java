@@ -9,8 +9,8 @@ import java.util.List;
  * <p>Thread: immutable and thread-safe.
  */
 public final class Settings {
-    public static final Settings STANDARD =
-            new Settings(Arrays.stream(Setting.values()).map(Setting::standard).toArray());
+    public static final Settings DEFAULTS =
+            new Settings(Arrays.stream(Setting.values()).map(Setting::defaultValue).toArray());
 
     private final Object[] values;
 
@@ -61,7 +61,7 @@ public final class Settings {
         return (Double) get(setting);
     }
 
-    public boolean on(Setting setting) {
+    public boolean enabled(Setting setting) {
         return (Boolean) get(setting);
     }
 
@@ -69,7 +69,7 @@ public final class Settings {
         return (String) get(setting);
     }
 
-    public List<String> words(Setting setting) {
+    public List<String> strings(Setting setting) {
         return ((List<?>) get(setting)).stream().map(String.class::cast).toList();
     }
 }

@@ -164,7 +164,8 @@ public final class UnsafeRecovery {
      * @param reported all peers of the store; null if the heartbeat has no report
      * @return the store's next plan, or null if there is none
      */
-    public RecoveryPlan heard(long storeId, long reportedStep, List<PeerReport> reported) {
+    public RecoveryPlan onStoreHeartbeat(
+            long storeId, long reportedStep, List<PeerReport> reported) {
         if (!running()) {
             return null;
         }
@@ -294,7 +295,7 @@ public final class UnsafeRecovery {
     /**
      * Returns the regions that recovery has evicted from the cache. Each region is returned once.
      */
-    public List<Region> takeForgotten() {
+    public List<Region> takeEvicted() {
         List<Region> taken = List.copyOf(forgotten);
         forgotten.clear();
         return taken;

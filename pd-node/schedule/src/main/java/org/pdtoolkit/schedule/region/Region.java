@@ -153,7 +153,7 @@ public final class Region {
 
     /**
      * Returns whether this region came from a heartbeat, rather than from disk or the PD leader.
-     * {@link RegionReads#reported} returns whether the heartbeat was in the current term.
+     * {@link RegionReader#reported} returns whether the heartbeat was in the current term.
      */
     public boolean reported() {
         return reportedIn != NEVER;

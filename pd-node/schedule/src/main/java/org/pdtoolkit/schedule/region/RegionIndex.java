@@ -8,8 +8,8 @@ import org.pdtoolkit.bytes.Bytes;
 /**
  * The region cache, indexed by key, by id and by store. Regions never overlap.
  *
- * <p>A heartbeat goes through {@link #newerThan}, {@link #complete}, {@link #isNews} and {@link
- * #put}, in this order.
+ * <p>A heartbeat goes through {@link #newerThan}, {@link #complete}, {@link #needsUpdate} and
+ * {@link #put}, in this order.
  *
  * <p>Thread: confined to the thread that owns the cluster. Other threads read {@link #snapshot()}.
  */
@@ -96,7 +96,7 @@ public final class RegionIndex extends Regions {
      *
      * @param flowUnit read and written bytes are rounded to this unit before they are compared
      */
-    public boolean isNews(Region report, long flowUnit) {
+    public boolean needsUpdate(Region report, long flowUnit) {
         Region known = get(report.id());
         return known == null
                 || reported(known) != reported(report)
@@ -146,7 +146,7 @@ public final class RegionIndex extends Regions {
         return overlapped;
     }
 
-    /** See {@link RegionReads#bucketsEnabled()}. */
+    /** See {@link RegionReader#bucketsEnabled()}. */
     public void enableBuckets(boolean enabled) {
         bucketsChanged |= enabled != bucketsEnabled;
         bucketsEnabled = enabled;
@@ -229,7 +229,7 @@ public final class RegionIndex extends Regions {
     }
 
     /** Returns the regions on a store. The result is empty for an unknown store. */
-    public StoreRegions on(long storeId) {
+    public StoreRegions onStore(long storeId) {
         return byStore.getOrDefault(storeId, StoreRegions.NONE);
     }
 
@@ -252,7 +252,7 @@ public final class RegionIndex extends Regions {
      * Starts a new leadership, in which no region counts as reported yet. The cost does not depend
      * on the number of regions.
      */
-    public void forgetReports() {
+    public void startLeadership() {
         leadership++;
         reported = 0;
         byStore.values().forEach(StoreRegions::resetReported);
@@ -267,7 +267,7 @@ public final class RegionIndex extends Regions {
      * Returns an immutable snapshot in constant time. Any thread may read it if it is published
      * safely, for example through a volatile field.
      */
-    public RegionReads snapshot() {
+    public RegionReader snapshot() {
         Regions snapshot = new Regions(byId.copy(), byStart.copy(), leadership);
         snapshot.bucketsEnabled = bucketsEnabled;
         return snapshot;

@@ -8,7 +8,7 @@ import org.pdtoolkit.bytes.Bytes;
 /**
  * The regions by id and by key. Implements the queries of {@link RegionIndex} and its snapshots.
  */
-class Regions implements RegionReads {
+class Regions implements RegionReader {
     final IdMap byId;
     final KeyTree byStart;
 

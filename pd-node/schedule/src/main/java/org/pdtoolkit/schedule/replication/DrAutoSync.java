@@ -27,8 +27,8 @@ public final class DrAutoSync {
     private DrAutoSync() {}
 
     /** A transition to a state, which may be the current state. */
-    public record Move(DrState to, List<Long> availableStores) {
-        public Move {
+    public record Transition(DrState to, List<Long> availableStores) {
+        public Transition {
             availableStores = List.copyOf(availableStores);
         }
     }
@@ -41,10 +41,10 @@ public final class DrAutoSync {
      *     {@code SYNC_RECOVER}
      * @param unixMillis the current time
      */
-    public static Optional<Move> next(
+    public static Optional<Transition> next(
             DrStatus now,
-            DrOutlook outlook,
-            DrPlaces places,
+            DrAvailability outlook,
+            DrZones places,
             Predicate<Long> knows,
             BooleanSupplier recovered,
             long unixMillis) {
@@ -81,15 +81,15 @@ public final class DrAutoSync {
         };
     }
 
-    private static boolean allAcknowledged(DrOutlook outlook, Predicate<Long> knows) {
+    private static boolean allAcknowledged(DrAvailability outlook, Predicate<Long> knows) {
         return outlook.primaryUp().stream().allMatch(knows);
     }
 
-    private static Optional<Move> among(DrState to, DrOutlook outlook) {
-        return Optional.of(new Move(to, outlook.primaryUp()));
+    private static Optional<Transition> among(DrState to, DrAvailability outlook) {
+        return Optional.of(new Transition(to, outlook.primaryUp()));
     }
 
-    private static Optional<Move> everywhere(DrState to) {
-        return Optional.of(new Move(to, List.of()));
+    private static Optional<Transition> everywhere(DrState to) {
+        return Optional.of(new Transition(to, List.of()));
     }
 }

@@ -6,7 +6,7 @@ import java.util.Set;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
-import org.pdtoolkit.schedule.region.RegionReads;
+import org.pdtoolkit.schedule.region.RegionReader;
 
 /**
  * Tracks how many regions are replicated to both zones again. Regions are counted exactly up to the
@@ -50,7 +50,7 @@ public final class DrRecovery {
         }
     }
 
-    /** Returns the total number of regions, or 0 before the first {@link #look}. */
+    /** Returns the total number of regions, or 0 before the first {@link #updateProgress}. */
     public int total() {
         return total;
     }
@@ -66,7 +66,7 @@ public final class DrRecovery {
     }
 
     /** Continues the scan and updates the progress. Returns true when all regions are synced. */
-    public boolean look(RegionReads regions) {
+    public boolean updateProgress(RegionReader regions) {
         total = regions.size();
         while (counted == 0 || !front.isEmpty()) {
             List<Region> next = regions.scan(new KeySpan(front, Bytes.EMPTY), BATCH);
@@ -90,7 +90,7 @@ public final class DrRecovery {
         return region.startKey().compareTo(from) <= 0 && syncedRegions.contains(region.id());
     }
 
-    private void estimate(RegionReads regions, List<Region> rest) {
+    private void estimate(RegionReader regions, List<Region> rest) {
         List<Region> sample =
                 rest.size() >= SAMPLE_MIN
                         ? rest

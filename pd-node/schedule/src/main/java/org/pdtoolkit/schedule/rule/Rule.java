@@ -147,7 +147,8 @@ public record Rule(
     }
 
     /** Returns a copy with a different replica count, location labels and isolation level. */
-    public Rule spread(int newCount, List<String> newLocationLabels, String newIsolationLevel) {
+    public Rule withReplicas(
+            int newCount, List<String> newLocationLabels, String newIsolationLevel) {
         return new Rule(
                 groupId,
                 id,

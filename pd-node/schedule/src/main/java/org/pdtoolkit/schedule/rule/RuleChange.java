@@ -125,7 +125,7 @@ public final class RuleChange {
      * @throws RuleRefused if a limit is exceeded, or a range would be left without rules or without
      *     a leader
      */
-    public RuleSet done(long nowSeconds) {
+    public RuleSet build(long nowSeconds) {
         Map<Rule.Key, Rule> stamped = new TreeMap<>(rules);
         stamped.replaceAll((key, rule) -> rule == null ? null : stamped(rule, nowSeconds));
         RuleSet changed = old.with(stamped, groups);

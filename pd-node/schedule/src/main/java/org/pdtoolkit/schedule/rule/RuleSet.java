@@ -27,7 +27,7 @@ import org.pdtoolkit.schedule.region.Region;
  */
 public final class RuleSet {
     /** The group and id of the default rule, which a new cluster starts with. */
-    public static final Rule.Key STANDARD_RULE = new Rule.Key("pd", "default");
+    public static final Rule.Key DEFAULT_RULE = new Rule.Key("pd", "default");
 
     private static final RuleSet EMPTY = new RuleSet();
 
@@ -64,7 +64,7 @@ public final class RuleSet {
         Map<Rule.Key, Rule> edits = new TreeMap<>();
         groupEdits.forEach(
                 (id, group) -> {
-                    if (!group.equals(old.groupOrPlain(id))) {
+                    if (!group.equals(old.groupOrDefault(id))) {
                         old.withPrefix(id, "").forEach(rule -> edits.put(rule.key(), rule));
                     }
                 });
@@ -74,7 +74,7 @@ public final class RuleSet {
         List<RankedRule> added = new ArrayList<>();
         long serial = old.lastSerial;
         for (Map.Entry<Rule.Key, Rule> edit : edits.entrySet()) {
-            RuleGroup group = touched.computeIfAbsent(edit.getKey().groupId(), old::groupOrPlain);
+            RuleGroup group = touched.computeIfAbsent(edit.getKey().groupId(), old::groupOrDefault);
             RankedRule before = old.ranked(edit.getKey());
             Rule rule = edit.getValue();
             if (before != null && before.rule().equals(rule) && before.group().equals(group)) {
@@ -107,16 +107,16 @@ public final class RuleSet {
      * Returns a set with only the default rule, which covers all keys and follows the replication
      * settings.
      */
-    public static RuleSet standard(Settings settings) {
-        return EMPTY.with(Map.of(STANDARD_RULE, standardRule(settings)), Map.of());
+    public static RuleSet defaults(Settings settings) {
+        return EMPTY.with(Map.of(DEFAULT_RULE, defaultRule(settings)), Map.of());
     }
 
     /** Returns the default rule for the given replication settings. */
-    public static Rule standardRule(Settings settings) {
-        return Rule.of(STANDARD_RULE.groupId(), STANDARD_RULE.id(), Rule.Role.VOTER, 1)
-                .spread(
+    public static Rule defaultRule(Settings settings) {
+        return Rule.of(DEFAULT_RULE.groupId(), DEFAULT_RULE.id(), Rule.Role.VOTER, 1)
+                .withReplicas(
                         (int) settings.count(Setting.MAX_REPLICAS),
-                        settings.words(Setting.LOCATION_LABELS),
+                        settings.strings(Setting.LOCATION_LABELS),
                         settings.text(Setting.ISOLATION_LEVEL));
     }
 
@@ -353,7 +353,7 @@ public final class RuleSet {
     }
 
     /** Returns the settings of a group, or the default settings if the group is unknown. */
-    public RuleGroup groupOrPlain(String id) {
+    public RuleGroup groupOrDefault(String id) {
         RuleGroup group = groups.get(id);
         return group == null ? RuleGroup.plain(id) : group;
     }
@@ -389,9 +389,9 @@ public final class RuleSet {
      * left unchanged if it was edited and no longer matches the old settings.
      */
     public RuleSet withReplicationSettings(Settings old, Settings settings) {
-        Rule before = standardRule(old);
-        Rule after = standardRule(settings);
-        Rule rule = get(STANDARD_RULE.groupId(), STANDARD_RULE.id());
+        Rule before = defaultRule(old);
+        Rule after = defaultRule(settings);
+        Rule rule = get(DEFAULT_RULE.groupId(), DEFAULT_RULE.id());
         if (after.equals(before)
                 || rule == null
                 || !rule.span().equals(KeySpan.ALL)
@@ -401,8 +401,8 @@ public final class RuleSet {
             return this;
         }
         Rule changed =
-                rule.spread(after.count(), after.locationLabels(), after.isolationLevel())
+                rule.withReplicas(after.count(), after.locationLabels(), after.isolationLevel())
                         .stamped(rule.version() + 1, rule.createdSeconds());
-        return with(Map.of(STANDARD_RULE, changed), Map.of());
+        return with(Map.of(DEFAULT_RULE, changed), Map.of());
     }
 }

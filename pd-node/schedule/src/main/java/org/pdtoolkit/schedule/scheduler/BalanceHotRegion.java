@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.pdtoolkit.schedule.cluster.Cluster;
-import org.pdtoolkit.schedule.cluster.Trail;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.hot.Dimension;
 import org.pdtoolkit.schedule.hot.HotPeer;
 import org.pdtoolkit.schedule.hot.StoreLoad;
 import org.pdtoolkit.schedule.hot.Traffic;
-import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operator;
-import org.pdtoolkit.schedule.operator.Operators;
+import org.pdtoolkit.schedule.operator.OperatorController;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.option.Feature;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Peer;
@@ -42,7 +42,7 @@ final class BalanceHotRegion implements Scheduler {
     private record Attempt(long at, boolean movedBack) {}
 
     private final Cluster cluster;
-    private final Operators operators;
+    private final OperatorController operators;
     private final HotPendingInfluence plans;
     private HotConfig config;
     private HotHistory history;
@@ -67,7 +67,7 @@ final class BalanceHotRegion implements Scheduler {
     private boolean queries;
     private boolean cpu;
 
-    BalanceHotRegion(Cluster cluster, Operators operators, Map<String, Object> config) {
+    BalanceHotRegion(Cluster cluster, OperatorController operators, Map<String, Object> config) {
         this.cluster = cluster;
         this.operators = operators;
         plans = new HotPendingInfluence(cluster.hot());
@@ -93,11 +93,11 @@ final class BalanceHotRegion implements Scheduler {
     }
 
     @Override
-    public List<Operator> schedule(Trail trail) {
+    public List<Operator> schedule(DiagnosisListener trail) {
         return schedule(KINDS[cluster.random().nextInt(KINDS.length)], trail);
     }
 
-    List<Operator> schedule(HotKind kind, Trail trail) {
+    List<Operator> schedule(HotKind kind, DiagnosisListener trail) {
         long now = cluster.now();
         queries = Feature.QUERY_STATISTICS.supported(cluster.settings());
         cpu = Feature.READ_CPU_STATISTICS.supported(cluster.settings());
@@ -232,7 +232,7 @@ final class BalanceHotRegion implements Scheduler {
     @Override
     public boolean limitReached() {
         return ScheduleLimits.reached(
-                cluster, operators, Kind.HOT_REGION, Setting.HOT_REGION_SCHEDULE_LIMIT);
+                cluster, operators, OperatorKind.HOT_REGION, Setting.HOT_REGION_SCHEDULE_LIMIT);
     }
 
     @Override
@@ -254,7 +254,7 @@ final class BalanceHotRegion implements Scheduler {
     }
 
     @Override
-    public Object shown() {
+    public Object apiConfig() {
         return config.shown(queries, cpu);
     }
 
@@ -271,6 +271,6 @@ final class BalanceHotRegion implements Scheduler {
                 return new ConfigUpdate(changed, "Config is the same with origin, so do nothing.");
             }
         }
-        throw SchedulerRefused.invalid("Config item is not found.");
+        throw SchedulerRequestException.invalid("Config item is not found.");
     }
 }

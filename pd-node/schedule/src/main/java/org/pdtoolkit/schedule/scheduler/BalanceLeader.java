@@ -4,20 +4,20 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.schedule.cluster.Cluster;
-import org.pdtoolkit.schedule.cluster.Trail;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.operator.Operator;
-import org.pdtoolkit.schedule.operator.Operators;
+import org.pdtoolkit.schedule.operator.OperatorController;
 
 /** Balances leaders across stores. */
 final class BalanceLeader implements Scheduler {
     private static final int BATCH_MAX = 100;
 
     private final Cluster cluster;
-    private final Operators operators;
+    private final OperatorController operators;
     private final LeaderBalancer leaders;
     private BatchedRanges settings;
 
-    BalanceLeader(Cluster cluster, Operators operators, Map<String, Object> config) {
+    BalanceLeader(Cluster cluster, OperatorController operators, Map<String, Object> config) {
         this.cluster = cluster;
         this.operators = operators;
         leaders = new LeaderBalancer(cluster, operators, name());
@@ -35,7 +35,7 @@ final class BalanceLeader implements Scheduler {
     }
 
     @Override
-    public List<Operator> schedule(Trail trail) {
+    public List<Operator> schedule(DiagnosisListener trail) {
         return leaders.round(
                 new ClusterScope(cluster, cluster.unreserved(settings.spans())),
                 settings.batch(),
@@ -58,12 +58,12 @@ final class BalanceLeader implements Scheduler {
     public Map<String, Object> config() {
         Map<String, Object> config = new LinkedHashMap<>();
         config.put("disabled", false);
-        config.putAll(shown());
+        config.putAll(apiConfig());
         return config;
     }
 
     @Override
-    public Map<String, Object> shown() {
+    public Map<String, Object> apiConfig() {
         return settings.shown();
     }
 

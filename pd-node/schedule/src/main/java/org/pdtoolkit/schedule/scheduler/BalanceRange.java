@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.pdtoolkit.schedule.cluster.Cluster;
-import org.pdtoolkit.schedule.cluster.Trail;
-import org.pdtoolkit.schedule.operator.Kind;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.operator.Operator;
-import org.pdtoolkit.schedule.operator.Operators;
+import org.pdtoolkit.schedule.operator.OperatorController;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.scheduler.RangeJob.Status;
-import org.pdtoolkit.schedule.scheduler.SchedulerRefused.Problem;
+import org.pdtoolkit.schedule.scheduler.SchedulerRequestException.Problem;
 
 /**
  * Runs jobs that balance key ranges, one job at a time. A job ends when its ranges are balanced or
@@ -28,13 +28,13 @@ final class BalanceRange implements Scheduler {
     private static final long KEPT_MILLIS = 7 * 24 * 3_600_000L;
 
     private final Cluster cluster;
-    private final Operators operators;
+    private final OperatorController operators;
     private final SearchBudget budget = new SearchBudget();
 
     /** The jobs in id order, which is also the order in which they run. */
     private List<RangeJob> jobs;
 
-    BalanceRange(Cluster cluster, Operators operators, Map<String, Object> config) {
+    BalanceRange(Cluster cluster, OperatorController operators, Map<String, Object> config) {
         this.cluster = cluster;
         this.operators = operators;
         applyConfig(config);
@@ -48,7 +48,7 @@ final class BalanceRange implements Scheduler {
      */
     static Map<String, Object> config(List<String> arguments, long unixMillis) {
         if (arguments.size() < 5) {
-            throw SchedulerRefused.wrongConfig("args length must be greater than 4");
+            throw SchedulerRequestException.wrongConfig("args length must be greater than 4");
         }
         Map<String, Object> input = new LinkedHashMap<>();
         input.put("rule", arguments.get(0));
@@ -69,13 +69,13 @@ final class BalanceRange implements Scheduler {
         if (config.get(JOBS) instanceof List<?> list) {
             for (Object job : list) {
                 if (!(job instanceof Map<?, ?> plain)) {
-                    throw SchedulerRefused.invalid(
+                    throw SchedulerRequestException.invalid(
                             "invalid balance-range job: expected a JSON object");
                 }
                 read.add(RangeJob.of(plain));
             }
         } else if (config.get(JOBS) != null) {
-            throw SchedulerRefused.invalid("invalid balance-range jobs: expected a list");
+            throw SchedulerRequestException.invalid("invalid balance-range jobs: expected a list");
         }
         jobs = read;
     }
@@ -86,7 +86,7 @@ final class BalanceRange implements Scheduler {
     }
 
     @Override
-    public List<Operator> schedule(Trail trail) {
+    public List<Operator> schedule(DiagnosisListener trail) {
         RangeJob job = current();
         cluster.reserve(job == null ? List.of() : job.spans());
         if (job == null) {
@@ -106,7 +106,7 @@ final class BalanceRange implements Scheduler {
      * ended.
      */
     private RangeJob current() {
-        long now = cluster.unix();
+        long now = cluster.unixMillis();
         jobs.removeIf(job -> job.ended() && now - job.finished() > KEPT_MILLIS);
         for (RangeJob job : List.copyOf(jobs)) {
             if (job.status() == Status.PENDING) {
@@ -123,7 +123,7 @@ final class BalanceRange implements Scheduler {
     }
 
     private RangeJob replace(RangeJob job, Status status) {
-        RangeJob next = job.withStatus(status, cluster.unix());
+        RangeJob next = job.withStatus(status, cluster.unixMillis());
         jobs.set(jobs.indexOf(job), next);
         return next;
     }
@@ -131,7 +131,7 @@ final class BalanceRange implements Scheduler {
     @Override
     public boolean limitReached() {
         return ScheduleLimits.reached(
-                cluster, operators, Kind.RANGE, Setting.REGION_SCHEDULE_LIMIT);
+                cluster, operators, OperatorKind.RANGE, Setting.REGION_SCHEDULE_LIMIT);
     }
 
     @Override
@@ -140,13 +140,13 @@ final class BalanceRange implements Scheduler {
     }
 
     @Override
-    public Object shown() {
+    public Object apiConfig() {
         return config().get(JOBS);
     }
 
     @Override
     public ConfigUpdate updatedConfig(Map<String, Object> input) {
-        throw SchedulerRefused.invalid("update config is not supported");
+        throw SchedulerRequestException.invalid("update config is not supported");
     }
 
     /**
@@ -157,16 +157,16 @@ final class BalanceRange implements Scheduler {
      */
     ConfigUpdate withJob(Map<String, Object> input, List<String> keys) {
         long id = jobs.isEmpty() ? 1 : jobs.get(jobs.size() - 1).id() + 1;
-        RangeJob job = RangeJob.of(id, input, Ranges.ofArguments(keys), cluster.unix());
+        RangeJob job = RangeJob.of(id, input, Ranges.ofArguments(keys), cluster.unixMillis());
         if (jobs.stream().anyMatch(old -> !old.ended() && old.alias().equals(job.alias()))) {
-            throw SchedulerRefused.invalid("job already exists");
+            throw SchedulerRequestException.invalid("job already exists");
         }
         List<RangeJob> more = new ArrayList<>(jobs);
         more.add(job);
         if (more.size() > JOBS_MAX) {
             Optional<RangeJob> oldest = more.stream().filter(RangeJob::ended).findFirst();
             if (oldest.isEmpty()) {
-                throw SchedulerRefused.invalid(
+                throw SchedulerRequestException.invalid(
                         JOBS_MAX + " jobs are pending; cancel one or retry later");
             }
             more.remove(oldest.get());
@@ -179,16 +179,16 @@ final class BalanceRange implements Scheduler {
         List<RangeJob> left = new ArrayList<>(jobs);
         for (RangeJob job : jobs) {
             if (job.id() == id && job.ended()) {
-                throw new SchedulerRefused(
+                throw new SchedulerRequestException(
                         Problem.FIXED,
                         "The job:" + id + " has been completed and cannot be cancelled.");
             }
             if (job.id() == id) {
-                left.set(jobs.indexOf(job), job.withStatus(Status.CANCELLED, cluster.unix()));
+                left.set(jobs.indexOf(job), job.withStatus(Status.CANCELLED, cluster.unixMillis()));
                 return new ConfigUpdate(config(left), null);
             }
         }
-        throw new SchedulerRefused(Problem.NOT_LISTED);
+        throw new SchedulerRequestException(Problem.NOT_LISTED);
     }
 
     @Override

@@ -4,17 +4,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.schedule.cluster.Cluster;
-import org.pdtoolkit.schedule.cluster.Trail;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.operator.Operator;
-import org.pdtoolkit.schedule.operator.Operators;
+import org.pdtoolkit.schedule.operator.OperatorController;
 
 /** Balances region data across stores. */
 final class BalanceRegion extends RangedScheduler {
     private final Cluster cluster;
-    private final Operators operators;
+    private final OperatorController operators;
     private final RegionBalancer regions;
 
-    BalanceRegion(Cluster cluster, Operators operators, Map<String, Object> config) {
+    BalanceRegion(Cluster cluster, OperatorController operators, Map<String, Object> config) {
         super(config);
         this.cluster = cluster;
         this.operators = operators;
@@ -27,7 +27,7 @@ final class BalanceRegion extends RangedScheduler {
     }
 
     @Override
-    public List<Operator> schedule(Trail trail) {
+    public List<Operator> schedule(DiagnosisListener trail) {
         return regions.round(new ClusterScope(cluster, cluster.unreserved(spans())), trail);
     }
 

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.operator.Influence;
-import org.pdtoolkit.schedule.operator.Operators;
+import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.operator.StoreInfluence;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Region;
@@ -49,11 +49,11 @@ final class BalanceScorer {
 
     private final BalanceScope scope;
     private final Load load;
-    private final Operators operators;
+    private final OperatorController operators;
     private final Influence planned = new Influence();
     private final long tolerated;
 
-    BalanceScorer(BalanceScope scope, Load load, Operators operators) {
+    BalanceScorer(BalanceScope scope, Load load, OperatorController operators) {
         this.scope = scope;
         this.load = load;
         this.operators = operators;
@@ -63,7 +63,8 @@ final class BalanceScorer {
     /**
      * Returns a scorer for leader count or leader size, as set by {@code leader-schedule-policy}.
      */
-    static BalanceScorer ofLeaders(BalanceScope scope, Cluster cluster, Operators operators) {
+    static BalanceScorer ofLeaders(
+            BalanceScope scope, Cluster cluster, OperatorController operators) {
         return new BalanceScorer(scope, leaderLoad(cluster), operators);
     }
 

@@ -4,16 +4,16 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.cluster.StoreFilter.Role;
-import org.pdtoolkit.schedule.cluster.Trail;
-import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.OperatorBuilder;
+import org.pdtoolkit.schedule.operator.OperatorController;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
-import org.pdtoolkit.schedule.operator.Operators;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
@@ -33,11 +33,11 @@ final class BalanceWitness implements Scheduler {
     private static final int TOLERATED = 5;
 
     private final Cluster cluster;
-    private final Operators operators;
+    private final OperatorController operators;
     private final RegionPicker regions;
     private BatchedRanges settings;
 
-    BalanceWitness(Cluster cluster, Operators operators, Map<String, Object> config) {
+    BalanceWitness(Cluster cluster, OperatorController operators, Map<String, Object> config) {
         this.cluster = cluster;
         this.operators = operators;
         regions = new RegionPicker(cluster, operators);
@@ -56,7 +56,7 @@ final class BalanceWitness implements Scheduler {
 
     /** Creates at most one operator, so that the next round sees its influence. */
     @Override
-    public List<Operator> schedule(Trail trail) {
+    public List<Operator> schedule(DiagnosisListener trail) {
         SkipRecorder skips = new SkipRecorder(trail, name());
         Store source =
                 cluster.stores().all().stream()
@@ -80,7 +80,7 @@ final class BalanceWitness implements Scheduler {
     }
 
     private long witnesses(Store store) {
-        return cluster.regions().on(store.id()).count(Part.WITNESS) + pendingWitnesses(store);
+        return cluster.regions().onStore(store.id()).count(Part.WITNESS) + pendingWitnesses(store);
     }
 
     private long pendingWitnesses(Store store) {
@@ -113,7 +113,7 @@ final class BalanceWitness implements Scheduler {
                         OperatorBuilder.of(cluster, region, name())
                                 .witness(source.id(), false)
                                 .witness(target.id(), true)
-                                .kinds(Kind.WITNESS)
+                                .kinds(OperatorKind.WITNESS)
                                 .build());
             } catch (OperatorRefused e) {
                 skips.target(region.id(), target.id(), Reason.CREATE_OPERATOR_FAILED);
@@ -130,7 +130,7 @@ final class BalanceWitness implements Scheduler {
     @Override
     public boolean limitReached() {
         return ScheduleLimits.reached(
-                cluster, operators, Kind.WITNESS, Setting.WITNESS_SCHEDULE_LIMIT);
+                cluster, operators, OperatorKind.WITNESS, Setting.WITNESS_SCHEDULE_LIMIT);
     }
 
     @Override
@@ -139,7 +139,7 @@ final class BalanceWitness implements Scheduler {
     }
 
     @Override
-    public Object shown() {
+    public Object apiConfig() {
         return settings.shown();
     }
 

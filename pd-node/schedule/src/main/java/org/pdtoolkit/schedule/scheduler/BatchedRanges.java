@@ -43,14 +43,14 @@ record BatchedRanges(List<KeySpan> spans, int batch) {
         if (wanted != null
                 && ConfigValues.integerInRange(wanted, Integer.MIN_VALUE, Integer.MAX_VALUE)
                         == null) {
-            throw SchedulerRefused.wrongType(wanted, field, "int");
+            throw SchedulerRequestException.wrongType(wanted, field, "int");
         }
         if (wanted != null && ConfigValues.integerInRange(wanted, 1, most) == null) {
-            throw SchedulerRefused.invalid(
+            throw SchedulerRequestException.invalid(
                     "invalid batch size which should be an integer between 1 and " + most);
         }
         if (wanted == null && !input.containsKey(RANGES)) {
-            throw SchedulerRefused.invalid("Config item is not found.");
+            throw SchedulerRequestException.invalid("Config item is not found.");
         }
         Map<String, Object> changed = new LinkedHashMap<>(config);
         if (wanted != null) {

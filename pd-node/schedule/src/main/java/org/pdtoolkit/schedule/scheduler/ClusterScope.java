@@ -2,7 +2,7 @@ package org.pdtoolkit.schedule.scheduler;
 
 import java.util.List;
 import org.pdtoolkit.schedule.cluster.Cluster;
-import org.pdtoolkit.schedule.cluster.Scores;
+import org.pdtoolkit.schedule.cluster.StoreScores;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.store.Store;
@@ -21,12 +21,12 @@ record ClusterScope(Cluster cluster, List<KeySpan> spans) implements BalanceScop
 
     @Override
     public double leaderScore(Store store, double delta) {
-        return Scores.leader(cluster, store, delta);
+        return StoreScores.leader(cluster, store, delta);
     }
 
     @Override
     public double regionScore(Store store, double deltaMib) {
-        return Scores.region(cluster, store, deltaMib);
+        return StoreScores.region(cluster, store, deltaMib);
     }
 
     @Override
@@ -43,7 +43,7 @@ record ClusterScope(Cluster cluster, List<KeySpan> spans) implements BalanceScop
     @Override
     public int maxPeerCount() {
         return cluster.stores().all().stream()
-                .mapToInt(store -> cluster.regions().on(store.id()).count())
+                .mapToInt(store -> cluster.regions().onStore(store.id()).count())
                 .max()
                 .orElse(0);
     }
@@ -52,7 +52,7 @@ record ClusterScope(Cluster cluster, List<KeySpan> spans) implements BalanceScop
     public int maxDisconnectedPeerCount() {
         return cluster.stores().all().stream()
                 .filter(store -> store.disconnected(cluster.now()))
-                .mapToInt(store -> cluster.regions().on(store.id()).count())
+                .mapToInt(store -> cluster.regions().onStore(store.id()).count())
                 .max()
                 .orElse(0);
     }

@@ -41,7 +41,7 @@ final class ConfigValues {
     /** Returns a client-supplied name, or throws if it is too long. */
     static String name(String setting, String name) {
         if (name.length() > NAME_LENGTH_MAX) {
-            throw SchedulerRefused.invalid(
+            throw SchedulerRequestException.invalid(
                     setting
                             + " has "
                             + name.length()
@@ -110,7 +110,7 @@ final class ConfigValues {
         try {
             return Long.parseUnsignedLong(text);
         } catch (NumberFormatException e) {
-            throw SchedulerRefused.invalid(
+            throw SchedulerRequestException.invalid(
                     "invalid store id: expected an unsigned integer, got " + text);
         }
     }

@@ -3,8 +3,8 @@ package org.pdtoolkit.schedule.scheduler;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.TreeMap;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
-import org.pdtoolkit.schedule.cluster.Trail;
 import org.pdtoolkit.schedule.scheduler.Diagnosis.Verdict;
 
 /**
@@ -12,7 +12,7 @@ import org.pdtoolkit.schedule.scheduler.Diagnosis.Verdict;
  * {@code BalancePlanSummary}. The reason comes from the last step that the store reached. Within
  * that step the most severe reason wins, and frequency breaks ties.
  */
-final class DiagnosisCollector implements Trail {
+final class DiagnosisCollector implements DiagnosisListener {
     /** Counts the occurrences of each reason for one store at one step. */
     private static final class Count extends EnumMap<Reason, Integer> {
         private static final long serialVersionUID = 1;
@@ -29,7 +29,7 @@ final class DiagnosisCollector implements Trail {
     private final Map<Long, Count[]> stores = new TreeMap<>(Long::compareUnsigned);
 
     @Override
-    public void passedOver(String by, Reason reason, long regionId, long storeId) {
+    public void onSkipped(String by, Reason reason, long regionId, long storeId) {
         int step = regionId == 0 ? SOURCE : REGION;
         if (by.endsWith(SkipRecorder.TARGET)) {
             step = TARGET;

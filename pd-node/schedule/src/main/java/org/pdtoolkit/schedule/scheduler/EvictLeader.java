@@ -4,9 +4,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.schedule.cluster.Cluster;
-import org.pdtoolkit.schedule.cluster.Trail;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.operator.Operator;
-import org.pdtoolkit.schedule.operator.Operators;
+import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.store.Store;
 
 /** Evicts all leaders from the configured stores, for example before a restart. */
@@ -16,12 +16,12 @@ final class EvictLeader implements Scheduler {
     static final String BATCH_REFUSED = "batch must be an integer in [1, " + BATCH_MAX + "]";
 
     private final Cluster cluster;
-    private final Operators operators;
+    private final OperatorController operators;
     private final LeaderEviction eviction;
     private final PausedStores stores;
     private int batch;
 
-    EvictLeader(Cluster cluster, Operators operators, Map<String, Object> config) {
+    EvictLeader(Cluster cluster, OperatorController operators, Map<String, Object> config) {
         this.cluster = cluster;
         this.operators = operators;
         eviction = new LeaderEviction(cluster, operators, name());
@@ -41,7 +41,7 @@ final class EvictLeader implements Scheduler {
     }
 
     @Override
-    public List<Operator> schedule(Trail trail) {
+    public List<Operator> schedule(DiagnosisListener trail) {
         return eviction.round(stores.all(), batch, trail);
     }
 
@@ -59,7 +59,7 @@ final class EvictLeader implements Scheduler {
     }
 
     @Override
-    public Object shown() {
+    public Object apiConfig() {
         return config();
     }
 
@@ -69,12 +69,12 @@ final class EvictLeader implements Scheduler {
         changed.put(PausedStores.NAME, stores.changed(input));
         Object wanted = input.get("batch");
         if (wanted != null && !(wanted instanceof Number)) {
-            throw SchedulerRefused.invalid(
+            throw SchedulerRequestException.invalid(
                     "invalid argument for 'batch': expected a number, got "
                             + ConfigValues.goType(wanted));
         }
         if (wanted != null && ConfigValues.integerInRange(wanted, 1, BATCH_MAX) == null) {
-            throw SchedulerRefused.invalid(BATCH_REFUSED);
+            throw SchedulerRequestException.invalid(BATCH_REFUSED);
         }
         if (wanted != null) {
             changed.put("batch", ((Number) wanted).longValue());

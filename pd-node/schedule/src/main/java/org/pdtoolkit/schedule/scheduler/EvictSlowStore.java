@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.pdtoolkit.schedule.cluster.Cluster;
-import org.pdtoolkit.schedule.cluster.Trail;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.operator.Operator;
-import org.pdtoolkit.schedule.operator.Operators;
+import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.store.Store;
 
@@ -36,7 +36,7 @@ final class EvictSlowStore implements Scheduler {
     private static final String BATCH = "batch";
 
     private final Cluster cluster;
-    private final Operators operators;
+    private final OperatorController operators;
     private final LeaderEviction eviction;
     private final SlowNetworkDetector networks;
     private final EvictionState state = new EvictionState(this::mark);
@@ -51,7 +51,7 @@ final class EvictSlowStore implements Scheduler {
     private boolean watchNetworks;
     private int batch;
 
-    EvictSlowStore(Cluster cluster, Operators operators, Map<String, Object> config) {
+    EvictSlowStore(Cluster cluster, OperatorController operators, Map<String, Object> config) {
         this.cluster = cluster;
         this.operators = operators;
         eviction = new LeaderEviction(cluster, operators, name());
@@ -80,7 +80,7 @@ final class EvictSlowStore implements Scheduler {
     }
 
     @Override
-    public List<Operator> schedule(Trail trail) {
+    public List<Operator> schedule(DiagnosisListener trail) {
         state.beginRound();
         if (watchNetworks) {
             networks.update(recoverySeconds * 1_000);
@@ -174,7 +174,7 @@ final class EvictSlowStore implements Scheduler {
     }
 
     @Override
-    public Object shown() {
+    public Object apiConfig() {
         return config();
     }
 
@@ -192,7 +192,7 @@ final class EvictSlowStore implements Scheduler {
         }
         Long size = ConfigValues.integerInRange(wantedBatch, 1, EvictLeader.BATCH_MAX);
         if (size == null) {
-            throw SchedulerRefused.invalid(EvictLeader.BATCH_REFUSED);
+            throw SchedulerRequestException.invalid(EvictLeader.BATCH_REFUSED);
         }
         if (!(network instanceof Boolean)) {
             throw invalid(NETWORK);
@@ -204,8 +204,8 @@ final class EvictSlowStore implements Scheduler {
         return new ConfigUpdate(changed, "Config updated.");
     }
 
-    static SchedulerRefused invalid(String name) {
-        return SchedulerRefused.invalid("invalid argument for '" + name + "'");
+    static SchedulerRequestException invalid(String name) {
+        return SchedulerRequestException.invalid("invalid argument for '" + name + "'");
     }
 
     @Override

@@ -4,9 +4,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.schedule.cluster.Cluster;
-import org.pdtoolkit.schedule.cluster.Trail;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.operator.Operator;
-import org.pdtoolkit.schedule.operator.Operators;
+import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.store.SlowTrend;
 import org.pdtoolkit.schedule.store.Store;
@@ -22,7 +22,7 @@ final class EvictSlowTrend implements Scheduler {
     private static final String EVICTED = "evict-by-trend-stores";
 
     private final Cluster cluster;
-    private final Operators operators;
+    private final OperatorController operators;
     private final LeaderEviction eviction;
     private final EvictionState state = new EvictionState(this::mark);
 
@@ -40,7 +40,7 @@ final class EvictSlowTrend implements Scheduler {
 
     private long recoverySeconds;
 
-    EvictSlowTrend(Cluster cluster, Operators operators, Map<String, Object> config) {
+    EvictSlowTrend(Cluster cluster, OperatorController operators, Map<String, Object> config) {
         this.cluster = cluster;
         this.operators = operators;
         eviction = new LeaderEviction(cluster, operators, name());
@@ -64,7 +64,7 @@ final class EvictSlowTrend implements Scheduler {
     }
 
     @Override
-    public List<Operator> schedule(Trail trail) {
+    public List<Operator> schedule(DiagnosisListener trail) {
         state.beginRound();
         if (evicted == 0) {
             poll();
@@ -179,7 +179,7 @@ final class EvictSlowTrend implements Scheduler {
     }
 
     @Override
-    public Object shown() {
+    public Object apiConfig() {
         Map<String, Object> shown = config();
         if (evicted == 0) {
             shown.put(EVICTED, null);

@@ -4,9 +4,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.schedule.cluster.Cluster;
-import org.pdtoolkit.schedule.cluster.Trail;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.operator.Operator;
-import org.pdtoolkit.schedule.operator.Operators;
+import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
@@ -19,7 +19,7 @@ final class EvictStoppingStore implements Scheduler {
     private static final String BATCH = "batch";
 
     private final Cluster cluster;
-    private final Operators operators;
+    private final OperatorController operators;
     private final LeaderEviction eviction;
     private final EvictionState state = new EvictionState(this::mark);
 
@@ -28,7 +28,7 @@ final class EvictStoppingStore implements Scheduler {
 
     private int batch;
 
-    EvictStoppingStore(Cluster cluster, Operators operators, Map<String, Object> config) {
+    EvictStoppingStore(Cluster cluster, OperatorController operators, Map<String, Object> config) {
         this.cluster = cluster;
         this.operators = operators;
         eviction = new LeaderEviction(cluster, operators, name());
@@ -47,7 +47,7 @@ final class EvictStoppingStore implements Scheduler {
     }
 
     @Override
-    public List<Operator> schedule(Trail trail) {
+    public List<Operator> schedule(DiagnosisListener trail) {
         state.beginRound();
         if (evicted == 0) {
             List<Store> stopping =
@@ -86,7 +86,7 @@ final class EvictStoppingStore implements Scheduler {
     }
 
     @Override
-    public Object shown() {
+    public Object apiConfig() {
         return config();
     }
 
@@ -98,7 +98,7 @@ final class EvictStoppingStore implements Scheduler {
         }
         Long size = ConfigValues.integerInRange(wanted, 1, BATCH_MAX);
         if (size == null) {
-            throw SchedulerRefused.invalid("batch is invalid, it should be in [1, 10]");
+            throw SchedulerRequestException.invalid("batch is invalid, it should be in [1, 10]");
         }
         Map<String, Object> changed = config();
         changed.put(BATCH, size);

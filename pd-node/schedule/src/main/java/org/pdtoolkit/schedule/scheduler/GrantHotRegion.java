@@ -6,23 +6,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.cluster.StoreFilter.Role;
-import org.pdtoolkit.schedule.cluster.Trail;
 import org.pdtoolkit.schedule.hot.HotPeer;
 import org.pdtoolkit.schedule.hot.StoreLoad;
 import org.pdtoolkit.schedule.hot.Traffic;
-import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorController;
+import org.pdtoolkit.schedule.operator.OperatorFactory;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
-import org.pdtoolkit.schedule.operator.Operators;
-import org.pdtoolkit.schedule.operator.Orders;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.RegionFit;
-import org.pdtoolkit.schedule.scheduler.SchedulerRefused.Problem;
+import org.pdtoolkit.schedule.scheduler.SchedulerRequestException.Problem;
 import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 
@@ -38,12 +38,12 @@ final class GrantHotRegion implements Scheduler {
     private static final String LEADERS = "store-leader-id";
 
     private final Cluster cluster;
-    private final Operators operators;
+    private final OperatorController operators;
     private final RegionPicker regions;
     private List<Long> stores;
     private long leaders;
 
-    GrantHotRegion(Cluster cluster, Operators operators, Map<String, Object> config) {
+    GrantHotRegion(Cluster cluster, OperatorController operators, Map<String, Object> config) {
         this.cluster = cluster;
         this.operators = operators;
         regions = new RegionPicker(cluster, operators);
@@ -55,12 +55,12 @@ final class GrantHotRegion implements Scheduler {
      */
     static Map<String, Object> config(List<String> arguments) {
         if (arguments.size() != 2) {
-            throw SchedulerRefused.wrongConfig("id");
+            throw SchedulerRequestException.wrongConfig("id");
         }
         long leaders = id(arguments.get(0));
         String[] ids = arguments.get(1).split(",", STORES_MAX + 1);
         if (ids.length > STORES_MAX) {
-            throw SchedulerRefused.invalid(
+            throw SchedulerRequestException.invalid(
                     "invalid store-id: expected at most " + STORES_MAX + " stores");
         }
         Set<Long> stores = new LinkedHashSet<>();
@@ -78,7 +78,7 @@ final class GrantHotRegion implements Scheduler {
         try {
             return Long.parseUnsignedLong(text);
         } catch (NumberFormatException e) {
-            throw new SchedulerRefused(Problem.NO_ID);
+            throw new SchedulerRequestException(Problem.NO_ID);
         }
     }
 
@@ -94,10 +94,10 @@ final class GrantHotRegion implements Scheduler {
     }
 
     @Override
-    public List<Operator> schedule(Trail trail) {
+    public List<Operator> schedule(DiagnosisListener trail) {
         SkipRecorder skips = new SkipRecorder(trail, name());
         Traffic traffic = cluster.random().nextBoolean() ? Traffic.READ : Traffic.WRITE;
-        for (StoreLoad load : cluster.hot().asLeaders(traffic)) {
+        for (StoreLoad load : cluster.hot().leaderLoads(traffic)) {
             for (HotPeer hot : load.peers()) {
                 Region region = cluster.regions().get(hot.regionId());
                 Operator found = region == null ? null : gather(region, skips);
@@ -135,8 +135,8 @@ final class GrantHotRegion implements Scheduler {
         Reason reason = StoreFilter.check(cluster, target, Role.LEADER_TARGET, Priority.HIGH);
         try {
             if (reason == null) {
-                return Orders.transferLeader(
-                        cluster, region, name() + "-leader", leaders, Kind.LEADER);
+                return OperatorFactory.transferLeader(
+                        cluster, region, name() + "-leader", leaders, OperatorKind.LEADER);
             }
         } catch (OperatorRefused e) {
             reason = Reason.CREATE_OPERATOR_FAILED;
@@ -171,8 +171,13 @@ final class GrantHotRegion implements Scheduler {
             }
             try {
                 Peer wanted = new Peer(0, target.id(), old.role(), false);
-                return Orders.movePeer(
-                        cluster, region, name() + "-move", old.storeId(), wanted, Kind.REGION);
+                return OperatorFactory.movePeer(
+                        cluster,
+                        region,
+                        name() + "-move",
+                        old.storeId(),
+                        wanted,
+                        OperatorKind.REGION);
             } catch (OperatorRefused e) {
                 skips.target(region.id(), target.id(), Reason.CREATE_OPERATOR_FAILED);
             }
@@ -195,7 +200,7 @@ final class GrantHotRegion implements Scheduler {
     }
 
     @Override
-    public Object shown() {
+    public Object apiConfig() {
         return config();
     }
 
@@ -204,6 +209,6 @@ final class GrantHotRegion implements Scheduler {
         if (input.get(STORES) instanceof String ids && input.get(LEADERS) instanceof String id) {
             return new ConfigUpdate(config(List.of(id, ids)), null);
         }
-        throw SchedulerRefused.wrongConfig("id");
+        throw SchedulerRequestException.wrongConfig("id");
     }
 }

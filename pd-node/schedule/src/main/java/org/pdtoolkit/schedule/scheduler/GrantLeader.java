@@ -5,13 +5,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
-import org.pdtoolkit.schedule.cluster.Trail;
-import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorController;
+import org.pdtoolkit.schedule.operator.OperatorFactory;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
-import org.pdtoolkit.schedule.operator.Operators;
-import org.pdtoolkit.schedule.operator.Orders;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.StoreRegions.Part;
@@ -21,11 +21,11 @@ import org.pdtoolkit.schedule.store.Store;
 /** Forces leaders onto the configured stores, overriding the usual restrictions. */
 final class GrantLeader implements Scheduler {
     private final Cluster cluster;
-    private final Operators operators;
+    private final OperatorController operators;
     private final RegionPicker regions;
     private final PausedStores stores;
 
-    GrantLeader(Cluster cluster, Operators operators, Map<String, Object> config) {
+    GrantLeader(Cluster cluster, OperatorController operators, Map<String, Object> config) {
         this.cluster = cluster;
         this.operators = operators;
         regions = new RegionPicker(cluster, operators);
@@ -44,7 +44,7 @@ final class GrantLeader implements Scheduler {
     }
 
     @Override
-    public List<Operator> schedule(Trail trail) {
+    public List<Operator> schedule(DiagnosisListener trail) {
         SkipRecorder skips = new SkipRecorder(trail, name());
         List<Operator> found = new ArrayList<>();
         stores.all().forEach((id, spans) -> grant(id, spans, skips, found));
@@ -68,7 +68,8 @@ final class GrantLeader implements Scheduler {
         }
         try {
             found.add(
-                    Orders.forceLeader(cluster, region, name(), storeId, Kind.LEADER)
+                    OperatorFactory.forceLeader(
+                                    cluster, region, name(), storeId, OperatorKind.LEADER)
                             .priority(Priority.HIGH));
         } catch (OperatorRefused e) {
             skips.target(region.id(), storeId, Reason.CREATE_OPERATOR_FAILED);
@@ -98,14 +99,14 @@ final class GrantLeader implements Scheduler {
     }
 
     @Override
-    public Object shown() {
+    public Object apiConfig() {
         return config();
     }
 
     @Override
     public ConfigUpdate updatedConfig(Map<String, Object> input) {
         if (!(input.get("store_id") instanceof Number)) {
-            throw SchedulerRefused.wrongConfig("id");
+            throw SchedulerRequestException.wrongConfig("id");
         }
         Map<String, Object> changed = config();
         changed.put(PausedStores.NAME, stores.changed(input));

@@ -58,7 +58,7 @@ final class HotConfig {
      * Returns a copy with the given settings changed.
      *
      * @param plain the new values; unknown keys are ignored
-     * @throws SchedulerRefused if a value is invalid
+     * @throws SchedulerRequestException if a value is invalid
      */
     HotConfig with(Map<String, Object> plain) {
         return with(plain, (setting, value) -> value);
@@ -117,7 +117,7 @@ final class HotConfig {
 
     private static void refuseIf(boolean bad, String text) {
         if (bad) {
-            throw SchedulerRefused.wrongConfig(text);
+            throw SchedulerRequestException.wrongConfig(text);
         }
     }
 

@@ -34,6 +34,6 @@ enum HotKind {
     }
 
     List<StoreLoad> loads(HotPeers hot) {
-        return leaders ? hot.asLeaders(traffic) : hot.asPeers(traffic);
+        return leaders ? hot.leaderLoads(traffic) : hot.peerLoads(traffic);
     }
 }

@@ -8,7 +8,7 @@ import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.cluster.StoreFilter.Role;
 import org.pdtoolkit.schedule.hot.HotPeer;
-import org.pdtoolkit.schedule.operator.Operators;
+import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.RegionFit;
@@ -32,7 +32,7 @@ final class HotMoveFilter {
     private final RegionPicker regions;
     private final Map<Long, Known> known = new HashMap<>();
 
-    HotMoveFilter(Cluster cluster, Operators operators, HotKind kind, SkipRecorder skips) {
+    HotMoveFilter(Cluster cluster, OperatorController operators, HotKind kind, SkipRecorder skips) {
         this.cluster = cluster;
         this.kind = kind;
         this.skips = skips;

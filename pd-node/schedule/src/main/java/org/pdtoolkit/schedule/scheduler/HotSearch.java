@@ -7,11 +7,11 @@ import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.hot.Dimension;
 import org.pdtoolkit.schedule.hot.HotPeer;
 import org.pdtoolkit.schedule.hot.Loads;
-import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorController;
+import org.pdtoolkit.schedule.operator.OperatorFactory;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
-import org.pdtoolkit.schedule.operator.Operators;
-import org.pdtoolkit.schedule.operator.Orders;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.scheduler.HotMove.Verdict;
@@ -42,7 +42,7 @@ final class HotSearch {
      */
     record Solution(HotRank rank, HotMove move, List<Operator> operators) {
         boolean split() {
-            return operators.get(0).kinds().contains(Kind.SPLIT);
+            return operators.get(0).kinds().contains(OperatorKind.SPLIT);
         }
     }
 
@@ -60,7 +60,7 @@ final class HotSearch {
 
     HotSearch(
             Cluster cluster,
-            Operators operators,
+            OperatorController operators,
             HotConfig config,
             HotRank rank,
             HotHistory history,
@@ -269,23 +269,24 @@ final class HotSearch {
         String traffic = kind.traffic().text();
         if (region.peerOn(to) != null) {
             String description = "transfer-hot-" + traffic + "-leader";
-            return Orders.transferLeader(cluster, region, description, to, Kind.HOT_REGION);
+            return OperatorFactory.transferLeader(
+                    cluster, region, description, to, OperatorKind.HOT_REGION);
         }
         Peer wanted = new Peer(0, to, region.peerOn(from).role(), false);
         return region.leader().storeId() == from
-                ? Orders.moveLeader(
+                ? OperatorFactory.moveLeader(
                         cluster,
                         region,
                         "move-hot-" + traffic + "-leader",
                         from,
                         wanted,
-                        Kind.HOT_REGION)
-                : Orders.movePeer(
+                        OperatorKind.HOT_REGION)
+                : OperatorFactory.movePeer(
                         cluster,
                         region,
                         "move-hot-" + traffic + "-peer",
                         from,
                         wanted,
-                        Kind.HOT_REGION);
+                        OperatorKind.HOT_REGION);
     }
 }

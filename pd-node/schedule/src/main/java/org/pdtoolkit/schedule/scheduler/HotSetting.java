@@ -9,7 +9,7 @@ import static org.pdtoolkit.schedule.scheduler.HotSetting.ValueType.WORDS;
 
 import java.util.Collection;
 import java.util.List;
-import org.pdtoolkit.schedule.scheduler.SchedulerRefused.Problem;
+import org.pdtoolkit.schedule.scheduler.SchedulerRequestException.Problem;
 import org.pdtoolkit.units.GoDuration;
 
 /** The settings of {@link BalanceHotRegion}, with PD's names and defaults, in PD's order. */
@@ -102,7 +102,7 @@ enum HotSetting {
     /**
      * Parses a value from a request or from storage.
      *
-     * @throws SchedulerRefused if the value has the wrong type
+     * @throws SchedulerRequestException if the value has the wrong type
      */
     Object read(Object plain) {
         return switch (form) {
@@ -138,12 +138,12 @@ enum HotSetting {
 
     private Object readDuration(Object plain) {
         if (!(plain instanceof String duration)) {
-            throw new SchedulerRefused(Problem.WRONG_TYPE, "invalid syntax");
+            throw new SchedulerRequestException(Problem.WRONG_TYPE, "invalid syntax");
         }
         try {
             return GoDuration.parseMillis(duration);
         } catch (IllegalArgumentException e) {
-            throw new SchedulerRefused(Problem.WRONG_TYPE, e.getMessage());
+            throw new SchedulerRequestException(Problem.WRONG_TYPE, e.getMessage());
         }
     }
 
@@ -189,7 +189,7 @@ enum HotSetting {
     void checkRange(Object value) {
         if (value instanceof Number number
                 && !(number.doubleValue() >= range().min && number.doubleValue() <= range().max)) {
-            throw SchedulerRefused.wrongConfig(
+            throw SchedulerRequestException.wrongConfig(
                     "invalid %s, should be in range [%s, %s]"
                             .formatted(
                                     text,
@@ -199,7 +199,8 @@ enum HotSetting {
     }
 
     private Object wrong(Object plain) {
-        throw SchedulerRefused.wrongType(plain, "hotRegionSchedulerParam." + text, form.goType);
+        throw SchedulerRequestException.wrongType(
+                plain, "hotRegionSchedulerParam." + text, form.goType);
     }
 
     /** Converts a value to the form that PD persists and returns. */

@@ -8,10 +8,10 @@ import org.pdtoolkit.schedule.hot.HotBuckets;
 import org.pdtoolkit.schedule.hot.HotBuckets.Bucket;
 import org.pdtoolkit.schedule.hot.Traffic;
 import org.pdtoolkit.schedule.operator.Command.SplitPolicy;
-import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorFactory;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
-import org.pdtoolkit.schedule.operator.Orders;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Region;
 
@@ -99,13 +99,13 @@ final class HotSplits {
 
     private Operator at(Region region, Bytes key) {
         try {
-            return Orders.split(
+            return OperatorFactory.split(
                     cluster,
                     region,
                     "split-hot-" + traffic.text() + "-region",
                     SplitPolicy.USE_KEY,
                     List.of(key),
-                    Kind.SPLIT);
+                    OperatorKind.SPLIT);
         } catch (OperatorRefused e) {
             return null;
         }

@@ -3,10 +3,10 @@ package org.pdtoolkit.schedule.scheduler;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
-import org.pdtoolkit.schedule.cluster.Trail;
 import org.pdtoolkit.schedule.operator.Operator;
-import org.pdtoolkit.schedule.operator.Operators;
+import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 
@@ -15,10 +15,10 @@ final class LabelScheduler extends RangedScheduler {
     private static final String DESCRIPTION = "label-reject-leader";
 
     private final Cluster cluster;
-    private final Operators operators;
+    private final OperatorController operators;
     private final LeaderEviction eviction;
 
-    LabelScheduler(Cluster cluster, Operators operators, Map<String, Object> config) {
+    LabelScheduler(Cluster cluster, OperatorController operators, Map<String, Object> config) {
         super(config);
         this.cluster = cluster;
         this.operators = operators;
@@ -31,7 +31,7 @@ final class LabelScheduler extends RangedScheduler {
     }
 
     @Override
-    public List<Operator> schedule(Trail trail) {
+    public List<Operator> schedule(DiagnosisListener trail) {
         for (Store store : cluster.stores().all()) {
             if (StoreFilter.rejectsLeaders(cluster, store)) {
                 List<Operator> found = eviction.round(Map.of(store.id(), spans()), 1, trail);

@@ -9,16 +9,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.cluster.StoreFilter.Role;
-import org.pdtoolkit.schedule.cluster.Trail;
-import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorController;
+import org.pdtoolkit.schedule.operator.OperatorFactory;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
-import org.pdtoolkit.schedule.operator.Operators;
-import org.pdtoolkit.schedule.operator.Orders;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.StoreRegions.Part;
@@ -38,7 +38,7 @@ final class LeaderBalancer {
             (one, other) -> Long.compareUnsigned(other.id(), one.id());
 
     private final Cluster cluster;
-    private final Operators operators;
+    private final OperatorController operators;
     private final String name;
     private final RegionPicker regions;
     private final RetryQuota quota = new RetryQuota();
@@ -46,7 +46,7 @@ final class LeaderBalancer {
     /**
      * @param name the scheduler name, also used as the operator description
      */
-    LeaderBalancer(Cluster cluster, Operators operators, String name) {
+    LeaderBalancer(Cluster cluster, OperatorController operators, String name) {
         this.cluster = cluster;
         this.operators = operators;
         this.name = name;
@@ -56,7 +56,7 @@ final class LeaderBalancer {
     /**
      * @param batch the maximum number of operators, each for a different region
      */
-    List<Operator> round(BalanceScope scope, int batch, Trail trail) {
+    List<Operator> round(BalanceScope scope, int batch, DiagnosisListener trail) {
         return new Round(scope, new SkipRecorder(trail, name)).run(batch);
     }
 
@@ -140,7 +140,7 @@ final class LeaderBalancer {
          * followers that could become leaders.
          */
         private boolean holds(Store store, Part part) {
-            return cluster.regions().on(store.id()).count(part) > 0;
+            return cluster.regions().onStore(store.id()).count(part) > 0;
         }
 
         List<Operator> run(int batch) {
@@ -245,7 +245,8 @@ final class LeaderBalancer {
             }
             try {
                 Operator operator =
-                        Orders.transferLeader(cluster, region, name, target.id(), Kind.LEADER)
+                        OperatorFactory.transferLeader(
+                                        cluster, region, name, target.id(), OperatorKind.LEADER)
                                 .info("sourceScore", formatScore(sourceScore))
                                 .info("targetScore", formatScore(targetScore));
                 found.add(operator);

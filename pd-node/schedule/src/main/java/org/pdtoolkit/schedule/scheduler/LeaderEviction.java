@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.cluster.StoreFilter.Role;
-import org.pdtoolkit.schedule.cluster.Trail;
-import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorController;
+import org.pdtoolkit.schedule.operator.OperatorFactory;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
-import org.pdtoolkit.schedule.operator.Operators;
-import org.pdtoolkit.schedule.operator.Orders;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
@@ -31,20 +31,20 @@ import org.pdtoolkit.schedule.store.Store;
  */
 final class LeaderEviction {
     private final Cluster cluster;
-    private final Operators operators;
+    private final OperatorController operators;
     private final String name;
     private final Priority priority;
     private final RegionPicker regions;
 
     /** Creates an eviction whose operators have urgent priority. */
-    LeaderEviction(Cluster cluster, Operators operators, String name) {
+    LeaderEviction(Cluster cluster, OperatorController operators, String name) {
         this(cluster, operators, name, Priority.URGENT);
     }
 
     /**
      * @param name the scheduler name, also used as the operator description
      */
-    LeaderEviction(Cluster cluster, Operators operators, String name, Priority priority) {
+    LeaderEviction(Cluster cluster, OperatorController operators, String name, Priority priority) {
         this.cluster = cluster;
         this.operators = operators;
         this.name = name;
@@ -56,7 +56,7 @@ final class LeaderEviction {
      * @param stores the key ranges to evict leaders from, keyed by store id
      * @param batch the maximum number of leaders to evict per store
      */
-    List<Operator> round(Map<Long, List<KeySpan>> stores, int batch, Trail trail) {
+    List<Operator> round(Map<Long, List<KeySpan>> stores, int batch, DiagnosisListener trail) {
         Round round = new Round(new SkipRecorder(trail, name));
         // The queue may admit only some of the operators, so shuffle the stores for fairness.
         List<Long> order = RegionPicker.shuffled(stores.keySet(), cluster.random());
@@ -158,7 +158,13 @@ final class LeaderEviction {
                             .toList();
             try {
                 Operator operator =
-                        Orders.transferLeader(cluster, region, name, target.id(), any, Kind.LEADER)
+                        OperatorFactory.transferLeader(
+                                        cluster,
+                                        region,
+                                        name,
+                                        target.id(),
+                                        any,
+                                        OperatorKind.LEADER)
                                 .priority(priority);
                 found.add(operator);
                 used.add(region.id());

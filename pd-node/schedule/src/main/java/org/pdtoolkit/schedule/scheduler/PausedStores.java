@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.region.KeySpan;
-import org.pdtoolkit.schedule.scheduler.SchedulerRefused.Problem;
+import org.pdtoolkit.schedule.scheduler.SchedulerRequestException.Problem;
 import org.pdtoolkit.schedule.store.Ids;
 import org.pdtoolkit.schedule.store.Store;
 
@@ -41,7 +41,7 @@ final class PausedStores {
      * Returns the store list after applying a request, which names one store and optionally its key
      * ranges.
      *
-     * @throws SchedulerRefused if the store is unknown
+     * @throws SchedulerRequestException if the store is unknown
      */
     Map<String, Object> changed(Map<String, Object> input) {
         TreeMap<Long, List<KeySpan>> changed = new TreeMap<>(stores);
@@ -51,10 +51,10 @@ final class PausedStores {
         }
         Long id = Ids.of(input.get("store_id"));
         if (id == null) {
-            throw SchedulerRefused.invalid("please input a right store id");
+            throw SchedulerRequestException.invalid("please input a right store id");
         }
         if (cluster.stores().get(id) == null) {
-            throw SchedulerRefused.unknownStore(id);
+            throw SchedulerRequestException.unknownStore(id);
         }
         if (ranges == null) {
             changed.putIfAbsent(id, Ranges.ALL);
@@ -63,7 +63,7 @@ final class PausedStores {
                 && keys.stream().allMatch(String.class::isInstance)) {
             changed.put(id, Ranges.ofArguments(keys.stream().map(String::valueOf).toList()));
         } else {
-            throw SchedulerRefused.invalid(
+            throw SchedulerRequestException.invalid(
                     "invalid argument for 'ranges': expected pairs of start and end keys");
         }
         return ConfigValues.plain(changed);
@@ -73,7 +73,7 @@ final class PausedStores {
     Map<String, Object> without(long storeId, Map<String, Object> config) {
         TreeMap<Long, List<KeySpan>> rest = new TreeMap<>(stores);
         if (rest.remove(storeId) == null) {
-            throw new SchedulerRefused(Problem.NOT_LISTED);
+            throw new SchedulerRequestException(Problem.NOT_LISTED);
         }
         config.put(NAME, ConfigValues.plain(rest));
         return rest.isEmpty() ? Map.of() : config;

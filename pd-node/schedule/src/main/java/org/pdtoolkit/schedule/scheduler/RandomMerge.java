@@ -3,16 +3,16 @@ package org.pdtoolkit.schedule.scheduler;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.MergeEligibility;
 import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.cluster.StoreFilter.Role;
-import org.pdtoolkit.schedule.cluster.Trail;
-import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorController;
+import org.pdtoolkit.schedule.operator.OperatorFactory;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
-import org.pdtoolkit.schedule.operator.Operators;
-import org.pdtoolkit.schedule.operator.Orders;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.StoreRegions.Part;
@@ -22,10 +22,10 @@ import org.pdtoolkit.schedule.store.Store;
 /** Merges random adjacent regions regardless of their size and age. Intended for testing. */
 final class RandomMerge extends RangedScheduler {
     private final Cluster cluster;
-    private final Operators operators;
+    private final OperatorController operators;
     private final RegionPicker regions;
 
-    RandomMerge(Cluster cluster, Operators operators, Map<String, Object> config) {
+    RandomMerge(Cluster cluster, OperatorController operators, Map<String, Object> config) {
         super(config);
         this.cluster = cluster;
         this.operators = operators;
@@ -38,7 +38,7 @@ final class RandomMerge extends RangedScheduler {
     }
 
     @Override
-    public List<Operator> schedule(Trail trail) {
+    public List<Operator> schedule(DiagnosisListener trail) {
         SkipRecorder skips = new SkipRecorder(trail, name());
         Store source = regions.store(each -> isSource(each, skips));
         if (source == null) {
@@ -63,7 +63,8 @@ final class RandomMerge extends RangedScheduler {
             return List.of();
         }
         try {
-            List<Operator> pair = Orders.mergePair(cluster, region, target, name(), Kind.MERGE);
+            List<Operator> pair =
+                    OperatorFactory.mergePair(cluster, region, target, name(), OperatorKind.MERGE);
             pair.forEach(operator -> operator.priority(Priority.LOW));
             return pair;
         } catch (OperatorRefused e) {
@@ -83,7 +84,7 @@ final class RandomMerge extends RangedScheduler {
     /** Returns the previous or the next region, or null if there is no neighbour. */
     private Region neighbour(Region region) {
         Region next = cluster.regions().next(region);
-        if (cluster.settings().on(Setting.ENABLE_ONE_WAY_MERGE)) {
+        if (cluster.settings().enabled(Setting.ENABLE_ONE_WAY_MERGE)) {
             return next;
         }
         Region previous = cluster.regions().previous(region);
@@ -107,6 +108,7 @@ final class RandomMerge extends RangedScheduler {
 
     @Override
     public boolean limitReached() {
-        return ScheduleLimits.reached(cluster, operators, Kind.MERGE, Setting.MERGE_SCHEDULE_LIMIT);
+        return ScheduleLimits.reached(
+                cluster, operators, OperatorKind.MERGE, Setting.MERGE_SCHEDULE_LIMIT);
     }
 }

@@ -12,11 +12,11 @@ import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.cluster.StoreFilter.Role;
 import org.pdtoolkit.schedule.operator.Influence;
-import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorController;
+import org.pdtoolkit.schedule.operator.OperatorFactory;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
-import org.pdtoolkit.schedule.operator.Operators;
-import org.pdtoolkit.schedule.operator.Orders;
 import org.pdtoolkit.schedule.operator.StoreInfluence;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
@@ -35,7 +35,7 @@ final class RangeBalancer {
     private static final String NAME = SchedulerType.BALANCE_RANGE.text();
 
     private final Cluster cluster;
-    private final Operators operators;
+    private final OperatorController operators;
     private final RangeJob job;
     private final SearchBudget budget;
     private final SkipRecorder skips;
@@ -53,7 +53,7 @@ final class RangeBalancer {
 
     RangeBalancer(
             Cluster cluster,
-            Operators operators,
+            OperatorController operators,
             RangeJob job,
             SearchBudget budget,
             SkipRecorder skips) {
@@ -90,7 +90,7 @@ final class RangeBalancer {
     }
 
     private int count(long storeId) {
-        StoreRegions held = cluster.regions().on(storeId);
+        StoreRegions held = cluster.regions().onStore(storeId);
         int count = 0;
         for (KeySpan span : job.spans()) {
             count += held.count(job.rule().part, span);
@@ -200,12 +200,15 @@ final class RangeBalancer {
 
     private Operator createOperator(Region region, Store source, Store target, boolean there) {
         if (there) {
-            return Orders.transferLeader(cluster, region, NAME, target.id(), Kind.RANGE);
+            return OperatorFactory.transferLeader(
+                    cluster, region, NAME, target.id(), OperatorKind.RANGE);
         }
         Peer wanted = new Peer(0, target.id(), region.peerOn(source.id()).role(), false);
         return region.leader().storeId() == source.id()
-                ? Orders.moveLeader(cluster, region, NAME, source.id(), wanted, Kind.RANGE)
-                : Orders.movePeer(cluster, region, NAME, source.id(), wanted, Kind.RANGE);
+                ? OperatorFactory.moveLeader(
+                        cluster, region, NAME, source.id(), wanted, OperatorKind.RANGE)
+                : OperatorFactory.movePeer(
+                        cluster, region, NAME, source.id(), wanted, OperatorKind.RANGE);
     }
 
     private static String text(double score) {

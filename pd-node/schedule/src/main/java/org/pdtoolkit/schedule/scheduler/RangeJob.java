@@ -65,12 +65,13 @@ record RangeJob(
      *
      * @param input the request body
      * @param spans the key ranges to balance
-     * @throws SchedulerRefused with PD's error message if the request is invalid
+     * @throws SchedulerRequestException with PD's error message if the request is invalid
      */
     static RangeJob of(long id, Map<String, Object> input, List<KeySpan> spans, long now) {
         String engine = text(input, "engine");
         if (!engine.equals(TIKV) && !engine.equals(TIFLASH)) {
-            throw SchedulerRefused.invalid("engine:" + engine + " must be tikv or tiflash");
+            throw SchedulerRequestException.invalid(
+                    "engine:" + engine + " must be tikv or tiflash");
         }
         String wanted = text(input, "rule");
         Rule rule =
@@ -79,7 +80,7 @@ record RangeJob(
                         .findAny()
                         .orElseThrow(
                                 () ->
-                                        SchedulerRefused.invalid(
+                                        SchedulerRequestException.invalid(
                                                 "rule:"
                                                         + wanted
                                                         + " must be leader-scatter,"
@@ -101,21 +102,21 @@ record RangeJob(
         if (input.get(name) instanceof String text && !text.isEmpty()) {
             return text;
         }
-        throw SchedulerRefused.invalid(name + " is required and must be a string");
+        throw SchedulerRequestException.invalid(name + " is required and must be a string");
     }
 
     private static long timeout(Object value) {
         if (!(value instanceof String text)) {
-            throw SchedulerRefused.invalid("timeout must be a string");
+            throw SchedulerRequestException.invalid("timeout must be a string");
         }
         long millis;
         try {
             millis = GoDuration.parseMillis(text.isEmpty() ? TIMEOUT : text);
         } catch (IllegalArgumentException e) {
-            throw SchedulerRefused.invalid("timeout:" + text + " is invalid");
+            throw SchedulerRequestException.invalid("timeout:" + text + " is invalid");
         }
         if (millis <= 0) {
-            throw SchedulerRefused.invalid("timeout must be positive");
+            throw SchedulerRequestException.invalid("timeout must be positive");
         }
         return millis;
     }
@@ -169,7 +170,7 @@ record RangeJob(
                 | NullPointerException
                 | IllegalArgumentException
                 | DateTimeException e) {
-            throw SchedulerRefused.invalid("invalid balance-range job: " + plain);
+            throw SchedulerRequestException.invalid("invalid balance-range job: " + plain);
         }
     }
 

@@ -42,12 +42,13 @@ final class Ranges {
             return ALL;
         }
         if (!(plain instanceof List<?> list)) {
-            throw SchedulerRefused.invalid("invalid ranges: expected a list, got " + plain);
+            throw SchedulerRequestException.invalid(
+                    "invalid ranges: expected a list, got " + plain);
         }
         List<KeySpan> spans = new ArrayList<>();
         for (Object range : list) {
             if (!(range instanceof Map<?, ?> keys)) {
-                throw SchedulerRefused.invalid(
+                throw SchedulerRequestException.invalid(
                         "invalid range: expected an object with start-key and end-key, got "
                                 + range);
             }
@@ -60,7 +61,8 @@ final class Ranges {
         try {
             return text == null ? Bytes.EMPTY : Bytes.wrap(HexFormat.of().parseHex((String) text));
         } catch (ClassCastException | IllegalArgumentException e) {
-            throw SchedulerRefused.invalid("invalid key: expected a hex string, got " + text);
+            throw SchedulerRequestException.invalid(
+                    "invalid key: expected a hex string, got " + text);
         }
     }
 
@@ -82,12 +84,12 @@ final class Ranges {
      */
     static List<KeySpan> checked(List<KeySpan> spans) {
         if (spans.size() > RANGES_MAX) {
-            throw SchedulerRefused.invalid(
+            throw SchedulerRequestException.invalid(
                     "got " + spans.size() + " key ranges, expected at most " + RANGES_MAX);
         }
         for (KeySpan span : spans) {
             if (!span.contains(span.start())) {
-                throw SchedulerRefused.invalid(
+                throw SchedulerRequestException.invalid(
                         "invalid key range: start key %s is not below end key %s (both in hex)"
                                 .formatted(span.start().toHex(), span.end().toHex()));
             }
@@ -107,7 +109,7 @@ final class Ranges {
             int high = i + 2 < escaped.length ? Character.digit(escaped[i + 1], 16) : -1;
             int low = i + 2 < escaped.length ? Character.digit(escaped[i + 2], 16) : -1;
             if (high < 0 || low < 0) {
-                throw SchedulerRefused.invalid(
+                throw SchedulerRequestException.invalid(
                         "invalid URL escape in key: % must be followed by two hex digits: " + text);
             }
             key[size++] = (byte) (high << 4 | low);

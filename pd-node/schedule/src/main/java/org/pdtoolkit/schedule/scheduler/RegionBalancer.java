@@ -8,16 +8,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.cluster.StoreFilter.Role;
-import org.pdtoolkit.schedule.cluster.Trail;
-import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorController;
+import org.pdtoolkit.schedule.operator.OperatorFactory;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
-import org.pdtoolkit.schedule.operator.Operators;
-import org.pdtoolkit.schedule.operator.Orders;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.StoreRegions.Part;
@@ -34,7 +34,7 @@ final class RegionBalancer {
     private static final long EMPTY_MIB = 1;
 
     private final Cluster cluster;
-    private final Operators operators;
+    private final OperatorController operators;
     private final String name;
     private final RegionPicker regions;
     private final RetryQuota quota = new RetryQuota();
@@ -43,7 +43,7 @@ final class RegionBalancer {
     /**
      * @param name the scheduler name, also used as the operator description
      */
-    RegionBalancer(Cluster cluster, Operators operators, String name) {
+    RegionBalancer(Cluster cluster, OperatorController operators, String name) {
         this.cluster = cluster;
         this.operators = operators;
         this.name = name;
@@ -51,7 +51,7 @@ final class RegionBalancer {
     }
 
     /** Creates at most one operator, so that the next round sees its influence. */
-    List<Operator> round(BalanceScope scope, Trail trail) {
+    List<Operator> round(BalanceScope scope, DiagnosisListener trail) {
         return new Round(scope, new SkipRecorder(trail, name)).run();
     }
 
@@ -235,7 +235,8 @@ final class RegionBalancer {
             Peer old = region.peerOn(source.id());
             Peer wanted = new Peer(0, target.id(), old.role(), false);
             try {
-                return Orders.movePeer(cluster, region, name, source.id(), wanted, Kind.REGION)
+                return OperatorFactory.movePeer(
+                                cluster, region, name, source.id(), wanted, OperatorKind.REGION)
                         .info("sourceScore", LeaderBalancer.formatScore(sourceScore))
                         .info("targetScore", LeaderBalancer.formatScore(targetScore));
             } catch (OperatorRefused e) {

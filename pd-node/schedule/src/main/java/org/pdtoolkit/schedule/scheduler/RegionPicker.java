@@ -13,7 +13,7 @@ import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.cluster.StoreFilter.Role;
 import org.pdtoolkit.schedule.operator.Operator;
-import org.pdtoolkit.schedule.operator.Operators;
+import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
@@ -31,9 +31,9 @@ final class RegionPicker {
     interface RegionFilter extends Function<Region, Reason> {}
 
     private final Cluster cluster;
-    private final Operators operators;
+    private final OperatorController operators;
 
-    RegionPicker(Cluster cluster, Operators operators) {
+    RegionPicker(Cluster cluster, OperatorController operators) {
         this.cluster = cluster;
         this.operators = operators;
     }
@@ -50,7 +50,8 @@ final class RegionPicker {
             SkipRecorder skips,
             RegionFilter... tests) {
         for (int tries = 0; tries < TRIES; tries++) {
-            Region region = cluster.regions().on(storeId).random(part, spans, cluster.random());
+            Region region =
+                    cluster.regions().onStore(storeId).random(part, spans, cluster.random());
             if (region == null) {
                 return null;
             }
@@ -143,7 +144,7 @@ final class RegionPicker {
         if (Replicas.fullyReplicated(cluster, region)) {
             return null;
         }
-        return cluster.settings().on(Setting.ENABLE_PLACEMENT_RULES)
+        return cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES)
                 ? Reason.REGION_NOT_MATCH_RULE
                 : Reason.REGION_NOT_REPLICATED;
     }

@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.cluster.Cluster;
-import org.pdtoolkit.schedule.cluster.Trail;
-import org.pdtoolkit.schedule.operator.Kind;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.operator.Operator;
-import org.pdtoolkit.schedule.operator.Operators;
+import org.pdtoolkit.schedule.operator.OperatorController;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.KeySpan;
-import org.pdtoolkit.schedule.scheduler.SchedulerRefused.Problem;
+import org.pdtoolkit.schedule.scheduler.SchedulerRequestException.Problem;
 
 /** Balances the leaders and then the peers of one key range, ignoring all other regions. */
 final class ScatterRange implements Scheduler {
@@ -27,7 +27,7 @@ final class ScatterRange implements Scheduler {
     private static final int REGIONS_A_MILLI = 100;
 
     private final Cluster cluster;
-    private final Operators operators;
+    private final OperatorController operators;
     private final LeaderBalancer leaders;
     private final RegionBalancer regions;
     private final String rangeName;
@@ -38,12 +38,12 @@ final class ScatterRange implements Scheduler {
 
     private long countedAt;
 
-    ScatterRange(Cluster cluster, Operators operators, Map<String, Object> config) {
+    ScatterRange(Cluster cluster, OperatorController operators, Map<String, Object> config) {
         this.cluster = cluster;
         this.operators = operators;
         rangeName = String.valueOf(config.getOrDefault(RANGE_NAME, ""));
         if (rangeName.isEmpty()) {
-            throw SchedulerRefused.wrongConfig("range name");
+            throw SchedulerRequestException.wrongConfig("range name");
         }
         leaders = new LeaderBalancer(cluster, operators, "scatter-range-leader-" + rangeName);
         regions = new RegionBalancer(cluster, operators, "scatter-range-region-" + rangeName);
@@ -92,7 +92,7 @@ final class ScatterRange implements Scheduler {
     }
 
     @Override
-    public List<Operator> schedule(Trail trail) {
+    public List<Operator> schedule(DiagnosisListener trail) {
         if (range == null || cluster.now() != countedAt) {
             range = new KeyRangeScope(cluster, span);
             countedAt = cluster.now();
@@ -104,7 +104,7 @@ final class ScatterRange implements Scheduler {
         if (found.isEmpty() && !full(Setting.REGION_SCHEDULE_LIMIT)) {
             found = regions.round(range, trail);
         }
-        found.forEach(operator -> operator.addKind(Kind.RANGE));
+        found.forEach(operator -> operator.addKind(OperatorKind.RANGE));
         return found;
     }
 
@@ -115,7 +115,7 @@ final class ScatterRange implements Scheduler {
     }
 
     private boolean full(Setting limit) {
-        return ScheduleLimits.reached(cluster, operators, Kind.RANGE, limit);
+        return ScheduleLimits.reached(cluster, operators, OperatorKind.RANGE, limit);
     }
 
     @Override
@@ -129,7 +129,7 @@ final class ScatterRange implements Scheduler {
     }
 
     @Override
-    public Object shown() {
+    public Object apiConfig() {
         Map<String, Object> shown = config();
         shown.remove(START + HEX);
         shown.remove(END + HEX);
@@ -139,7 +139,7 @@ final class ScatterRange implements Scheduler {
     @Override
     public ConfigUpdate updatedConfig(Map<String, Object> input) {
         if (input.get(RANGE_NAME) instanceof String other && !other.equals(rangeName)) {
-            throw new SchedulerRefused(
+            throw new SchedulerRequestException(
                     Problem.FIXED, "Cannot change the range name, please delete this schedule");
         }
         Bytes start = requestedKey(input, START, span.start());
@@ -153,7 +153,7 @@ final class ScatterRange implements Scheduler {
             return current;
         }
         if (!(input.get(name) instanceof String)) {
-            throw SchedulerRefused.invalid(
+            throw SchedulerRequestException.invalid(
                     "invalid argument for '" + name + "': expected a string");
         }
         return key(input, name);

@@ -30,7 +30,7 @@ public final class ScatterRequest {
     private static final int WAITS_MAX = 600;
 
     private final Cluster cluster;
-    private final Scatter scatter;
+    private final RegionScatterer scatter;
     private final String group;
     private final boolean freeRemovals;
     private final Set<Long> left;
@@ -45,11 +45,11 @@ public final class ScatterRequest {
 
     /**
      * @param retries the number of retries after the first attempt, at most 30
-     * @param freeRemovals see {@link Scatter#scatter}
+     * @param freeRemovals see {@link RegionScatterer#scatter}
      */
     public ScatterRequest(
             Cluster cluster,
-            Scatter scatter,
+            RegionScatterer scatter,
             Collection<Long> regionIds,
             String group,
             int retries,
@@ -102,7 +102,7 @@ public final class ScatterRequest {
             }
         } catch (OperatorRefused e) {
             failures.put(id, e.getMessage());
-            if (e.passing()) {
+            if (e.retryable()) {
                 return ++waits > WAITS_MAX;
             }
         }

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
-import org.pdtoolkit.schedule.cluster.Trail;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Region;
@@ -68,13 +68,13 @@ final class ScheduleController {
      * Runs the scheduler if it is due. A scheduler that is blocked by its schedule limit stays due,
      * and runs as soon as an operator ends.
      */
-    List<Operator> tick(Trail trail) {
+    List<Operator> tick(DiagnosisListener trail) {
         if (cluster.now() < nextAt) {
             return List.of();
         }
         Status obstacle = blockedStatus();
         if (obstacle == Status.PENDING) {
-            trail.passedOver(scheduler.type().text(), Reason.SCHEDULE_LIMIT_REACHED, 0, 0);
+            trail.onSkipped(scheduler.type().text(), Reason.SCHEDULE_LIMIT_REACHED, 0, 0);
         }
         if (obstacle != null) {
             record(new Result(obstacle, cluster.now(), Map.of(), Map.of()));
@@ -111,13 +111,13 @@ final class ScheduleController {
         return pause() == Schedulers.Pause.NONE ? null : Status.PAUSED;
     }
 
-    private List<Operator> runRounds(Trail trail) {
+    private List<Operator> runRounds(DiagnosisListener trail) {
         for (int i = 0; i < TRIES; i++) {
-            boolean told = i == 0 && cluster.settings().on(Setting.ENABLE_DIAGNOSTIC);
+            boolean told = i == 0 && cluster.settings().enabled(Setting.ENABLE_DIAGNOSTIC);
             DiagnosisCollector diagnosis = told ? new DiagnosisCollector() : null;
             List<Operator> found =
                     new ArrayList<>(scheduler.schedule(told ? diagnosis.and(trail) : trail));
-            trail.looked(scheduler.type().text(), !found.isEmpty());
+            trail.onChecked(scheduler.type().text(), !found.isEmpty());
             if (told) {
                 record(result(found, diagnosis));
             }

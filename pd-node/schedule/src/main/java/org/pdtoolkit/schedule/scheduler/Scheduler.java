@@ -2,9 +2,9 @@ package org.pdtoolkit.schedule.scheduler;
 
 import java.util.List;
 import java.util.Map;
-import org.pdtoolkit.schedule.cluster.Trail;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.operator.Operator;
-import org.pdtoolkit.schedule.scheduler.SchedulerRefused.Problem;
+import org.pdtoolkit.schedule.scheduler.SchedulerRequestException.Problem;
 
 /**
  * Inspects the cluster and creates operators that improve it. {@link Schedulers} decides when a
@@ -41,7 +41,7 @@ public interface Scheduler {
      *     skips in the form that the diagnosis expects
      * @return the new operators, or an empty list if there is nothing to do
      */
-    List<Operator> schedule(Trail trail);
+    List<Operator> schedule(DiagnosisListener trail);
 
     /** Returns whether the scheduler's operators have reached their schedule limit. */
     boolean limitReached();
@@ -82,7 +82,7 @@ public interface Scheduler {
     /**
      * Applies a persisted configuration. Missing settings get their defaults.
      *
-     * @throws SchedulerRefused if a value is invalid, in which case nothing changes
+     * @throws SchedulerRequestException if a value is invalid, in which case nothing changes
      */
     void applyConfig(Map<String, Object> config);
 
@@ -90,7 +90,7 @@ public interface Scheduler {
      * Returns the configuration as the API shows it, or null if this scheduler has no configuration
      * endpoint.
      */
-    default Object shown() {
+    default Object apiConfig() {
         return null;
     }
 
@@ -106,20 +106,20 @@ public interface Scheduler {
      * with {@link #applyConfig}.
      *
      * @param input the request body
-     * @throws SchedulerRefused if a value is invalid
+     * @throws SchedulerRequestException if a value is invalid
      */
     default ConfigUpdate updatedConfig(Map<String, Object> input) {
-        throw new SchedulerRefused(Problem.NOT_CONFIGURABLE);
+        throw new SchedulerRequestException(Problem.NOT_CONFIGURABLE);
     }
 
     /**
      * Returns the configuration without the given store, or an empty map if that was the last store
      * and the scheduler should be removed.
      *
-     * @throws SchedulerRefused if the store is not in the configuration
+     * @throws SchedulerRequestException if the store is not in the configuration
      */
     default Map<String, Object> configWithoutStore(long storeId) {
-        throw new SchedulerRefused(Problem.NOT_CONFIGURABLE);
+        throw new SchedulerRequestException(Problem.NOT_CONFIGURABLE);
     }
 
     /** Sets the scheduler's flags on its stores. Called before the first round. */

@@ -4,22 +4,22 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.schedule.cluster.Cluster;
-import org.pdtoolkit.schedule.operator.Operators;
+import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.region.KeySpan;
 
 /** Creates schedulers of every type from arguments or from a persisted configuration. */
 final class SchedulerFactory {
     private final Cluster cluster;
-    private final Operators operators;
+    private final OperatorController operators;
 
-    SchedulerFactory(Cluster cluster, Operators operators) {
+    SchedulerFactory(Cluster cluster, OperatorController operators) {
         this.cluster = cluster;
         this.operators = operators;
     }
 
     /**
      * @param config a result of {@link Scheduler#config()}; missing settings get their defaults
-     * @throws SchedulerRefused if a value is invalid
+     * @throws SchedulerRequestException if a value is invalid
      */
     Scheduler create(SchedulerType type, Map<String, Object> config) {
         return switch (type) {
@@ -54,11 +54,11 @@ final class SchedulerFactory {
         switch (type) {
             case EVICT_LEADER, GRANT_LEADER -> {
                 if (arguments.isEmpty()) {
-                    throw SchedulerRefused.wrongConfig("id");
+                    throw SchedulerRequestException.wrongConfig("id");
                 }
                 long id = ConfigValues.storeId(arguments.get(0));
                 if (cluster.stores().get(id) == null) {
-                    throw SchedulerRefused.unknownStore(id);
+                    throw SchedulerRequestException.unknownStore(id);
                 }
                 List<String> ranges = arguments.subList(1, arguments.size());
                 config.put(
@@ -67,13 +67,14 @@ final class SchedulerFactory {
             }
             case SCATTER_RANGE -> {
                 if (arguments.size() != 3) {
-                    throw SchedulerRefused.wrongConfig("ranges and name");
+                    throw SchedulerRequestException.wrongConfig("ranges and name");
                 }
                 KeySpan span = Ranges.ofArguments(arguments.subList(0, 2)).get(0);
                 String name = ConfigValues.name("range_name", arguments.get(2));
                 config.putAll(ScatterRange.config(name, span.start(), span.end()));
             }
-            case BALANCE_RANGE -> config.putAll(BalanceRange.config(arguments, cluster.unix()));
+            case BALANCE_RANGE ->
+                    config.putAll(BalanceRange.config(arguments, cluster.unixMillis()));
             case GRANT_HOT_REGION -> config.putAll(GrantHotRegion.config(arguments));
             case SHUFFLE_HOT_REGION -> config.putAll(ShuffleHotRegion.config(arguments));
             case BALANCE_HOT_REGION, EVICT_SLOW_STORE, EVICT_SLOW_TREND, EVICT_STOPPING_STORE -> {}

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.PeerIds;
-import org.pdtoolkit.schedule.operator.Operators;
+import org.pdtoolkit.schedule.operator.OperatorController;
 
 /** Validates scheduler configurations by loading them into a private, empty cluster. */
 public final class SchedulerValidator {
@@ -13,13 +13,13 @@ public final class SchedulerValidator {
     public SchedulerValidator() {
         // No scheduler runs in this cluster, so it needs neither ids nor random numbers.
         Cluster empty = new Cluster(() -> PeerIds.NONE, () -> 0);
-        maker = new SchedulerFactory(empty, new Operators(empty));
+        maker = new SchedulerFactory(empty, new OperatorController(empty));
     }
 
     /**
      * Validates a scheduler's configuration. Any configuration of an unknown scheduler is accepted.
      *
-     * @throws SchedulerRefused if the scheduler could not start with the configuration
+     * @throws SchedulerRequestException if the scheduler could not start with the configuration
      */
     public void check(String name, Map<String, Object> config) {
         SchedulerType ranged = SchedulerType.SCATTER_RANGE;

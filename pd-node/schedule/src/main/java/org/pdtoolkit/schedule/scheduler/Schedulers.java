@@ -11,21 +11,22 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.pdtoolkit.schedule.cluster.Cluster;
-import org.pdtoolkit.schedule.cluster.Trail;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.operator.Operator;
-import org.pdtoolkit.schedule.operator.Operators;
+import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.scheduler.Diagnosis.Status;
 import org.pdtoolkit.schedule.scheduler.Diagnosis.Verdict;
-import org.pdtoolkit.schedule.scheduler.SchedulerRefused.Problem;
+import org.pdtoolkit.schedule.scheduler.SchedulerRequestException.Problem;
 
 /**
  * Runs each scheduler at its interval and submits the resulting operators to the operator queue.
  *
  * <p>The scheduler list and each scheduler's configuration survive a PD leader change. Client
  * changes are persisted before they take effect: {@link #add}, {@link #remove}, {@link #configure}
- * and {@link #forget} only return what to persist, and {@link #follow} applies it. State that a
- * scheduler changes itself takes effect first, and {@link #takeChanges} returns it for persisting.
+ * and {@link #removeStore} only return what to persist, and {@link #applyPersisted} applies it.
+ * State that a scheduler changes itself takes effect first, and {@link #takeChanges} returns it for
+ * persisting.
  *
  * <p>Thread: the owner of the cluster.
  */
@@ -64,16 +65,16 @@ public final class Schedulers {
      * @param list the complete scheduler list
      * @param configs the changed configurations, keyed by scheduler name; an empty configuration
      *     means deletion
-     * @param answer the response message, or null if there is none
+     * @param message the response message, or null if there is none
      */
     public record Changes(
-            List<Entry> list, Map<String, Map<String, Object>> configs, String answer) {}
+            List<Entry> list, Map<String, Map<String, Object>> configs, String message) {}
 
     private static final Comparator<ScheduleController> URGENT_FIRST =
             Comparator.comparing(turn -> !turn.scheduler.type().urgent());
 
     private final Cluster cluster;
-    private final Operators operators;
+    private final OperatorController operators;
     private final SchedulerFactory maker;
     private final Map<String, ScheduleController> running = new TreeMap<>();
     private List<Entry> list = List.of();
@@ -93,22 +94,23 @@ public final class Schedulers {
      */
     private Set<String> invalid = Set.of();
 
-    public Schedulers(Cluster cluster, Operators operators) {
+    public Schedulers(Cluster cluster, OperatorController operators) {
         this.cluster = Objects.requireNonNull(cluster, "cluster");
         this.operators = Objects.requireNonNull(operators, "operators");
         maker = new SchedulerFactory(cluster, operators);
     }
 
     /** Returns the default scheduler list of a new cluster. */
-    public static List<Entry> standard() {
+    public static List<Entry> defaultEntries() {
         return SchedulerType.DEFAULTS.stream()
                 .map(type -> new Entry(type.listed(), List.of(), false))
                 .toList();
     }
 
-    /** Like {@link #follow(List, Map, Set)}, without invalid records. */
-    public List<String> follow(List<Entry> entries, Map<String, Map<String, Object>> configs) {
-        return follow(entries, configs, Set.of());
+    /** Like {@link #applyPersisted(List, Map, Set)}, without invalid records. */
+    public List<String> applyPersisted(
+            List<Entry> entries, Map<String, Map<String, Object>> configs) {
+        return applyPersisted(entries, configs, Set.of());
     }
 
     /**
@@ -121,10 +123,10 @@ public final class Schedulers {
      *     configs}
      * @return an error message for each scheduler that is unknown or has an invalid configuration
      */
-    public List<String> follow(
+    public List<String> applyPersisted(
             List<Entry> entries, Map<String, Map<String, Object>> configs, Set<String> unreadable) {
         invalid = Set.copyOf(unreadable);
-        list = entries.isEmpty() ? standard() : List.copyOf(entries);
+        list = entries.isEmpty() ? defaultEntries() : List.copyOf(entries);
         List<String> problems = new ArrayList<>();
         Set<String> wanted = new HashSet<>();
         for (Entry entry : list) {
@@ -138,8 +140,8 @@ public final class Schedulers {
             }
             wanted.add(name(type, entry));
             try {
-                follow(type, entry, configs.get(name(type, entry)));
-            } catch (SchedulerRefused e) {
+                applyPersisted(type, entry, configs.get(name(type, entry)));
+            } catch (SchedulerRequestException e) {
                 problems.add(name(type, entry) + ": " + e.getMessage());
             }
         }
@@ -155,7 +157,7 @@ public final class Schedulers {
         return problems;
     }
 
-    private void follow(SchedulerType type, Entry entry, Map<String, Object> config) {
+    private void applyPersisted(SchedulerType type, Entry entry, Map<String, Object> config) {
         String name = name(type, entry);
         ScheduleController turn = running.get(name);
         if (turn == null) {
@@ -179,12 +181,13 @@ public final class Schedulers {
      * Returns the changes that add a scheduler.
      *
      * @param arguments see {@link Entry}
-     * @throws SchedulerRefused if the scheduler is already running or its arguments are invalid
+     * @throws SchedulerRequestException if the scheduler is already running or its arguments are
+     *     invalid
      */
     public Changes add(SchedulerType type, List<String> arguments) {
         Scheduler scheduler = maker.create(type, maker.config(type, arguments));
         if (running.containsKey(scheduler.name())) {
-            throw new SchedulerRefused(Problem.EXISTS);
+            throw new SchedulerRequestException(Problem.EXISTS);
         }
         List<Entry> longer = new ArrayList<>(list);
         // Replace any entry with this name that failed to start.
@@ -210,12 +213,12 @@ public final class Schedulers {
         for (Entry entry : list) {
             if (!enables(entry, name)) {
                 shorter.add(entry);
-            } else if (standard().stream().anyMatch(own -> own.type().equals(entry.type()))) {
+            } else if (defaultEntries().stream().anyMatch(own -> own.type().equals(entry.type()))) {
                 shorter.add(new Entry(entry.type(), entry.arguments(), true));
             }
         }
         if (shorter.equals(list) && !invalid.contains(name)) {
-            throw new SchedulerRefused(Problem.NOT_FOUND);
+            throw new SchedulerRequestException(Problem.NOT_FOUND);
         }
         return new Changes(shorter, Map.of(name, Map.of()), "The scheduler is removed.");
     }
@@ -259,7 +262,7 @@ public final class Schedulers {
      * Returns the changes that remove a store from evict-leader or grant-leader. Removing the last
      * store removes the scheduler.
      */
-    public Changes forget(String name, long storeId) {
+    public Changes removeStore(String name, long storeId) {
         Map<String, Object> rest = get(name).configWithoutStore(storeId);
         return rest.isEmpty()
                 ? new Changes(remove(name).list(), Map.of(name, rest), LAST_STORE)
@@ -269,7 +272,7 @@ public final class Schedulers {
     /**
      * Returns the running scheduler with this name.
      *
-     * @throws SchedulerRefused if there is none
+     * @throws SchedulerRequestException if there is none
      */
     public Scheduler get(String name) {
         return controller(name).scheduler;
@@ -278,7 +281,7 @@ public final class Schedulers {
     private ScheduleController controller(String name) {
         ScheduleController turn = running.get(name);
         if (turn == null) {
-            throw new SchedulerRefused(Problem.NOT_FOUND);
+            throw new SchedulerRequestException(Problem.NOT_FOUND);
         }
         return turn;
     }
@@ -316,7 +319,7 @@ public final class Schedulers {
 
     /** Like {@link #tick(Trail)}, without a listener. */
     public void tick() {
-        tick(Trail.SILENT);
+        tick(DiagnosisListener.SILENT);
     }
 
     /** Notifies transfer-witness-leader of a region whose leader is a witness. */
@@ -331,7 +334,7 @@ public final class Schedulers {
      * Runs every scheduler that is due. Urgent schedulers run first, because many schedulers share
      * a limit and the balancing schedulers always find work in a large cluster.
      */
-    public void tick(Trail trail) {
+    public void tick(DiagnosisListener trail) {
         List<ScheduleController> turns = new ArrayList<>(running.values());
         turns.sort(URGENT_FIRST);
         for (ScheduleController turn : turns) {

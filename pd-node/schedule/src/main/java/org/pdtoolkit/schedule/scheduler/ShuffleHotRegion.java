@@ -4,17 +4,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.Replicas;
-import org.pdtoolkit.schedule.cluster.Trail;
 import org.pdtoolkit.schedule.hot.HotPeer;
 import org.pdtoolkit.schedule.hot.StoreLoad;
 import org.pdtoolkit.schedule.hot.Traffic;
-import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorController;
+import org.pdtoolkit.schedule.operator.OperatorFactory;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
-import org.pdtoolkit.schedule.operator.Operators;
-import org.pdtoolkit.schedule.operator.Orders;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.RegionFit;
@@ -27,11 +27,11 @@ final class ShuffleHotRegion implements Scheduler {
     private static final String MOVE = "random-move-hot-leader";
 
     private final Cluster cluster;
-    private final Operators operators;
+    private final OperatorController operators;
     private final RegionPicker regions;
     private long limit;
 
-    ShuffleHotRegion(Cluster cluster, Operators operators, Map<String, Object> config) {
+    ShuffleHotRegion(Cluster cluster, OperatorController operators, Map<String, Object> config) {
         this.cluster = cluster;
         this.operators = operators;
         regions = new RegionPicker(cluster, operators);
@@ -42,7 +42,7 @@ final class ShuffleHotRegion implements Scheduler {
         try {
             return withLimit(arguments.isEmpty() ? 1 : Long.parseLong(arguments.get(0)));
         } catch (NumberFormatException e) {
-            throw SchedulerRefused.wrongConfig(LIMIT);
+            throw SchedulerRequestException.wrongConfig(LIMIT);
         }
     }
 
@@ -57,10 +57,10 @@ final class ShuffleHotRegion implements Scheduler {
     }
 
     @Override
-    public List<Operator> schedule(Trail trail) {
+    public List<Operator> schedule(DiagnosisListener trail) {
         SkipRecorder skips = new SkipRecorder(trail, name());
         Traffic traffic = cluster.random().nextBoolean() ? Traffic.READ : Traffic.WRITE;
-        List<StoreLoad> loads = cluster.hot().asLeaders(traffic);
+        List<StoreLoad> loads = cluster.hot().leaderLoads(traffic);
         for (StoreLoad load : RegionPicker.shuffled(loads, cluster.random())) {
             for (HotPeer hot : RegionPicker.shuffled(load.peers(), cluster.random())) {
                 Region region = cluster.regions().get(hot.regionId());
@@ -85,14 +85,14 @@ final class ShuffleHotRegion implements Scheduler {
         try {
             Peer wanted = Peer.voter(0, taker.id());
             return List.of(
-                    Orders.moveLeader(
+                    OperatorFactory.moveLeader(
                                     cluster,
                                     region,
                                     MOVE,
                                     source.id(),
                                     wanted,
-                                    Kind.REGION,
-                                    Kind.LEADER)
+                                    OperatorKind.REGION,
+                                    OperatorKind.LEADER)
                             .priority(Priority.LOW));
         } catch (OperatorRefused e) {
             skips.target(region.id(), taker.id(), Reason.CREATE_OPERATOR_FAILED);
@@ -102,7 +102,7 @@ final class ShuffleHotRegion implements Scheduler {
 
     @Override
     public boolean limitReached() {
-        return operators.count(Kind.HOT_REGION) >= limit
+        return operators.count(OperatorKind.HOT_REGION) >= limit
                 || ScheduleLimits.regions(cluster, operators)
                 || ScheduleLimits.leaders(cluster, operators);
     }
@@ -115,7 +115,7 @@ final class ShuffleHotRegion implements Scheduler {
     }
 
     @Override
-    public Object shown() {
+    public Object apiConfig() {
         return config();
     }
 
@@ -127,7 +127,7 @@ final class ShuffleHotRegion implements Scheduler {
     private static Map<String, Object> withLimit(Object value) {
         Long wanted = ConfigValues.integerInRange(value, 1, Integer.MAX_VALUE);
         if (wanted == null) {
-            throw SchedulerRefused.invalid("invalid limit");
+            throw SchedulerRequestException.invalid("invalid limit");
         }
         return Map.of(LIMIT, wanted);
     }

@@ -3,15 +3,15 @@ package org.pdtoolkit.schedule.scheduler;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.cluster.StoreFilter.Role;
-import org.pdtoolkit.schedule.cluster.Trail;
-import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorController;
+import org.pdtoolkit.schedule.operator.OperatorFactory;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
-import org.pdtoolkit.schedule.operator.Operators;
-import org.pdtoolkit.schedule.operator.Orders;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.StoreRegions.Part;
 import org.pdtoolkit.schedule.store.Priority;
@@ -20,10 +20,10 @@ import org.pdtoolkit.schedule.store.Store;
 /** Transfers leaders to random stores. Intended for testing. */
 final class ShuffleLeader extends RangedScheduler {
     private final Cluster cluster;
-    private final Operators operators;
+    private final OperatorController operators;
     private final RegionPicker regions;
 
-    ShuffleLeader(Cluster cluster, Operators operators, Map<String, Object> config) {
+    ShuffleLeader(Cluster cluster, OperatorController operators, Map<String, Object> config) {
         super(config);
         this.cluster = cluster;
         this.operators = operators;
@@ -36,7 +36,7 @@ final class ShuffleLeader extends RangedScheduler {
     }
 
     @Override
-    public List<Operator> schedule(Trail trail) {
+    public List<Operator> schedule(DiagnosisListener trail) {
         SkipRecorder skips = new SkipRecorder(trail, name());
         Store taker = regions.store(store -> isTarget(store, skips));
         if (taker == null) {
@@ -57,7 +57,8 @@ final class ShuffleLeader extends RangedScheduler {
         }
         try {
             return List.of(
-                    Orders.transferLeader(cluster, region, name(), target, Kind.ADMIN)
+                    OperatorFactory.transferLeader(
+                                    cluster, region, name(), target, OperatorKind.ADMIN)
                             .priority(Priority.LOW));
         } catch (OperatorRefused e) {
             skips.target(region.id(), target, Reason.CREATE_OPERATOR_FAILED);

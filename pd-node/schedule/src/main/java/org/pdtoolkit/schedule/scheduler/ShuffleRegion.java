@@ -4,16 +4,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.cluster.StoreFilter.Role;
-import org.pdtoolkit.schedule.cluster.Trail;
-import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorController;
+import org.pdtoolkit.schedule.operator.OperatorFactory;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
-import org.pdtoolkit.schedule.operator.Operators;
-import org.pdtoolkit.schedule.operator.Orders;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
@@ -36,12 +36,12 @@ final class ShuffleRegion implements Scheduler {
     }
 
     private final Cluster cluster;
-    private final Operators operators;
+    private final OperatorController operators;
     private final RegionPicker regions;
     private List<KeySpan> spans;
     private List<String> roles;
 
-    ShuffleRegion(Cluster cluster, Operators operators, Map<String, Object> config) {
+    ShuffleRegion(Cluster cluster, OperatorController operators, Map<String, Object> config) {
         this.cluster = cluster;
         this.operators = operators;
         regions = new RegionPicker(cluster, operators);
@@ -61,7 +61,7 @@ final class ShuffleRegion implements Scheduler {
         List<String> roles = list.stream().map(String::valueOf).toList();
         for (String role : roles) {
             if (!PARTS.containsKey(role)) {
-                throw SchedulerRefused.invalid("invalid role:" + role);
+                throw SchedulerRequestException.invalid("invalid role:" + role);
             }
         }
         return roles;
@@ -73,7 +73,7 @@ final class ShuffleRegion implements Scheduler {
     }
 
     @Override
-    public List<Operator> schedule(Trail trail) {
+    public List<Operator> schedule(DiagnosisListener trail) {
         SkipRecorder skips = new SkipRecorder(trail, name());
         for (Store source : RegionPicker.shuffled(cluster.stores().all(), cluster.random())) {
             Reason reason = StoreFilter.check(cluster, source, Role.REGION_SOURCE, Priority.LOW);
@@ -122,7 +122,13 @@ final class ShuffleRegion implements Scheduler {
         Peer wanted = new Peer(0, target, region.peerOn(source.id()).role(), false);
         try {
             return List.of(
-                    Orders.movePeer(cluster, region, name(), source.id(), wanted, Kind.REGION)
+                    OperatorFactory.movePeer(
+                                    cluster,
+                                    region,
+                                    name(),
+                                    source.id(),
+                                    wanted,
+                                    OperatorKind.REGION)
                             .priority(Priority.LOW));
         } catch (OperatorRefused e) {
             skips.target(region.id(), target, Reason.CREATE_OPERATOR_FAILED);
@@ -144,14 +150,14 @@ final class ShuffleRegion implements Scheduler {
     }
 
     @Override
-    public Object shown() {
+    public Object apiConfig() {
         return roles;
     }
 
     @Override
     public ConfigUpdate updatedConfig(Map<String, Object> input) {
         if (!(input.get(ROLES) instanceof List<?> list)) {
-            throw SchedulerRefused.invalid(
+            throw SchedulerRequestException.invalid(
                     "invalid roles: expected a list, got " + input.get(ROLES));
         }
         Map<String, Object> changed = config();

@@ -15,10 +15,10 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.operator.Command.SplitPolicy;
-import org.pdtoolkit.schedule.operator.Kind;
+import org.pdtoolkit.schedule.operator.OperatorController;
+import org.pdtoolkit.schedule.operator.OperatorFactory;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
-import org.pdtoolkit.schedule.operator.Operators;
-import org.pdtoolkit.schedule.operator.Orders;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
@@ -35,7 +35,7 @@ public final class SplitRequest {
     private static final long WAIT_MILLIS = 60_000;
 
     private final Cluster cluster;
-    private final Operators operators;
+    private final OperatorController operators;
     private final LongConsumer toCheck;
     private final Set<Bytes> left;
     private final int keys;
@@ -51,7 +51,7 @@ public final class SplitRequest {
      */
     public SplitRequest(
             Cluster cluster,
-            Operators operators,
+            OperatorController operators,
             Collection<Bytes> keys,
             int retries,
             LongConsumer toCheck) {
@@ -132,13 +132,13 @@ public final class SplitRequest {
     private boolean addSplitOperator(Region region, List<Bytes> keysInside) {
         try {
             return operators.add(
-                    Orders.split(
+                    OperatorFactory.split(
                             cluster,
                             region,
                             DESCRIPTION,
                             SplitPolicy.USE_KEY,
                             keysInside,
-                            Kind.SPLIT));
+                            OperatorKind.SPLIT));
         } catch (OperatorRefused e) {
             return false;
         }

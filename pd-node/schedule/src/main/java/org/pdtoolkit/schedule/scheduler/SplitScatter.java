@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.pdtoolkit.schedule.cluster.Cluster;
-import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorController;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
-import org.pdtoolkit.schedule.operator.Operators;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
@@ -61,12 +61,12 @@ public final class SplitScatter {
     private record Group(String name, KeySpan span) {}
 
     private final Cluster cluster;
-    private final Operators operators;
-    private final Scatter scatter;
+    private final OperatorController operators;
+    private final RegionScatterer scatter;
     private final Map<Long, Waiting> waiting = new HashMap<>();
     private long nextAt = Long.MIN_VALUE;
 
-    public SplitScatter(Cluster cluster, Operators operators, Scatter scatter) {
+    public SplitScatter(Cluster cluster, OperatorController operators, RegionScatterer scatter) {
         this.cluster = Objects.requireNonNull(cluster, "cluster");
         this.operators = Objects.requireNonNull(operators, "operators");
         this.scatter = Objects.requireNonNull(scatter, "scatter");
@@ -116,7 +116,7 @@ public final class SplitScatter {
         if (waiting.isEmpty() || cluster.now() < nextAt) {
             return;
         }
-        long free = limit() - operators.count(Kind.SPLIT_SCATTER);
+        long free = limit() - operators.count(OperatorKind.SPLIT_SCATTER);
         List<Waiting> ready =
                 waiting.values().stream()
                         .filter(this::ready)
@@ -186,7 +186,7 @@ public final class SplitScatter {
         ScatterGroup counts = new ScatterGroup();
         if (group.span() != null) {
             for (Store store : cluster.stores().all()) {
-                StoreRegions here = cluster.regions().on(store.id());
+                StoreRegions here = cluster.regions().onStore(store.id());
                 int leaders = here.count(Part.LEADER, group.span());
                 counts.addLeaders(store.id(), leaders);
                 counts.addPeers(
@@ -205,7 +205,7 @@ public final class SplitScatter {
         }
         for (Operator operator : operators.running()) {
             if (operator.description().equals(DESCRIPTION)
-                    && group.name().equals(operator.info().get(Scatter.GROUP))) {
+                    && group.name().equals(operator.info().get(RegionScatterer.GROUP))) {
                 Region region = cluster.regions().get(operator.regionId());
                 operator.influence(region)
                         .stores()

@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.cluster.StoreFilter.Role;
-import org.pdtoolkit.schedule.cluster.Trail;
-import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorController;
+import org.pdtoolkit.schedule.operator.OperatorFactory;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
-import org.pdtoolkit.schedule.operator.Operators;
-import org.pdtoolkit.schedule.operator.Orders;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.store.Priority;
@@ -31,7 +31,8 @@ final class TransferWitnessLeader extends RangedScheduler {
     /** The regions whose leader was a witness in their last heartbeat. */
     private final Set<Long> waiting = new LinkedHashSet<>();
 
-    TransferWitnessLeader(Cluster cluster, Operators operators, Map<String, Object> config) {
+    TransferWitnessLeader(
+            Cluster cluster, OperatorController operators, Map<String, Object> config) {
         super(config);
         this.cluster = cluster;
     }
@@ -49,7 +50,7 @@ final class TransferWitnessLeader extends RangedScheduler {
     }
 
     @Override
-    public List<Operator> schedule(Trail trail) {
+    public List<Operator> schedule(DiagnosisListener trail) {
         SkipRecorder skips = new SkipRecorder(trail, name());
         List<Operator> found = new ArrayList<>();
         for (Iterator<Long> next = waiting.iterator(); next.hasNext() && found.size() < BATCH; ) {
@@ -85,8 +86,13 @@ final class TransferWitnessLeader extends RangedScheduler {
         long any = targets.get(cluster.random().nextInt(targets.size()));
         try {
             found.add(
-                    Orders.transferLeader(
-                                    cluster, region, name(), any, targets, Kind.WITNESS_LEADER)
+                    OperatorFactory.transferLeader(
+                                    cluster,
+                                    region,
+                                    name(),
+                                    any,
+                                    targets,
+                                    OperatorKind.WITNESS_LEADER)
                             .priority(Priority.URGENT));
         } catch (OperatorRefused e) {
             skips.target(region.id(), any, Reason.CREATE_OPERATOR_FAILED);

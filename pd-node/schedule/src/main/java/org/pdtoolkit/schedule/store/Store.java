@@ -28,7 +28,7 @@ public final class Store {
     /** The start of this term, or {@link #NEVER} if the store registered in this term. */
     private long inheritedAt = NEVER;
 
-    private boolean heardInTerm;
+    private boolean hasHeartbeatInTerm;
     private final HullAverage availableBytes = new HullAverage(AVERAGED_HEARTBEATS);
     private double leaderWeight = 1;
     private double regionWeight = 1;
@@ -66,13 +66,13 @@ public final class Store {
     public void heartbeat(StoreStats reported, long now) {
         stats = reported;
         lastHeartbeat = now;
-        heardInTerm = true;
+        hasHeartbeatInTerm = true;
         availableBytes.add(reported.availableBytes());
     }
 
     /** Returns whether this leader has received a heartbeat, which {@link #stats()} then holds. */
-    public boolean heardInTerm() {
-        return heardInTerm;
+    public boolean hasHeartbeatInTerm() {
+        return hasHeartbeatInTerm;
     }
 
     /**
@@ -80,7 +80,7 @@ public final class Store {
      *
      * @param at monotonic milliseconds; may be before this process started
      */
-    public void heardBefore(long at) {
+    public void restoreLastHeartbeat(long at) {
         lastHeartbeat = Math.max(lastHeartbeat, at);
     }
 

@@ -55,7 +55,7 @@ public record StoreInfo(
         return "";
     }
 
-    public StoreInfo in(NodeState newState) {
+    public StoreInfo withState(NodeState newState) {
         return new StoreInfo(
                 id,
                 address,

@@ -31,7 +31,7 @@ public record StoreStats(
         long queries,
         long cpuPercent,
         long intervalSeconds,
-        StoreReads reads,
+        StoreReadStats reads,
         SlowTrend trend) {
     public static final StoreStats NONE = ofSpace(0, 0, 0);
 
@@ -76,11 +76,11 @@ public record StoreStats(
                 queries,
                 cpuPercent,
                 intervalSeconds,
-                StoreReads.NONE,
+                StoreReadStats.NONE,
                 SlowTrend.NONE);
     }
 
-    public StoreStats with(StoreReads newReads) {
+    public StoreStats with(StoreReadStats newReads) {
         return with(newReads, trend);
     }
 
@@ -88,7 +88,7 @@ public record StoreStats(
         return with(reads, newTrend);
     }
 
-    private StoreStats with(StoreReads newReads, SlowTrend newTrend) {
+    private StoreStats with(StoreReadStats newReads, SlowTrend newTrend) {
         return new StoreStats(
                 capacityBytes,
                 availableBytes,

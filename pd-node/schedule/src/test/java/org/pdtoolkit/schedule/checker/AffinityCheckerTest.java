@@ -43,7 +43,7 @@ class AffinityCheckerTest {
                         "g",
                         new KeySpan(Bytes.utf8("b"), Bytes.utf8("d")));
         scenario.cluster.labels(scenario.cluster.labels().with(List.of(), List.of(keys)));
-        groups.follow("g", new AffinityGroup("g", 1, 0, List.of()));
+        groups.applyStored("g", new AffinityGroup("g", 1, 0, List.of()));
     }
 
     private void later(long millis) {
@@ -108,6 +108,6 @@ class AffinityCheckerTest {
         assertTrue(
                 scenario.nextOperator(first).startsWith("affinity-merge-region"), "now they are");
         assertEquals("none", scenario.nextOperator(beside), "one merge a minute");
-        assertTrue(groups.keepsWhole(first));
+        assertTrue(groups.blocksAutoSplit(first));
     }
 }

@@ -11,9 +11,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.Fixture;
-import org.pdtoolkit.schedule.cluster.Trail;
-import org.pdtoolkit.schedule.operator.Kind;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.operator.SplitRegion;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.KeySpan;
@@ -68,7 +68,9 @@ class CheckerControllerTest {
 
     private static String split(Scenario scenario) {
         Operator operator =
-                scenario.check().check(Fixture.region(1, "1*,2,3"), Trail.SILENT).get(0);
+                scenario.check()
+                        .check(Fixture.region(1, "1*,2,3"), DiagnosisListener.SILENT)
+                        .get(0);
         return operator.description() + " " + ((SplitRegion) operator.steps().get(0)).keys();
     }
 
@@ -95,12 +97,12 @@ class CheckerControllerTest {
     @Test
     void atTheLimitARegionThatNeedsRepairIsRemembered() {
         Scenario scenario = new Scenario("1 2 3").with(Setting.REPLICA_SCHEDULE_LIMIT, 2L);
-        scenario.running.put(Kind.REPLICA, 2);
+        scenario.running.put(OperatorKind.REPLICA, 2);
         assertEquals("none", scenario.nextOperator(Fixture.region(1, "1*,2")));
         assertEquals("none", scenario.nextOperator(Fixture.region(2, "1*,2,3")));
         assertTrue(scenario.check().pending().isQueued(1));
         assertFalse(scenario.check().pending().isQueued(2));
-        scenario.running.put(Kind.REPLICA, 1);
+        scenario.running.put(OperatorKind.REPLICA, 1);
         assertEquals("add-rule-peer HIGH AL3 PL3", scenario.nextOperator("1*,2"));
     }
 
@@ -135,8 +137,9 @@ class CheckerControllerTest {
         scenario.with(Setting.MAX_MERGE_REGION_SIZE, 1L);
         List<String> reasons = new ArrayList<>();
         Region region = Fixture.region(1, peers);
-        Trail trail = (by, why, id, store) -> reasons.add(by + " " + why.text() + " " + store);
-        assertEquals(List.of(), scenario.check().check(region, Trail.SILENT));
+        DiagnosisListener trail =
+                (by, why, id, store) -> reasons.add(by + " " + why.text() + " " + store);
+        assertEquals(List.of(), scenario.check().check(region, DiagnosisListener.SILENT));
         assertEquals(List.of(), scenario.check().explain(region, trail));
         assertTrue(reasons.contains(reason), reasons::toString);
     }

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.Fixture;
-import org.pdtoolkit.schedule.cluster.Trail;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.KeySpan;
@@ -48,7 +48,8 @@ class MergeCheckerTest {
     /** Returns the region's merge target, or {@code none} if it is not merged. */
     private String target(long id) {
         List<Operator> found =
-                scenario.check().check(scenario.cluster.regions().get(id), Trail.SILENT);
+                scenario.check()
+                        .check(scenario.cluster.regions().get(id), DiagnosisListener.SILENT);
         return found.isEmpty() || !found.get(0).description().equals("merge-region")
                 ? "none"
                 : found.stream()
@@ -136,7 +137,7 @@ class MergeCheckerTest {
 
     @Test
     void aNewLeaderMergesOnlyRegionsThatBothHaveSentItAHeartbeat() {
-        scenario.cluster.regions().forgetReports();
+        scenario.cluster.regions().startLeadership();
         assertEquals("none", target(3));
         put(3, "t", "x", "2,5,6*", 1);
         assertEquals("none", target(3));
@@ -148,10 +149,12 @@ class MergeCheckerTest {
     void aNewLeaderRemovesNoPeerOfARegionThatHasSentItNoHeartbeat() {
         put(2, "a", "t", "1,4*,5,6", 200);
         Supplier<List<Operator>> check =
-                () -> scenario.check().check(scenario.cluster.regions().get(2), Trail.SILENT);
+                () ->
+                        scenario.check()
+                                .check(scenario.cluster.regions().get(2), DiagnosisListener.SILENT);
         assertEquals("remove-orphan-peer", check.get().get(0).description());
 
-        scenario.cluster.regions().forgetReports();
+        scenario.cluster.regions().startLeadership();
 
         assertEquals(List.of(), check.get());
     }

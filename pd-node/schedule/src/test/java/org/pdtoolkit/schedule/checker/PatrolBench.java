@@ -8,8 +8,8 @@ import java.util.Map;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.Fixture;
 import org.pdtoolkit.schedule.cluster.Cluster;
-import org.pdtoolkit.schedule.cluster.Trail;
-import org.pdtoolkit.schedule.operator.Operators;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
+import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Epoch;
 import org.pdtoolkit.schedule.region.KeySpan;
@@ -86,7 +86,7 @@ public final class PatrolBench {
     }
 
     private void rounds(String what, boolean remembering) {
-        Patrol patrol = new Patrol(cluster, new Operators(cluster));
+        Patrol patrol = new Patrol(cluster, new OperatorController(cluster));
         if (!remembering) {
             patrol.check().fitCache().disable();
         }
@@ -103,7 +103,7 @@ public final class PatrolBench {
             cluster.now(cluster.now() + 10);
             cluster.stores().all().forEach(s -> s.heartbeat(s.stats(), cluster.now()));
             long start = cpuNanos();
-            looked += patrol.tick(Trail.SILENT, () -> false);
+            looked += patrol.tick(DiagnosisListener.SILENT, () -> false);
             nanos[ticks] = cpuNanos() - start;
         }
         Arrays.sort(nanos, 0, ticks);

@@ -16,8 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.Fixture;
 import org.pdtoolkit.schedule.cluster.Cluster;
-import org.pdtoolkit.schedule.cluster.Trail;
-import org.pdtoolkit.schedule.operator.Operators;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
+import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
@@ -50,7 +50,7 @@ class PatrolTest {
         for (int i = 0; i < count; i++) {
             cluster.now(cluster.now() + 10);
             cluster.stores().all().forEach(s -> s.heartbeat(s.stats(), cluster.now()));
-            looked += patrol.tick(Trail.SILENT, enough);
+            looked += patrol.tick(DiagnosisListener.SILENT, enough);
         }
         return looked;
     }
@@ -65,19 +65,20 @@ class PatrolTest {
     @Test
     void checksEveryRegion() {
         put(1, 301, "1*,2,3");
-        Patrol patrol = new Patrol(cluster, new Operators(cluster));
+        Patrol patrol = new Patrol(cluster, new OperatorController(cluster));
         assertEquals(300, ticks(patrol, 3));
         assertEquals(30, patrol.lastRoundMillis());
         assertEquals(300, patrol.check().fitCount());
         assertEquals(600, ticks(patrol, 6));
         assertEquals(300, patrol.check().fitCount(), "all were fine");
-        assertEquals(0, patrol.tick(Trail.SILENT, () -> false), "the interval is not over");
+        assertEquals(
+                0, patrol.tick(DiagnosisListener.SILENT, () -> false), "the interval is not over");
     }
 
     @Test
     void interruptedScanResumesWhereItStopped() {
         put(1, 201, "1*,2,3");
-        Patrol patrol = new Patrol(cluster, new Operators(cluster));
+        Patrol patrol = new Patrol(cluster, new OperatorController(cluster));
         assertEquals(200, ticks(patrol, 200, () -> true));
         assertEquals(200, patrol.check().fitCount(), "each of them once");
     }
@@ -100,7 +101,7 @@ class PatrolTest {
         cluster.labels(
                 RegionLabels.NONE.with(List.of(), List.of(LabelRule.of("l", "k", "v", labelled))));
         put(1, 2, peers);
-        Operators operators = new Operators(cluster);
+        OperatorController operators = new OperatorController(cluster);
         Patrol patrol = new Patrol(cluster, operators);
         ticks(patrol, 990);
         assertEquals("labeler-split-region", operators.get(1).description());
@@ -112,7 +113,7 @@ class PatrolTest {
     void submitsOperatorsThatARegionNeeds() {
         put(1, 3, "1*,2,3");
         put(3, 4, "1*,2");
-        Operators operators = new Operators(cluster);
+        OperatorController operators = new OperatorController(cluster);
         Patrol patrol = new Patrol(cluster, operators);
         ticks(patrol, 1);
         assertEquals("add-rule-peer", operators.get(3).description());
@@ -129,7 +130,7 @@ class PatrolTest {
         // Disable the store limit, so that it cannot be what spreads the peers.
         scenario.with(Setting.DEFAULT_ADD_PEER_LIMIT, 0.0);
         put(1, 5, "1*,2");
-        Operators operators = new Operators(cluster);
+        OperatorController operators = new OperatorController(cluster);
         ticks(new Patrol(cluster, operators), 1);
         for (long store = 3; store <= 5; store++) {
             long coming = operators.influence(store).regions();
@@ -143,7 +144,7 @@ class PatrolTest {
         Region fromDisk = region(10, "1*,2").toBuilder().reported(false).build();
         cluster.regions().put(fromDisk);
         cluster.regions().put(region(11, "1*,2").toBuilder().reported(false).build());
-        Patrol patrol = new Patrol(cluster, new Operators(cluster));
+        Patrol patrol = new Patrol(cluster, new OperatorController(cluster));
         assertEquals(0, ticks(patrol, 400));
         assertFalse(patrol.prepared());
         cluster.regions().put(region(11, "1*,2,3"));
@@ -154,7 +155,7 @@ class PatrolTest {
     @Test
     void startsAfterFiveMinutesWithoutEnoughHeartbeats() {
         cluster.regions().put(region(1, "1*,2,3").toBuilder().reported(false).build());
-        Patrol patrol = new Patrol(cluster, new Operators(cluster));
+        Patrol patrol = new Patrol(cluster, new OperatorController(cluster));
         assertEquals(0, ticks(patrol, 1));
         cluster.now(cluster.now() + 300_000);
         assertEquals(1, ticks(patrol, 1));
@@ -163,7 +164,7 @@ class PatrolTest {
     @Test
     void haltedSchedulingChecksNoRegion() {
         put(1, 10, "1*,2");
-        Patrol patrol = new Patrol(cluster, new Operators(cluster));
+        Patrol patrol = new Patrol(cluster, new OperatorController(cluster));
         scenario.with(Setting.HALT_SCHEDULING, true);
         assertEquals(0, ticks(patrol, 5));
         assertEquals(List.of("SchedulingHalted"), reasons(patrol, 1));
@@ -180,9 +181,12 @@ class PatrolTest {
     @Test
     void skipsRegionWithRunningOperator() {
         put(1, 2, "1*,2");
-        Patrol patrol = new Patrol(cluster, new Operators(cluster));
+        Patrol patrol = new Patrol(cluster, new OperatorController(cluster));
         Region region = cluster.regions().get(1);
-        assertEquals(1, patrol.explain(region, Trail.SILENT).size(), "this is what will be done");
+        assertEquals(
+                1,
+                patrol.explain(region, DiagnosisListener.SILENT).size(),
+                "this is what will be done");
         ticks(patrol, 1);
         assertEquals(List.of("RegionHasOperator"), reasons(patrol, 1));
     }
@@ -190,7 +194,7 @@ class PatrolTest {
     @Test
     void aTickIsBoundedHoweverMuchThereIsToDo() {
         put(1, 3_000, "1*,2,3");
-        Patrol patrol = new Patrol(cluster, new Operators(cluster));
+        Patrol patrol = new Patrol(cluster, new OperatorController(cluster));
         patrol.check().fitCache().disable();
         patrol.changed(KeySpan.ALL);
         for (int i = 0; i < 50; i++) {
@@ -204,7 +208,7 @@ class PatrolTest {
     @Test
     void regionsWithChangedRulesAreCheckedEarly() {
         put(1, 2_001, "1*,2,3");
-        Operators operators = new Operators(cluster);
+        OperatorController operators = new OperatorController(cluster);
         Patrol patrol = new Patrol(cluster, operators);
         ticks(patrol, 1);
         KeySpan last = region(2_000, "1*").span();
@@ -219,7 +223,7 @@ class PatrolTest {
     void regionIsRecheckedWhenItsStoreHasRoom() {
         put(1, 2, "1*,2");
         scenario.store("3/busy");
-        Operators operators = new Operators(cluster);
+        OperatorController operators = new OperatorController(cluster);
         Patrol patrol = new Patrol(cluster, operators);
         put(2, 2_000, "1*,2,3");
         ticks(patrol, 20);

@@ -13,10 +13,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.schedule.FakeStores;
 import org.pdtoolkit.schedule.Fixture;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Replicas;
-import org.pdtoolkit.schedule.cluster.Trail;
 import org.pdtoolkit.schedule.operator.Operator;
-import org.pdtoolkit.schedule.operator.Operators;
+import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionFlow;
@@ -70,14 +70,14 @@ class RepairPropertyTest {
                         .with(Setting.DEFAULT_REMOVE_PEER_LIMIT, 0.0);
         Cluster cluster = scenario.cluster;
         Store removed = cluster.stores().get(1 + random.nextInt(9));
-        removed.info(removed.info().in(NodeState.REMOVING));
+        removed.info(removed.info().withState(NodeState.REMOVING));
         // Pick the dead store from another zone, so that each zone keeps two stores.
         Store dead = cluster.stores().get(1 + (removed.id() + 2) % 9);
         dead.heartbeat(dead.stats(), cluster.now() - 3_600_000);
         for (int i = 0; i < REGIONS; i++) {
             cluster.regions().put(anyRegion(random, i, (int) dead.id()));
         }
-        Operators operators = new Operators(cluster);
+        OperatorController operators = new OperatorController(cluster);
         Patrol patrol = new Patrol(cluster, operators);
         FakeStores stores = new FakeStores(cluster, operators);
         String run = rules + ", seed " + seed;
@@ -89,7 +89,7 @@ class RepairPropertyTest {
                 store.heartbeat(
                         store.stats(), store == dead ? store.lastHeartbeat() : cluster.now());
             }
-            patrol.tick(Trail.SILENT, () -> false);
+            patrol.tick(DiagnosisListener.SILENT, () -> false);
             operators.tick();
             stores.executeCommands();
             quiet = stores.commands() == seen ? quiet : 0;

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.Fixture;
-import org.pdtoolkit.schedule.cluster.Trail;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Epoch;
 import org.pdtoolkit.schedule.region.KeySpan;
@@ -26,7 +26,7 @@ class RuleFitCacheTest {
         int before = scenario.check().fitCount();
         scenario.check().fitCache().refresh();
         for (int i = 0; i < checks; i++) {
-            scenario.check().check(region, Trail.SILENT);
+            scenario.check().check(region, DiagnosisListener.SILENT);
         }
         return scenario.check().fitCount() - before;
     }

@@ -10,8 +10,8 @@ import org.pdtoolkit.schedule.Fixture;
 import org.pdtoolkit.schedule.RuleNotation;
 import org.pdtoolkit.schedule.StepNotation;
 import org.pdtoolkit.schedule.cluster.Cluster;
-import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.Rule;
@@ -33,7 +33,7 @@ final class Scenario {
             Pattern.compile("(\\d+)((?:[a-z]\\d+)*)(?::(\\d+))?(?:/(\\w+))?");
 
     final Cluster cluster = Fixture.cluster();
-    final Map<Kind, Integer> running = new HashMap<>();
+    final Map<OperatorKind, Integer> running = new HashMap<>();
     private CheckerController check;
     private long fillers = 1_000;
 
@@ -62,7 +62,7 @@ final class Scenario {
             case "down" -> store.heartbeat(store.stats(), now - 31 * MINUTE);
             case "away" -> store.heartbeat(store.stats(), now - MINUTE);
             case "busy" -> store.heartbeat(busy(store.stats()), now);
-            case "removing" -> store.info(store.info().in(NodeState.REMOVING));
+            case "removing" -> store.info(store.info().withState(NodeState.REMOVING));
             case "gone" -> cluster.stores().remove(id);
             default -> {}
         }
@@ -104,12 +104,12 @@ final class Scenario {
     Scenario rules(String texts) {
         RuleChange change = cluster.rules().change().deleteBundles(group -> true);
         RuleNotation.of(texts).forEach(change::set);
-        cluster.rules(change.done(0));
+        cluster.rules(change.build(0));
         return this;
     }
 
     Scenario rule(Rule rule) {
-        cluster.rules(cluster.rules().change().set(rule).done(0));
+        cluster.rules(cluster.rules().change().set(rule).build(0));
         return this;
     }
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.schedule.Fixture;
-import org.pdtoolkit.schedule.cluster.RegionSurvey.Condition;
+import org.pdtoolkit.schedule.cluster.RegionStateCounts.Condition;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.RegionFlow;
 import org.pdtoolkit.schedule.store.NodeState;
@@ -43,10 +43,10 @@ class RegionStatisticsTest {
     void listsRegionsByCondition(String peers, long mib, long keys, String conditions) {
         Fixture.stores(cluster, 5);
         Store store = cluster.stores().get(4);
-        store.info(store.info().in(NodeState.REMOVING));
+        store.info(store.info().withState(NodeState.REMOVING));
         RegionFlow flow = RegionFlow.ofSize(mib, keys);
         cluster.regions().put(Fixture.region(1, peers).toBuilder().flow(flow).build());
-        RegionSurvey survey = RegionSurvey.of(cluster);
+        RegionStateCounts survey = RegionStateCounts.of(cluster);
         TreeSet<String> found = new TreeSet<>();
         for (Condition condition : Condition.values()) {
             int count = survey.counts().all().get(condition);
@@ -83,12 +83,12 @@ class RegionStatisticsTest {
         cluster.regions().put(Fixture.region(1, peers));
         Map<String, Integer> expected = new TreeMap<>(Map.of("zone", 0, "host", 0, "none", 0));
         expected.put(level, 1);
-        assertEquals(expected, RegionSurvey.of(cluster).counts().isolation());
+        assertEquals(expected, RegionStateCounts.of(cluster).counts().isolation());
     }
 
     @Test
     void ignoresRegionsWithoutAHeartbeat() {
         cluster.regions().put(Fixture.region(1, "{1*}").toBuilder().reported(false).build());
-        assertEquals(List.of(), RegionSurvey.of(cluster).regions(Condition.MISS_PEER));
+        assertEquals(List.of(), RegionStateCounts.of(cluster).regions(Condition.MISS_PEER));
     }
 }

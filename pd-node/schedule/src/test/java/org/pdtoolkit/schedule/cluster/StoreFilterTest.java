@@ -29,9 +29,9 @@ class StoreFilterTest {
 
     private void apply(String state) {
         switch (state) {
-            case "up" -> store.info(store.info().in(NodeState.PREPARING));
-            case "removed" -> store.info(store.info().in(NodeState.REMOVED));
-            case "removing" -> store.info(store.info().in(NodeState.REMOVING));
+            case "up" -> store.info(store.info().withState(NodeState.PREPARING));
+            case "removed" -> store.info(store.info().withState(NodeState.REMOVED));
+            case "removing" -> store.info(store.info().withState(NodeState.REMOVING));
             case "silent 5m" -> cluster.now(cluster.now() + 300_000);
             case "silent 31m" -> cluster.now(cluster.now() + 31 * 60_000);
             case "leaders in" -> store.pauseLeaderIn();

@@ -10,8 +10,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.Fixture;
-import org.pdtoolkit.schedule.cluster.StoreLife.Due;
-import org.pdtoolkit.schedule.cluster.StoreLife.Step;
+import org.pdtoolkit.schedule.cluster.StoreLifecycle.Due;
+import org.pdtoolkit.schedule.cluster.StoreLifecycle.Step;
 import org.pdtoolkit.schedule.cluster.StoreProgress.Action;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.RegionFlow;
@@ -23,7 +23,7 @@ import org.pdtoolkit.schedule.store.StoreInfo;
 
 class StoreLifecycleTest {
     private final Cluster cluster = Fixture.cluster();
-    private final StoreLife life = new StoreLife(cluster);
+    private final StoreLifecycle life = new StoreLifecycle(cluster);
 
     /** Adds the regions {@code [from, until)}, each of 1 MiB. */
     private void regions(int from, int until, String peers) {
@@ -39,19 +39,19 @@ class StoreLifecycleTest {
     }
 
     private List<Due> tick(boolean prepared) {
-        cluster.now(cluster.now() + StoreLife.TICK_MILLIS);
+        cluster.now(cluster.now() + StoreLifecycle.TICK_MILLIS);
         return life.tick(prepared, 1_000);
     }
 
     private Store store(long id, NodeState state) {
         Store store = Fixture.store(cluster, id, Map.of());
-        store.info(store.info().in(state));
+        store.info(store.info().withState(state));
         return store;
     }
 
     @Test
     void theFirstCheckIsDueAfterOneInterval() {
-        cluster.now(cluster.now() + StoreLife.TICK_MILLIS - 1);
+        cluster.now(cluster.now() + StoreLifecycle.TICK_MILLIS - 1);
         assertFalse(life.due());
         cluster.now(cluster.now() + 1);
         assertTrue(life.due());
@@ -75,7 +75,7 @@ class StoreLifecycleTest {
         assertEquals(List.of(), tick(false), "it may hold regions that are not reported yet");
         assertEquals(List.of(new Due(1, Step.BURY)), tick(true));
         assertEquals(List.of(new Due(1, Step.BURY)), tick(true), "until it is done");
-        cluster.stores().get(1).info(cluster.stores().get(1).info().in(NodeState.REMOVED));
+        cluster.stores().get(1).info(cluster.stores().get(1).info().withState(NodeState.REMOVED));
         assertEquals(List.of(), tick(true));
         assertNull(life.progress(1));
     }
@@ -146,7 +146,7 @@ class StoreLifecycleTest {
         store(2, NodeState.SERVING);
         store(3, NodeState.SERVING);
         Store flash = Fixture.store(cluster, 4, Map.of("engine", "tiflash"));
-        flash.info(flash.info().in(NodeState.PREPARING));
+        flash.info(flash.info().withState(NodeState.PREPARING));
         regions(0, 400, "{1*,2,3}");
         KeySpan table = new KeySpan(Bytes.ofLong(100), Bytes.ofLong(150));
         LabelConstraint engine =
@@ -155,7 +155,7 @@ class StoreLifecycleTest {
                 Rule.of("tiflash", "t", Rule.Role.LEARNER, 1)
                         .withSpan(table)
                         .withConstraints(engine);
-        cluster.rules(cluster.rules().change().set(rule).done(1));
+        cluster.rules(cluster.rules().change().set(rule).build(1));
         assertEquals(List.of(), tick(true));
         regions(100, 145, "{1*,2,3,4L}");
         assertEquals(List.of(new Due(4, Step.SERVE)), tick(true));
@@ -171,12 +171,12 @@ class StoreLifecycleTest {
 
     @Test
     void aNewLeaderCountsFromThePersistedLastHeartbeat() {
-        Store store = new Store(StoreInfo.of(1, "store1", Map.of()).in(NodeState.REMOVED));
+        Store store = new Store(StoreInfo.of(1, "store1", Map.of()).withState(NodeState.REMOVED));
         cluster.stores().put(store);
         assertEquals(List.of(), tick(true), "nobody knows when it was heard last");
-        store.heardBefore(cluster.now() - 600_000);
+        store.restoreLastHeartbeat(cluster.now() - 600_000);
         assertFalse(StoreFilter.down(cluster, store));
-        store.heardBefore(cluster.now() - 700_000);
+        store.restoreLastHeartbeat(cluster.now() - 700_000);
         assertEquals(600_000, store.silentMillis(cluster.now()));
         assertEquals(List.of(), tick(true));
         cluster.now(cluster.now() + 30L * 24 * 3_600_000);

@@ -65,9 +65,9 @@ class StoreScoresTest {
         cluster.settings(cluster.settings().with(Setting.REGION_SCORE_FORMULA_VERSION, version));
         double gib = 1L << 30;
         Store store = store(capacityGib * gib, availableGib * gib, usedGib * gib, sizeMib);
-        assertEquals(expected, Scores.region(cluster, store, deltaMib), 0.01, id);
+        assertEquals(expected, StoreScores.region(cluster, store, deltaMib), 0.01, id);
         store.weights(1, 2);
-        assertEquals(expected / 2, Scores.region(cluster, store, deltaMib), 0.01, id);
+        assertEquals(expected / 2, StoreScores.region(cluster, store, deltaMib), 0.01, id);
     }
 
     /** The columns are free GiB, total GiB, and the MiB of region data per used MiB of disk. */
@@ -101,7 +101,8 @@ class StoreScoresTest {
         double usedB = allB - freeB;
         Store a = store(allA * gib, freeA * gib, usedA * gib, (long) (usedA * factorA * 1024));
         Store b = store(allB * gib, freeB * gib, usedB * gib, (long) (usedB * factorB * 1024));
-        assertTrue(Scores.region(cluster, a, -delta) > Scores.region(cluster, b, delta), id);
+        assertTrue(
+                StoreScores.region(cluster, a, -delta) > StoreScores.region(cluster, b, delta), id);
     }
 
     @Test
@@ -111,21 +112,21 @@ class StoreScoresTest {
         double last = 0;
         for (int free = 1_000; free >= 0; free -= 5) {
             Store store = store(1_000 * mib, free * mib, (1_000 - free) * mib, 1_000 - free);
-            double score = Scores.region(cluster, store, 0);
+            double score = StoreScores.region(cluster, store, 0);
             assertTrue(score >= last, "with " + free + " MiB free");
             assertTrue(score - last < (1L << 30) / 10.0, "a jump with " + free + " MiB free");
             last = score;
         }
-        assertFalse(Double.isNaN(Scores.region(cluster, store(0, 0, 0, 1), 0)));
+        assertFalse(Double.isNaN(StoreScores.region(cluster, store(0, 0, 0, 1), 0)));
     }
 
     @Test
     void leadersAreCountedOrWeighedAsThePolicySays() {
         Store store = store(100, 100, 0, 600);
-        assertEquals(3, Scores.leader(cluster, store, 2));
+        assertEquals(3, StoreScores.leader(cluster, store, 2));
         store.weights(0.5, 1);
-        assertEquals(6, Scores.leader(cluster, store, 2));
+        assertEquals(6, StoreScores.leader(cluster, store, 2));
         cluster.settings(cluster.settings().with(Setting.LEADER_SCHEDULE_POLICY, "size"));
-        assertEquals(1_204, Scores.leader(cluster, store, 2));
+        assertEquals(1_204, StoreScores.leader(cluster, store, 2));
     }
 }

@@ -18,8 +18,8 @@ import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionFlow;
 import org.pdtoolkit.schedule.store.NodeState;
-import org.pdtoolkit.schedule.store.StoreReads;
-import org.pdtoolkit.schedule.store.StoreReads.PeerReads;
+import org.pdtoolkit.schedule.store.StoreReadStats;
+import org.pdtoolkit.schedule.store.StoreReadStats.PeerReads;
 import org.pdtoolkit.schedule.store.StoreStats;
 
 class HotPeersTest {
@@ -76,7 +76,7 @@ class HotPeersTest {
         List<PeerReads> reads = new ArrayList<>();
         bytes.forEach((region, rate) -> reads.add(new PeerReads(region, rate * 10, 0, 0, 0)));
         long all = bytes.values().stream().mapToLong(rate -> rate * 10).sum();
-        hot.onStoreHeartbeat(storeId, stats(0, all).with(new StoreReads(0, 0, reads)));
+        hot.onStoreHeartbeat(storeId, stats(0, all).with(new StoreReadStats(0, 0, reads)));
     }
 
     private static StoreStats stats(long written, long read) {
@@ -138,11 +138,11 @@ class HotPeersTest {
         for (int heartbeat = 1; heartbeat <= 18; heartbeat++) {
             read(1, Map.of(1L, 100 * KIB));
             assertEquals(heartbeat >= 3, hot.hot(1), "after heartbeat " + heartbeat);
-            int movable = hot.asLeaders(Traffic.READ).get(0).peers().size();
+            int movable = hot.leaderLoads(Traffic.READ).get(0).peers().size();
             assertEquals(heartbeat >= 18 ? 1 : 0, movable, "after heartbeat " + heartbeat);
         }
-        assertEquals(100 * KIB, hot.asPeers(Traffic.READ).get(0).rates().bytes());
-        assertEquals(100 * KIB, hot.asPeers(Traffic.READ).get(0).hotRates().bytes());
+        assertEquals(100 * KIB, hot.peerLoads(Traffic.READ).get(0).rates().bytes());
+        assertEquals(100 * KIB, hot.peerLoads(Traffic.READ).get(0).hotRates().bytes());
     }
 
     @Test
@@ -153,7 +153,7 @@ class HotPeersTest {
         }
         read(1, Map.of());
         assertEquals(19, hot.peer(Traffic.READ, 1, 1).degree());
-        assertEquals(List.of(), hot.asPeers(Traffic.READ).get(0).peers(), "in doubt");
+        assertEquals(List.of(), hot.peerLoads(Traffic.READ).get(0).peers(), "in doubt");
         for (int i = 0; i < 10; i++) {
             read(1, Map.of());
         }
@@ -229,12 +229,12 @@ class HotPeersTest {
         wrote(put(1, "{1*,2,3}"), 2 * KIB);
         Region other = put(2, "{1*,2,3}");
         wrote(other, 2 * KIB);
-        cluster.stores().get(3).info(cluster.stores().get(3).info().in(NodeState.REMOVED));
+        cluster.stores().get(3).info(cluster.stores().get(3).info().withState(NodeState.REMOVED));
         cluster.now(cluster.now() + 120_000);
         hot.onStoreHeartbeat(1, stats(0, 0));
         assertEquals("- - - -", degrees(Traffic.WRITE, 1));
         assertEquals("1 1 - -", degrees(Traffic.WRITE, 2));
-        assertEquals(3, hot.asPeers(Traffic.WRITE).size());
+        assertEquals(3, hot.peerLoads(Traffic.WRITE).size());
     }
 
     @ParameterizedTest
@@ -269,7 +269,7 @@ class HotPeersTest {
             hot.onStoreHeartbeat(1, stats(1_000, 2_000));
         }
         String found =
-                (leaders ? hot.asLeaders(traffic) : hot.asPeers(traffic))
+                (leaders ? hot.leaderLoads(traffic) : hot.peerLoads(traffic))
                         .stream()
                                 .filter(load -> load.store().id() == 1)
                                 .map(l -> (long) l.rates().bytes() + " " + l.peers().size())

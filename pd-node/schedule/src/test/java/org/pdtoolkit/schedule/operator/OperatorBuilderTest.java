@@ -112,8 +112,8 @@ class OperatorBuilderTest {
         set(Setting.ENABLE_JOINT_CONSENSUS, mode.equals("JC"));
         Operator operator = build(peers, wanted);
         assertEquals(steps, StepNotation.of(operator), id);
-        assertEquals(kinds.contains("R"), operator.kinds().contains(Kind.REGION), id);
-        assertEquals(kinds.contains("L"), operator.kinds().contains(Kind.LEADER), id);
+        assertEquals(kinds.contains("R"), operator.kinds().contains(OperatorKind.REGION), id);
+        assertEquals(kinds.contains("L"), operator.kinds().contains(OperatorKind.LEADER), id);
     }
 
     @Test
@@ -160,36 +160,47 @@ class OperatorBuilderTest {
         LabelConstraint inZone1 = LabelConstraint.in("zone", "z1");
         Rule leader = Rule.of("pd", "default", Rule.Role.LEADER, 1).withConstraints(inZone2);
         Rule follower = Rule.of("pd", "near", Rule.Role.FOLLOWER, 2).withConstraints(inZone1);
-        cluster.rules(cluster.rules().change().set(leader).set(follower).done(0));
+        cluster.rules(cluster.rules().change().set(leader).set(follower).build(0));
         Region region = region("{1*,2,8}");
-        assertEquals("TL1>8", StepNotation.of(Orders.transferLeader(cluster, region, "x", 8)));
-        refused("", "not allowed", () -> Orders.transferLeader(cluster, region, "x", 2));
-        assertEquals("TL1>2", StepNotation.of(Orders.forceLeader(cluster, region, "x", 2)));
+        assertEquals(
+                "TL1>8", StepNotation.of(OperatorFactory.transferLeader(cluster, region, "x", 8)));
+        refused("", "not allowed", () -> OperatorFactory.transferLeader(cluster, region, "x", 2));
+        assertEquals(
+                "TL1>2", StepNotation.of(OperatorFactory.forceLeader(cluster, region, "x", 2)));
         assertTrue(OperatorBuilder.mayLead(cluster, region, region.peerOn(8)));
         assertFalse(OperatorBuilder.mayLead(cluster, region, region.peerOn(2)));
         KeySpan end = new KeySpan(Bytes.utf8("m"), Bytes.EMPTY);
         Rule half = Rule.of("pd", "half", Rule.Role.LEARNER, 1).withSpan(end);
-        cluster.rules(cluster.rules().change().set(half).done(0));
+        cluster.rules(cluster.rules().change().set(half).build(0));
         refused("", "no placement rule", () -> builder("{1*,2,8}"));
     }
 
     @Test
     void theLeaderMovesInTheJointStateTooButToVotersOnly() {
         Region joint = region("{1*,2,3D,4I}");
-        refused("B22", "not allowed", () -> Orders.transferLeader(cluster, joint, "test", 3));
-        Operator operator = Orders.transferLeader(cluster, joint, "test", 4);
+        refused(
+                "B22",
+                "not allowed",
+                () -> OperatorFactory.transferLeader(cluster, joint, "test", 3));
+        Operator operator = OperatorFactory.transferLeader(cluster, joint, "test", 4);
         assertEquals("TL1>4", StepNotation.of(operator), "B22");
         assertEquals("transfer leader: store 1 to 4", operator.brief());
         Region plain = region("{1*,2,3}");
-        refused("B23", "no operator step", () -> Orders.transferLeader(cluster, plain, "test", 1));
-        refused("B23", "not found", () -> Orders.transferLeader(cluster, plain, "test", 4));
+        refused(
+                "B23",
+                "no operator step",
+                () -> OperatorFactory.transferLeader(cluster, plain, "test", 1));
+        refused(
+                "B23",
+                "not found",
+                () -> OperatorFactory.transferLeader(cluster, plain, "test", 4));
     }
 
     @Test
     void anEvictionListsAllEligibleTargets() {
         Region region = region("{1*,2,3L,4p,5}");
         Operator operator =
-                Orders.transferLeader(cluster, region, "test", 5, List.of(5L, 4L, 3L, 2L));
+                OperatorFactory.transferLeader(cluster, region, "test", 5, List.of(5L, 4L, 3L, 2L));
         assertEquals(List.of(new TransferLeader(1, 5, List.of(2L, 5L))), operator.steps());
         assertEquals(
                 "evict leader: from store 1 to one in [2 5], or to 5 (for compatibility)",
@@ -203,9 +214,11 @@ class OperatorBuilderTest {
         refused(
                 "B24",
                 "joint state",
-                () -> Orders.split(cluster, joint, "x", Command.SplitPolicy.SCAN, List.of()));
-        refused("B27", "joint state", () -> Orders.mergePair(cluster, joint, plain, "x"));
-        refused("B27", "joint state", () -> Orders.mergePair(cluster, plain, joint, "x"));
+                () ->
+                        OperatorFactory.split(
+                                cluster, joint, "x", Command.SplitPolicy.SCAN, List.of()));
+        refused("B27", "joint state", () -> OperatorFactory.mergePair(cluster, joint, plain, "x"));
+        refused("B27", "joint state", () -> OperatorFactory.mergePair(cluster, plain, joint, "x"));
     }
 
     @ParameterizedTest
@@ -213,16 +226,18 @@ class OperatorBuilderTest {
     void theSourceOfAMergeGoesToTheStoresOfTheTargetFirst(
             String id, String source, String target, String steps, String kinds) {
         List<Operator> pair =
-                Orders.mergePair(
+                OperatorFactory.mergePair(
                         cluster,
                         Fixture.region(68, "", "m", source),
                         Fixture.region(86, "m", "", target),
                         "merge-region",
-                        Kind.MERGE);
+                        OperatorKind.MERGE);
         assertEquals(steps, StepNotation.of(pair.get(0)), id);
         assertEquals("PASSIVE", StepNotation.of(pair.get(1)), id);
         assertEquals(
-                List.of(kinds, kinds), pair.stream().map(o -> Kind.text(o.kinds())).toList(), id);
+                List.of(kinds, kinds),
+                pair.stream().map(o -> OperatorKind.text(o.kinds())).toList(),
+                id);
         assertEquals(pair.get(0).timeoutMillis(), pair.get(1).timeoutMillis());
         assertEquals(pair.get(0), pair.get(1).partner());
         assertEquals("merge: region 68 to 86", pair.get(1).brief());
@@ -247,12 +262,12 @@ class OperatorBuilderTest {
         for (String store : removing.replace("-", "").split(",", -1)) {
             if (!store.isEmpty()) {
                 var found = cluster.stores().get(Long.parseLong(store));
-                found.info(found.info().in(NodeState.REMOVING));
+                found.info(found.info().withState(NodeState.REMOVING));
             }
         }
-        Operator operator = Orders.leaveJoint(cluster, region(peers));
+        Operator operator = OperatorFactory.leaveJoint(cluster, region(peers));
         assertEquals(steps, StepNotation.of(operator), id);
-        assertEquals(kinds, Kind.text(operator.kinds()), id);
+        assertEquals(kinds, OperatorKind.text(operator.kinds()), id);
     }
 
     @Test
@@ -266,7 +281,7 @@ class OperatorBuilderTest {
                 cluster.regions().put(Fixture.region(id, start, end, "{" + store + "*}"));
             }
         }
-        Operator operator = Orders.leaveJoint(cluster, region("{1D*,2,3}"));
+        Operator operator = OperatorFactory.leaveJoint(cluster, region("{1D*,2,3}"));
         assertEquals("TL1>3 LEAVE{-1}", StepNotation.of(operator), "B32");
     }
 
@@ -280,7 +295,7 @@ class OperatorBuilderTest {
         }
         String found;
         try {
-            found = StepNotation.of(Orders.moveRegion(cluster, region(peers), "x", roles));
+            found = StepNotation.of(OperatorFactory.moveRegion(cluster, region(peers), "x", roles));
         } catch (OperatorRefused e) {
             found = e.getMessage();
         }
@@ -305,7 +320,11 @@ class OperatorBuilderTest {
     @Test
     void formatsOperatorsLikePd() {
         Operator operator =
-                builder("{1*,2,3}").remove(1).add(Peer.voter(0, 4)).kinds(Kind.ADMIN).build();
+                builder("{1*,2,3}")
+                        .remove(1)
+                        .add(Peer.voter(0, 4))
+                        .kinds(OperatorKind.ADMIN)
+                        .build();
         assertEquals(
                 "test {mv peer: store [1] to [4]} (kind:admin,region,leader, region:1(1, 1),"
                         + " createAt:T3600000, startAt:0001-01-01 00:00:00 +0000 UTC,"
@@ -317,6 +336,6 @@ class OperatorBuilderTest {
                         + " demote voter peer 1 on store 1 to learner},"
                         + " 4:{remove peer on store 1}], timeout:[18m0s])",
                 operator.text(time -> "T" + time));
-        assertEquals(385, Kind.bits(operator.kinds()));
+        assertEquals(385, OperatorKind.bits(operator.kinds()));
     }
 }

@@ -29,10 +29,10 @@ import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreLimits.Change;
 
 class OperatorControllerTest {
-    private static final Kind REPLICA = Kind.REPLICA;
+    private static final OperatorKind REPLICA = OperatorKind.REPLICA;
 
     private final Cluster cluster = Fixture.cluster();
-    private final Operators operators = new Operators(cluster);
+    private final OperatorController operators = new OperatorController(cluster);
 
     @BeforeEach
     void fiveStoresWithSixtyPeersAMinute() {
@@ -67,7 +67,12 @@ class OperatorControllerTest {
 
     private Operator operator(Region region, String description, Step... steps) {
         return new Operator(
-                description, "", region, EnumSet.of(Kind.REGION), List.of(steps), cluster.now());
+                description,
+                "",
+                region,
+                EnumSet.of(OperatorKind.REGION),
+                List.of(steps),
+                cluster.now());
     }
 
     private static Step add(long store) {
@@ -95,17 +100,28 @@ class OperatorControllerTest {
 
     @Test
     void anOperatorCountsUnderOneKind() {
-        assertEquals(Kind.MERGE, Kind.counted(Set.of(Kind.MERGE, Kind.REGION, Kind.LEADER)), "C1");
-        assertEquals(Kind.REGION, Kind.counted(Set.of(Kind.REGION, Kind.LEADER)), "C1");
         assertEquals(
-                Kind.ADMIN,
-                Kind.counted(Set.of(Kind.ADMIN, Kind.SPLIT_SCATTER, Kind.REGION)),
+                OperatorKind.MERGE,
+                OperatorKind.counted(
+                        Set.of(OperatorKind.MERGE, OperatorKind.REGION, OperatorKind.LEADER)),
+                "C1");
+        assertEquals(
+                OperatorKind.REGION,
+                OperatorKind.counted(Set.of(OperatorKind.REGION, OperatorKind.LEADER)),
+                "C1");
+        assertEquals(
+                OperatorKind.ADMIN,
+                OperatorKind.counted(
+                        Set.of(
+                                OperatorKind.ADMIN,
+                                OperatorKind.SPLIT_SCATTER,
+                                OperatorKind.REGION)),
                 "C1");
         Operator operator = operator(region(1, "{1*,2}"), "x", remove(2));
         assertTrue(operators.add(operator));
-        assertEquals(1, operators.count(Kind.REGION));
+        assertEquals(1, operators.count(OperatorKind.REGION));
         operators.cancel(1, CancelReason.ADMIN_STOP);
-        assertEquals(0, operators.count(Kind.REGION));
+        assertEquals(0, operators.count(OperatorKind.REGION));
     }
 
     @Test
@@ -223,7 +239,8 @@ class OperatorControllerTest {
         Operator equal = operator(region, "equal", remove(3));
         assertFalse(operators.add(equal), "C9");
         assertEquals("already exist", reason(equal), "C9");
-        Operator admin = Orders.transferLeader(cluster, region, "admin", 3, Kind.ADMIN);
+        Operator admin =
+                OperatorFactory.transferLeader(cluster, region, "admin", 3, OperatorKind.ADMIN);
         assertTrue(operators.add(admin), "C8");
         assertEquals(Status.REPLACED, old.status(), "C8");
         assertSame(admin, operators.get(1), "C8");
@@ -233,14 +250,15 @@ class OperatorControllerTest {
     private List<Operator> merge() {
         Region source = region(1, "{1*,2}");
         Region target = region(2, "{1*,2}");
-        return Orders.mergePair(cluster, source, target, "merge-region", Kind.MERGE);
+        return OperatorFactory.mergePair(
+                cluster, source, target, "merge-region", OperatorKind.MERGE);
     }
 
     @Test
     void aMergeEndsWhenTheKeysOfEitherRegionChange() {
         List<Operator> pair = merge();
         assertEquals(2, operators.offer(pair));
-        assertEquals(2, operators.count(Kind.MERGE));
+        assertEquals(2, operators.count(OperatorKind.MERGE));
         Region source = cluster.regions().get(1);
         cluster.regions().put(source.toBuilder().epoch(new Epoch(2, 1)).build());
         pass(10_000);
@@ -265,7 +283,7 @@ class OperatorControllerTest {
         operators.onHeartbeat(merged);
         assertEquals(Status.SUCCESS, pair.get(1).status());
         assertEquals(Status.CANCELED, pair.get(0).status());
-        assertEquals(0, operators.count(Kind.MERGE));
+        assertEquals(0, operators.count(OperatorKind.MERGE));
     }
 
     @Test
@@ -400,7 +418,9 @@ class OperatorControllerTest {
         Region region = region(1, "{1*,2}");
         Store silent = cluster.stores().get(3);
         silent.heartbeat(silent.stats(), cluster.now() - 2 * StaleOperatorCheck.UNREACHABLE_MILLIS);
-        operators.add(Orders.addPeer(cluster, region, "add", Peer.learner(0, 3), Kind.ADMIN));
+        operators.add(
+                OperatorFactory.addPeer(
+                        cluster, region, "add", Peer.learner(0, 3), OperatorKind.ADMIN));
         assertEquals(Status.STARTED, operators.get(1).status());
     }
 
@@ -410,7 +430,8 @@ class OperatorControllerTest {
      */
     private Region halfMoved() {
         Region region = region(1, "{1*,2,3}");
-        Operator move = Orders.movePeer(cluster, region, "replace", 3, Peer.voter(4, 4), REPLICA);
+        Operator move =
+                OperatorFactory.movePeer(cluster, region, "replace", 3, Peer.voter(4, 4), REPLICA);
         operators.offer(move);
         Region half = report(region, "{1*,2,3,4Lp}", 2);
         pass(move.timeoutMillis());
@@ -423,7 +444,8 @@ class OperatorControllerTest {
     @Test
     void aReplacementResumesWithTheExistingLearner() {
         Region half = halfMoved();
-        Operator anew = Orders.movePeer(cluster, half, "replace", 3, Peer.voter(5, 5), REPLICA);
+        Operator anew =
+                OperatorFactory.movePeer(cluster, half, "replace", 3, Peer.voter(5, 5), REPLICA);
         operators.offer(anew);
         Operator again = operators.get(1);
         assertEquals("AL4 ENTER{+4 -3} LEAVE RP3", StepNotation.of(again));
@@ -432,7 +454,8 @@ class OperatorControllerTest {
         assertEquals(1, operators.takeCommands().size());
         // A replacement is resumed only once, so the next operator starts over.
         operators.cancel(1, CancelReason.ADMIN_STOP);
-        Operator third = Orders.movePeer(cluster, half, "replace", 3, Peer.voter(5, 5), REPLICA);
+        Operator third =
+                OperatorFactory.movePeer(cluster, half, "replace", 3, Peer.voter(5, 5), REPLICA);
         operators.offer(third);
         assertSame(third, operators.get(1));
     }
@@ -440,15 +463,15 @@ class OperatorControllerTest {
     @Test
     void aPendingLearnerIsRemovedOnlyIfTheOldPeerMayStay() {
         Region half = halfMoved();
-        Operator removal = Orders.removePeer(cluster, half, "remove-orphan-peer", 4);
+        Operator removal = OperatorFactory.removePeer(cluster, half, "remove-orphan-peer", 4);
         operators.offer(removal);
         assertSame(removal, operators.get(1));
         operators.cancel(1, CancelReason.ADMIN_STOP);
 
         half = halfMoved();
         Store old = cluster.stores().get(3);
-        old.info(old.info().in(NodeState.REMOVING));
-        operators.offer(Orders.removePeer(cluster, half, "remove-orphan-peer", 4));
+        old.info(old.info().withState(NodeState.REMOVING));
+        operators.offer(OperatorFactory.removePeer(cluster, half, "remove-orphan-peer", 4));
         assertEquals("AL4 ENTER{+4 -3} LEAVE RP3", StepNotation.of(operators.get(1)));
         assertEquals("replace", operators.get(1).description());
     }

@@ -37,7 +37,7 @@ class OperatorPropertyTest {
         private final SplittableRandom random;
         private final boolean disturbed;
         private final Cluster cluster = Fixture.cluster();
-        private final Operators operators = new Operators(cluster);
+        private final OperatorController operators = new OperatorController(cluster);
         private final List<Sent> underWay = new ArrayList<>();
         private final String name;
         private final long dead;
@@ -194,7 +194,7 @@ class OperatorPropertyTest {
                 for (int tries = 0; run.region.joint(); tries++) {
                     assertTrue(tries < 20, run.name + " stays in the joint state");
                     run.report();
-                    Operator leave = Orders.leaveJoint(run.cluster, run.known);
+                    Operator leave = OperatorFactory.leaveJoint(run.cluster, run.known);
                     if (run.operators.add(leave)) {
                         run.play(leave);
                     }

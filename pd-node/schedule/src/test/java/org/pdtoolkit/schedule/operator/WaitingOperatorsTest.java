@@ -22,7 +22,7 @@ class WaitingOperatorsTest {
                         description,
                         "",
                         Fixture.region(1, "{1*,2}"),
-                        Set.of(Kind.LEADER),
+                        Set.of(OperatorKind.LEADER),
                         List.of(step),
                         now)
                 .priority(priority);

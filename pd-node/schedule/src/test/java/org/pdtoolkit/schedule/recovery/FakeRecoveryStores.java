@@ -38,7 +38,7 @@ final class FakeRecoveryStores {
         for (long store : List.copyOf(peers.keySet())) {
             Long step = steps.remove(store);
             List<PeerReport> report = step == null ? null : List.copyOf(peers.get(store).values());
-            RecoveryPlan plan = recovery.heard(store, step == null ? 0 : step, report);
+            RecoveryPlan plan = recovery.onStoreHeartbeat(store, step == null ? 0 : step, report);
             if (plan != null) {
                 carryOut(store, plan);
                 steps.put(store, plan.step());

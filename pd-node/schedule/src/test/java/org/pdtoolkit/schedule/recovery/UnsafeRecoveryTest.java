@@ -64,7 +64,7 @@ class UnsafeRecoveryTest {
     private List<String> recover() {
         for (long id = 4; id <= 5; id++) {
             Store store = cluster.stores().get(id);
-            store.info(store.info().in(NodeState.REMOVED));
+            store.info(store.info().withState(NodeState.REMOVED));
             stores.lose(id);
         }
         for (long id = 1; id <= 3; id++) {
@@ -126,7 +126,7 @@ class UnsafeRecoveryTest {
                 events.get(2).actions());
         assertEquals(List.of("no newly created empty regions"), events.get(4).details());
         everythingServes();
-        assertEquals(1, recovery.takeForgotten().size(), "it is reported with another epoch now");
+        assertEquals(1, recovery.takeEvicted().size(), "it is reported with another epoch now");
         assertNull(cluster.regions().newerThan(stores.peers.get(1L).get(1L).region()));
     }
 
@@ -176,8 +176,8 @@ class UnsafeRecoveryTest {
     void showListsTheStoresThatHaveNotReported() {
         assertEquals(List.of(), recovery.show());
         recovery.start(request(5L), 1_000);
-        assertNotNull(recovery.heard(1, 0, null));
-        assertNull(recovery.heard(1, 0, null), "it has its plan");
+        assertNotNull(recovery.onStoreHeartbeat(1, 0, null));
+        assertNull(recovery.onStoreHeartbeat(1, 0, null), "it has its plan");
         List<Event> shown = recovery.show();
         assertEquals(List.of("Failed stores 5"), shown.get(0).details());
         assertEquals("Collecting reports from alive stores(0/4)", shown.get(1).info());
@@ -188,7 +188,7 @@ class UnsafeRecoveryTest {
                         "Stores that have not reported to PD: 1"),
                 shown.get(1).details());
         cluster.now(cluster.now() + 60_001);
-        assertNotNull(recovery.heard(1, 0, null), "it may have been lost");
+        assertNotNull(recovery.onStoreHeartbeat(1, 0, null), "it may have been lost");
     }
 
     @Test
@@ -212,8 +212,8 @@ class UnsafeRecoveryTest {
     @Test
     void aHeartbeatFromAFailedStoreFailsTheRecovery() {
         recovery.start(request(5L), 1_000);
-        assertNotNull(recovery.heard(1, 0, null));
-        recovery.heard(5, 0, null);
+        assertNotNull(recovery.onStoreHeartbeat(1, 0, null));
+        recovery.onStoreHeartbeat(5, 0, null);
         assertEquals(
                 List.of("triggered by error: Receive heartbeat from Failed store 5"),
                 recovery.show().get(1).details());
@@ -234,11 +234,11 @@ class UnsafeRecoveryTest {
         Fixture.stores(poor, 1);
         UnsafeRecovery waiting = new UnsafeRecovery(poor);
         waiting.start(new Request(Set.of(), true, 600_000, 0, false), 1_000);
-        RecoveryPlan plan = waiting.heard(1, 0, null);
-        assertNull(waiting.heard(1, plan.step(), List.of()));
+        RecoveryPlan plan = waiting.onStoreHeartbeat(1, 0, null);
+        assertNull(waiting.onStoreHeartbeat(1, plan.step(), List.of()));
         RecoveryPlan next = null;
         for (int i = 0; i < 3 && next == null; i++) {
-            next = waiting.heard(1, 0, null);
+            next = waiting.onStoreHeartbeat(1, 0, null);
         }
         assertNotNull(next);
         assertEquals(KeySpan.ALL, next.creations().get(0).span());

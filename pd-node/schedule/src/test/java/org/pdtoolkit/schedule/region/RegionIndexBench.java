@@ -97,7 +97,7 @@ public final class RegionIndexBench {
     }
 
     private void heartbeats() {
-        RegionReads shown = null;
+        RegionReader shown = null;
         long nanos = 0;
         int done = 0;
         for (; done < HEARTBEATS; done += BATCH) {
@@ -108,7 +108,7 @@ public final class RegionIndexBench {
             long start = cpuNanos();
             for (int i = 0; i < BATCH; i++) {
                 Region report = index.complete(reports[i]);
-                if (index.newerThan(report) == null && index.isNews(report, 1_000)) {
+                if (index.newerThan(report) == null && index.needsUpdate(report, 1_000)) {
                     index.put(report);
                 }
                 if (i % perSnapshot == 0) {
@@ -129,7 +129,8 @@ public final class RegionIndexBench {
         print("look-ups by key a second", times * 1e9 / (cpuNanos() - start), "");
         start = cpuNanos();
         for (int i = 0; i < times; i++) {
-            index.on(1 + i % STORES).random(StoreRegions.Part.LEADER, List.of(KeySpan.ALL), chance);
+            index.onStore(1 + i % STORES)
+                    .random(StoreRegions.Part.LEADER, List.of(KeySpan.ALL), chance);
         }
         print("random leaders a second", times * 1e9 / (cpuNanos() - start), "");
         start = cpuNanos();

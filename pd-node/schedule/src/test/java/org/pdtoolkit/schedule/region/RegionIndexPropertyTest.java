@@ -67,7 +67,8 @@ class RegionIndexPropertyTest {
         return region.build();
     }
 
-    private void compare(RegionReads reads, SlowIndex expected, SplittableRandom chance, int keys) {
+    private void compare(
+            RegionReader reads, SlowIndex expected, SplittableRandom chance, int keys) {
         List<Region> all = expected.all();
         assertEquals(all, reads.scan(KeySpan.ALL, 0));
         assertEquals(all.size(), reads.size());
@@ -98,7 +99,7 @@ class RegionIndexPropertyTest {
 
     private void compareStores(SplittableRandom chance, int keys) {
         for (long id = 1; id <= STORES; id++) {
-            StoreRegions store = index.on(id);
+            StoreRegions store = index.onStore(id);
             int reported = 0;
             for (Part part : Part.values()) {
                 List<Region> expected = slow.on(id, part);
@@ -129,13 +130,13 @@ class RegionIndexPropertyTest {
     void everyQueryMatchesTheReferenceIndex(int keys) {
         SplittableRandom chance = new SplittableRandom(keys);
         int ids = Math.max(8, keys / 2);
-        List<RegionReads> snapshots = new ArrayList<>();
+        List<RegionReader> snapshots = new ArrayList<>();
         List<List<Region>> contents = new ArrayList<>();
         for (int step = 0; step < 6_000; step++) {
             Region region = any(chance, ids, keys);
             assertSame(slow.newerThan(region), index.newerThan(region));
             if (chance.nextInt(500) == 0) {
-                index.forgetReports();
+                index.startLeadership();
                 forgotten.addAll(slow.all());
             }
             if (chance.nextInt(20) == 0) {
@@ -172,9 +173,9 @@ class RegionIndexPropertyTest {
         assertEquals(0, index.reported());
         assertNull(index.at(Bytes.EMPTY));
         for (long store = 1; store <= STORES; store++) {
-            assertEquals(0, index.on(store).count());
-            assertEquals(0, index.on(store).sizeMib());
-            assertEquals(0, index.on(store).writtenBytesPerSecond());
+            assertEquals(0, index.onStore(store).count());
+            assertEquals(0, index.onStore(store).sizeMib());
+            assertEquals(0, index.onStore(store).writtenBytesPerSecond());
         }
     }
 
@@ -184,7 +185,7 @@ class RegionIndexPropertyTest {
     @Test
     void aReaderNeverSeesAHalfDoneChange() {
         SplittableRandom chance = new SplittableRandom(3);
-        AtomicReference<RegionReads> shown = new AtomicReference<>();
+        AtomicReference<RegionReader> shown = new AtomicReference<>();
         Peer peer = Peer.voter(1, 1);
         Region.Builder first = Region.builder(1).peers(List.of(peer)).leader(peer);
         index.put(first.build());
@@ -193,7 +194,7 @@ class RegionIndexPropertyTest {
                 CompletableFuture.supplyAsync(
                         () -> {
                             int largest = 0;
-                            for (RegionReads now = shown.get(); now != null; now = shown.get()) {
+                            for (RegionReader now = shown.get(); now != null; now = shown.get()) {
                                 assertEquals(List.of(), now.holes());
                                 int[] counted = new int[1];
                                 now.each(region -> counted[0]++);

@@ -49,21 +49,21 @@ class RegionIndexTest {
         Region second = region(2, "m", "", 1, 1).toBuilder().reported(true).build();
         index.put(first);
         index.put(second);
-        RegionReads before = index.snapshot();
-        index.forgetReports();
+        RegionReader before = index.snapshot();
+        index.startLeadership();
         assertTrue(before.reported(first));
         assertFalse(index.reported(first));
         assertEquals(0, index.reported());
-        assertEquals(0, index.on(1).reported());
+        assertEquals(0, index.onStore(1).reported());
         assertSame(first, index.get(1), "it is still known");
 
         Region again = region(1, "", "m", 1, 1).toBuilder().reported(true).build();
-        assertTrue(index.isNews(again, 1));
+        assertTrue(index.needsUpdate(again, 1));
         index.put(again);
         index.remove(2);
         assertTrue(index.reported(again));
         assertEquals(1, index.reported());
-        assertEquals(1, index.on(1).reported());
+        assertEquals(1, index.onStore(1).reported());
     }
 
     @Test
@@ -72,7 +72,7 @@ class RegionIndexTest {
         index.put(region(1, "m", "", 2, 1));
         assertNull(index.at(Bytes.utf8("a")));
         assertEquals(List.of(), index.put(region(2, "", "m", 2, 1)));
-        assertEquals(2, index.on(1).count(StoreRegions.Part.LEADER));
+        assertEquals(2, index.onStore(1).count(StoreRegions.Part.LEADER));
     }
 
     @Test
@@ -149,26 +149,26 @@ class RegionIndexTest {
         assertFalse(index.isRoutine(report(5, 3, 8, 10)));
         assertFalse(index.isRoutine(known.toBuilder().pending(known.leader()).build()));
         assertFalse(index.isRoutine(known.toBuilder().down(known.leader(), 5).build()));
-        index.forgetReports();
+        index.startLeadership();
         assertFalse(index.snapshot().isRoutine(known), "a new leader has to hear of all");
     }
 
     @Test
     void aNewTermAloneNeedsNoUpdate() {
         Region known = report(5, 3, 7, 10);
-        assertTrue(index.isNews(known, 1_000));
+        assertTrue(index.needsUpdate(known, 1_000));
         index.put(known);
-        assertFalse(index.isNews(report(5, 3, 8, 10), 1_000));
-        assertTrue(index.isNews(report(5, 3, 7, 11), 1_000));
-        assertTrue(index.isNews(report(5, 4, 7, 10), 1_000));
-        assertTrue(index.isNews(known.toBuilder().leader(null).build(), 1_000));
-        assertTrue(index.isNews(known.toBuilder().pending(known.leader()).build(), 1_000));
+        assertFalse(index.needsUpdate(report(5, 3, 8, 10), 1_000));
+        assertTrue(index.needsUpdate(report(5, 3, 7, 11), 1_000));
+        assertTrue(index.needsUpdate(report(5, 4, 7, 10), 1_000));
+        assertTrue(index.needsUpdate(known.toBuilder().leader(null).build(), 1_000));
+        assertTrue(index.needsUpdate(known.toBuilder().pending(known.leader()).build(), 1_000));
         Region down = known.toBuilder().down(known.leader(), 5).build();
-        assertTrue(index.isNews(down, 1_000));
+        assertTrue(index.needsUpdate(down, 1_000));
         index.put(down);
-        assertFalse(index.isNews(known.toBuilder().down(known.leader(), 6).build(), 1_000));
+        assertFalse(index.needsUpdate(known.toBuilder().down(known.leader(), 6).build(), 1_000));
         RegionDetails details = new RegionDetails(3, List.of(), "", 0);
-        assertTrue(index.isNews(down.toBuilder().details(details).build(), 1_000));
+        assertTrue(index.needsUpdate(down.toBuilder().details(details).build(), 1_000));
     }
 
     @ParameterizedTest
@@ -183,7 +183,7 @@ class RegionIndexTest {
         long bytes = Long.parseLong(written.replace("_", ""));
         RegionFlow flow = new RegionFlow(10, 50, bytes, 0, 0, 0, 0, 0, 60);
         Region report = report(5, 3, 7, 10).toBuilder().flow(flow).build();
-        assertEquals(news, index.isNews(report, Long.parseLong(unit.replace("_", ""))));
+        assertEquals(news, index.needsUpdate(report, Long.parseLong(unit.replace("_", ""))));
     }
 
     @Test

@@ -18,7 +18,7 @@ import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreStats;
 
 class DrAutoSyncTest {
-    private static final DrPlaces PLACES = new DrPlaces("zone", "z1", "z2", 60_000, 10_000);
+    private static final DrZones PLACES = new DrZones("zone", "z1", "z2", 60_000, 10_000);
     private static final long NOW = 1_000_000;
 
     private static List<Long> ids(String text) {
@@ -65,8 +65,8 @@ class DrAutoSyncTest {
         List<String> facts = List.of(holds.split(" "));
         long since = NOW - PLACES.waitRecoverMillis() - (facts.contains("old") ? 1 : 0);
         DrStatus status = new DrStatus(state, 7, since, ids(stores));
-        DrOutlook outlook =
-                new DrOutlook(facts.contains("both"), facts.contains("majority"), ids(up));
+        DrAvailability outlook =
+                new DrAvailability(facts.contains("both"), facts.contains("majority"), ids(up));
         String move =
                 DrAutoSync.next(
                                 status,
@@ -115,8 +115,8 @@ class DrAutoSyncTest {
                                 .withConstraints(LabelConstraint.in("zone", "z2")),
                         Rule.of("pd", "c", Rule.Role.LEARNER, 9));
         assertEquals(
-                new DrOutlook(both, majority, ids(up)),
-                DrOutlook.of(cluster.stores().all(), rules, PLACES, cluster.now()));
+                new DrAvailability(both, majority, ids(up)),
+                DrAvailability.of(cluster.stores().all(), rules, PLACES, cluster.now()));
     }
 
     @Test
@@ -127,21 +127,21 @@ class DrAutoSyncTest {
         cluster.regions().put(Fixture.region(3, "c", "d", "{1*}"));
         cluster.regions().put(Fixture.region(4, "d", "", "{1*}"));
         DrRecovery recovery = new DrRecovery(7);
-        assertFalse(recovery.look(cluster.regions()));
+        assertFalse(recovery.updateProgress(cluster.regions()));
         assertEquals(0, recovery.progress());
         recovery.reported(1, 7, true);
         recovery.reported(2, 6, true);
         recovery.reported(3, 7, true);
-        assertFalse(recovery.look(cluster.regions()));
+        assertFalse(recovery.updateProgress(cluster.regions()));
         assertEquals(1, recovery.synced());
         assertEquals(4, recovery.total());
         assertEquals(0.5, recovery.progress(), 1e-9);
         recovery.reported(2, 7, true);
         recovery.reported(4, 7, false);
-        assertFalse(recovery.look(cluster.regions()));
+        assertFalse(recovery.updateProgress(cluster.regions()));
         assertEquals(3, recovery.synced());
         recovery.reported(4, 7, true);
-        assertTrue(recovery.look(cluster.regions()));
+        assertTrue(recovery.updateProgress(cluster.regions()));
         assertEquals(1, recovery.progress());
     }
 
@@ -149,9 +149,9 @@ class DrAutoSyncTest {
     void unknownRangesDoNotCountAsRecovered() {
         Cluster cluster = Fixture.cluster();
         DrRecovery recovery = new DrRecovery(7);
-        assertFalse(recovery.look(cluster.regions()));
+        assertFalse(recovery.updateProgress(cluster.regions()));
         cluster.regions().put(Fixture.region(2, "b", "", "{1*}"));
         recovery.reported(2, 7, true);
-        assertFalse(recovery.look(cluster.regions()));
+        assertFalse(recovery.updateProgress(cluster.regions()));
     }
 }

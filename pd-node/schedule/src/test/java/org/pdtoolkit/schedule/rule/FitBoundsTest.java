@@ -46,7 +46,7 @@ class FitBoundsTest {
         labels.addAll(Collections.nCopies(labelCount, "zone"));
         Rule rule =
                 Rule.of("g", "r", Rule.Role.VOTER, 1)
-                        .spread(count, labels.subList(0, labelCount), "");
+                        .withReplicas(count, labels.subList(0, labelCount), "");
         FitSearch search =
                 new FitSearch(
                         cluster.stores(),

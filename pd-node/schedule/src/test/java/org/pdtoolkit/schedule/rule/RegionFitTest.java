@@ -127,7 +127,7 @@ class RegionFitTest {
     @Test
     void aLeaderNeverServesAsAWitness() {
         Rule witness = Rule.of("pd", "w", Rule.Role.VOTER, 1).asWitness();
-        List<Rule> rules = List.of(witness.spread(1, List.of("zone"), ""));
+        List<Rule> rules = List.of(witness.withReplicas(1, List.of("zone"), ""));
         RegionFit fit =
                 RegionFit.withWitnesses(
                         cluster.stores(),

@@ -125,8 +125,8 @@ class RuleModelTest {
     void placementRulesAgreeWithTheModel() {
         int refused = 0;
         for (int run = 0; run < 100; run++) {
-            RuleSet rules = RuleSet.standard(Settings.STANDARD);
-            Model model = new Model(Map.of(RuleSet.STANDARD_RULE, rules.all().get(0)), Map.of());
+            RuleSet rules = RuleSet.defaults(Settings.DEFAULTS);
+            Model model = new Model(Map.of(RuleSet.DEFAULT_RULE, rules.all().get(0)), Map.of());
             for (int step = 0; step < 60; step++) {
                 Model next = new Model(new TreeMap<>(model.rules), new TreeMap<>(model.groups));
                 RuleChange change = rules.change();
@@ -135,7 +135,7 @@ class RuleModelTest {
                 }
                 String problem = next.problem();
                 if (problem.isEmpty()) {
-                    RuleSet changed = change.done(0);
+                    RuleSet changed = change.build(0);
                     compare(next, changed, rules);
                     rules = changed;
                     model = next;
@@ -143,7 +143,7 @@ class RuleModelTest {
                     refused++;
                     assertEquals(
                             new RuleRefused(RuleRefused.Kind.LIST, problem).getMessage(),
-                            assertThrows(RuleRefused.class, () -> change.done(0)).getMessage());
+                            assertThrows(RuleRefused.class, () -> change.build(0)).getMessage());
                 }
             }
         }

@@ -18,7 +18,7 @@ import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.store.StoreInfo;
 
 class RuleSetTest {
-    private static final RuleSet FRESH = RuleSet.standard(Settings.STANDARD);
+    private static final RuleSet FRESH = RuleSet.defaults(Settings.DEFAULTS);
 
     private static KeySpan span(String start, String end) {
         return new KeySpan(Bytes.utf8(start), Bytes.utf8(end));
@@ -64,14 +64,14 @@ class RuleSetTest {
             int index = Integer.parseInt(parts[2]);
             change.set(rule(parts[0], parts[1], index, text.endsWith("!")));
         }
-        assertEquals(applied, ids(change.done(0).of(KeySpan.ALL)));
+        assertEquals(applied, ids(change.build(0).of(KeySpan.ALL)));
     }
 
     /** Rule F20: no rule applies to a range that crosses a rule boundary. */
     @Test
     void rulesCutTheKeySpace() {
         Rule inner = rule("pd", "inner", 1, true).withSpan(span("a1", "a2"));
-        RuleSet rules = FRESH.change().set(inner).done(7);
+        RuleSet rules = FRESH.change().set(inner).build(7);
         assertEquals("default", ids(rules.of(span("", "a1"))));
         assertEquals("inner", ids(rules.of(span("a1", "a2"))));
         assertEquals("default", ids(rules.of(span("a2", ""))));
@@ -133,7 +133,7 @@ class RuleSetTest {
                     Rule.of("pd", rule, role, Integer.parseInt(parts[3]))
                             .withSpan(span(parts[0], parts[1])));
         }
-        RuleRefused refused = assertThrows(RuleRefused.class, () -> change.done(0));
+        RuleRefused refused = assertThrows(RuleRefused.class, () -> change.build(0));
         assertEquals(
                 "[PD:placement:ErrBuildRuleList]build rule list failed, " + text,
                 refused.getMessage());
@@ -142,25 +142,25 @@ class RuleSetTest {
     @Test
     void aChangedRuleGetsTheNextVersion() {
         Rule added = rule("g", "r", 0, false);
-        RuleSet once = FRESH.change().set(added).done(1_700);
+        RuleSet once = FRESH.change().set(added).build(1_700);
         assertEquals(0, once.get("g", "r").version());
         assertEquals(1_700, once.get("g", "r").createdSeconds());
-        RuleSet same = once.change().set(once.get("g", "r")).done(1_800);
+        RuleSet same = once.change().set(once.get("g", "r")).build(1_800);
         assertSame(once.get("g", "r"), same.get("g", "r"));
-        RuleSet twice = once.change().set(added.withOrder(4, false)).done(1_800);
+        RuleSet twice = once.change().set(added.withOrder(4, false)).build(1_800);
         assertEquals(1, twice.get("g", "r").version());
         assertEquals(1_700, twice.get("g", "r").createdSeconds());
     }
 
     @Test
     void theDefaultRuleFollowsTheReplicationSettings() {
-        Settings five = Settings.STANDARD.with(Setting.MAX_REPLICAS, 5L);
-        RuleSet rules = FRESH.withReplicationSettings(Settings.STANDARD, five);
+        Settings five = Settings.DEFAULTS.with(Setting.MAX_REPLICAS, 5L);
+        RuleSet rules = FRESH.withReplicationSettings(Settings.DEFAULTS, five);
         assertEquals(5, rules.get("pd", "default").count());
         RuleSet own =
                 FRESH.change()
-                        .set(rule("pd", "default", 0, false).spread(2, List.of(), ""))
-                        .done(0);
-        assertSame(own, own.withReplicationSettings(Settings.STANDARD, five));
+                        .set(rule("pd", "default", 0, false).withReplicas(2, List.of(), ""))
+                        .build(0);
+        assertSame(own, own.withReplicationSettings(Settings.DEFAULTS, five));
     }
 }

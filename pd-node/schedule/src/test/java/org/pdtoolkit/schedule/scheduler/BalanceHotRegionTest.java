@@ -14,11 +14,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.Fixture;
 import org.pdtoolkit.schedule.StepNotation;
-import org.pdtoolkit.schedule.cluster.Trail;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.hot.HotBuckets;
 import org.pdtoolkit.schedule.hot.Loads;
-import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.RegionFlow;
 import org.pdtoolkit.schedule.store.Priority;
@@ -92,7 +92,7 @@ class BalanceHotRegionTest {
     }
 
     private static String round(BalanceHotRegion scheduler, HotKind kind) {
-        return text(scheduler.schedule(kind, Trail.SILENT));
+        return text(scheduler.schedule(kind, DiagnosisListener.SILENT));
     }
 
     /** Case H4. */
@@ -173,11 +173,11 @@ class BalanceHotRegionTest {
                 default -> crowd.state(id, "busy");
             }
         }
-        List<Operator> found = scheduler().schedule(kind, Trail.SILENT);
+        List<Operator> found = scheduler().schedule(kind, DiagnosisListener.SILENT);
         assertEquals(expected, text(found).replace("r1 ", ""));
         for (Operator operator : found) {
             assertEquals(Priority.HIGH, operator.priority());
-            assertEquals(Kind.HOT_REGION, Kind.counted(operator.kinds()));
+            assertEquals(OperatorKind.HOT_REGION, OperatorKind.counted(operator.kinds()));
             String traffic = written ? "write" : "read";
             assertTrue(operator.description().contains("-hot-" + traffic + "-"));
         }
@@ -242,7 +242,7 @@ class BalanceHotRegionTest {
         for (int i = 0; i < 3 && buckets; i++) {
             crowd.cluster.hot().buckets().reported(1, borders, amounts, 10_000);
         }
-        List<Operator> found = scheduler().schedule(kind, Trail.SILENT);
+        List<Operator> found = scheduler().schedule(kind, DiagnosisListener.SILENT);
         String key = found.get(0).brief().replaceAll(".*keys \\[(.*)]", "$1");
         String text = text(found);
         assertEquals(
@@ -278,7 +278,7 @@ class BalanceHotRegionTest {
         BalanceHotRegion scheduler = scheduler();
         crowd.set(Setting.HOT_REGION_SCHEDULE_LIMIT, 1L);
         assertFalse(scheduler.limitReached());
-        crowd.operators.offer(scheduler.schedule(HotKind.READ_LEADER, Trail.SILENT));
+        crowd.operators.offer(scheduler.schedule(HotKind.READ_LEADER, DiagnosisListener.SILENT));
         assertTrue(scheduler.limitReached());
     }
 

@@ -13,12 +13,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.schedule.Fixture;
-import org.pdtoolkit.schedule.cluster.Trail;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.rule.LabelConstraint;
 import org.pdtoolkit.schedule.rule.Rule;
-import org.pdtoolkit.schedule.scheduler.SchedulerRefused.Problem;
+import org.pdtoolkit.schedule.scheduler.SchedulerRequestException.Problem;
 
 class BalanceLeaderTest {
     private static SchedulerFixture crowd(String leaders) {
@@ -147,7 +147,7 @@ class BalanceLeaderTest {
                         .change()
                         .set(Rule.of("pd", "default", Rule.Role.LEADER, 1).withConstraints(leading))
                         .set(Rule.of("pd", "others", Rule.Role.VOTER, 2))
-                        .done(0));
+                        .build(0));
         crowd.put(Fixture.region(1, "a", "b", "{1*,2,3}"), 10);
         assertEquals(expected, crowd.first(scheduler(crowd, Map.of())));
     }
@@ -158,7 +158,8 @@ class BalanceLeaderTest {
         for (int i = 10; i < 50; i++) {
             crowd.put(Fixture.region(i, "a" + i, "a" + (i + 1), "{1*,2,3,4}"), 10);
         }
-        List<Operator> found = scheduler(crowd, Map.of("batch", 12L)).schedule(Trail.SILENT);
+        List<Operator> found =
+                scheduler(crowd, Map.of("batch", 12L)).schedule(DiagnosisListener.SILENT);
         Set<Long> regions = new HashSet<>();
         found.forEach(operator -> regions.add(operator.regionId()));
         assertEquals(12, regions.size());
@@ -216,14 +217,14 @@ class BalanceLeaderTest {
                 "json: cannot unmarshal bool into Go struct field"
                         + " balanceLeaderSchedulerParam.batch of type int");
         assertEquals(4L, scheduler.config().get("batch"));
-        assertTrue(scheduler.shown().toString().startsWith("{ranges=[{end-key=, start-key=}]"));
+        assertTrue(scheduler.apiConfig().toString().startsWith("{ranges=[{end-key=, start-key=}]"));
     }
 
     static void refused(
             Scheduler scheduler, String name, Object value, Problem problem, String text) {
         Map<String, Object> input = Map.of(name, value);
-        SchedulerRefused refused =
-                assertThrows(SchedulerRefused.class, () -> scheduler.updatedConfig(input));
+        SchedulerRequestException refused =
+                assertThrows(SchedulerRequestException.class, () -> scheduler.updatedConfig(input));
         assertEquals(problem, refused.problem());
         assertEquals(text, refused.getMessage());
     }

@@ -14,9 +14,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.FakeStores;
 import org.pdtoolkit.schedule.Fixture;
-import org.pdtoolkit.schedule.cluster.Trail;
-import org.pdtoolkit.schedule.operator.Kind;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.StoreRegions.Part;
 
@@ -33,7 +33,7 @@ class BalanceRangeTest {
         for (int i = 10; i < 60; i++) {
             crowd.put(Fixture.region(i, "a" + i, "a" + (i + 1), "{1*,2,3}"), 10);
         }
-        crowd.cluster.unix(CREATED);
+        crowd.cluster.unixMillis(CREATED);
     }
 
     private void start(String rule, String timeout) {
@@ -43,11 +43,11 @@ class BalanceRangeTest {
     }
 
     private Map<?, ?> job(int at) {
-        return (Map<?, ?>) ((List<?>) scheduler.shown()).get(at);
+        return (Map<?, ?>) ((List<?>) scheduler.apiConfig()).get(at);
     }
 
     private int count(long store, Part part) {
-        return crowd.cluster.regions().on(store).count(part, RANGE);
+        return crowd.cluster.regions().onStore(store).count(part, RANGE);
     }
 
     private int peers(long store) {
@@ -62,9 +62,9 @@ class BalanceRangeTest {
         FakeStores stores = new FakeStores(crowd.cluster, crowd.operators);
         for (int i = 0; i < 2_000 && !"finished".equals(job(0).get("status")); i++) {
             crowd.cluster.now(crowd.cluster.now() + 10);
-            for (Operator operator : scheduler.schedule(Trail.SILENT)) {
+            for (Operator operator : scheduler.schedule(DiagnosisListener.SILENT)) {
                 assertEquals("balance-range-scheduler", operator.description());
-                assertTrue(operator.kinds().contains(Kind.RANGE));
+                assertTrue(operator.kinds().contains(OperatorKind.RANGE));
                 crowd.operators.offer(operator);
             }
             stores.executeCommands();
@@ -84,7 +84,7 @@ class BalanceRangeTest {
         start("leader-scatter", "1m");
         List<KeySpan> all = List.of(KeySpan.ALL);
         assertEquals(all, crowd.cluster.unreserved(all));
-        scheduler.schedule(Trail.SILENT);
+        scheduler.schedule(DiagnosisListener.SILENT);
         assertEquals(
                 List.of(
                         new KeySpan(Bytes.EMPTY, RANGE.start()),
@@ -92,7 +92,7 @@ class BalanceRangeTest {
                 crowd.cluster.unreserved(all));
         assertEquals(List.of(), crowd.cluster.unreserved(List.of(RANGE)));
         crowd.cluster.now(crowd.cluster.now() + 60_001);
-        scheduler.schedule(Trail.SILENT);
+        scheduler.schedule(DiagnosisListener.SILENT);
         assertEquals("finished", job(0).get("status"));
         assertEquals(all, crowd.cluster.unreserved(all));
     }
@@ -102,8 +102,8 @@ class BalanceRangeTest {
         start("leader-scatter", "1h30m");
         Map<String, Object> second = input("engine", "tikv");
         scheduler.applyConfig(scheduler.withJob(second, List.of("c", "d")).config());
-        assertEquals(2, ((List<?>) scheduler.shown()).size());
-        scheduler.schedule(Trail.SILENT);
+        assertEquals(2, ((List<?>) scheduler.apiConfig()).size());
+        scheduler.schedule(DiagnosisListener.SILENT);
         assertEquals("running", job(0).get("status"));
         assertEquals("pending", job(1).get("status"));
         assertEquals(5_400_000_000_000L, job(0).get("timeout"));
@@ -114,14 +114,16 @@ class BalanceRangeTest {
         assertEquals(kept, scheduler.config());
         scheduler.applyConfig(scheduler.withoutJob(0).config());
         assertEquals("cancelled", job(0).get("status"));
-        scheduler.schedule(Trail.SILENT);
+        scheduler.schedule(DiagnosisListener.SILENT);
         assertEquals("running", job(1).get("status"));
-        assertThrows(SchedulerRefused.class, () -> scheduler.withoutJob(0), "it has ended");
-        assertThrows(SchedulerRefused.class, () -> scheduler.withoutJob(7), "there is none");
+        assertThrows(
+                SchedulerRequestException.class, () -> scheduler.withoutJob(0), "it has ended");
+        assertThrows(
+                SchedulerRequestException.class, () -> scheduler.withoutJob(7), "there is none");
 
         crowd.cluster.now(crowd.cluster.now() + 8 * 24 * 3_600_000L);
-        scheduler.schedule(Trail.SILENT);
-        assertEquals(1, ((List<?>) scheduler.shown()).size(), "an old one is forgotten");
+        scheduler.schedule(DiagnosisListener.SILENT);
+        assertEquals(1, ((List<?>) scheduler.apiConfig()).size(), "an old one is forgotten");
     }
 
     private static Map<String, Object> input(String name, Object value) {
@@ -147,11 +149,11 @@ class BalanceRangeTest {
             })
     void rejectsInvalidJob(String name, String value, String text) {
         start("leader-scatter", "30m");
-        SchedulerRefused refused =
+        SchedulerRequestException refused =
                 assertThrows(
-                        SchedulerRefused.class,
+                        SchedulerRequestException.class,
                         () -> scheduler.withJob(input(name, value), List.of("a", "b")));
         assertEquals(text, refused.getMessage());
-        assertEquals(1, ((List<?>) scheduler.shown()).size());
+        assertEquals(1, ((List<?>) scheduler.apiConfig()).size());
     }
 }

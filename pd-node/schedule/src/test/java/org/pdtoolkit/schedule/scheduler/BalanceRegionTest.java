@@ -15,9 +15,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.schedule.Fixture;
 import org.pdtoolkit.schedule.cluster.Reason;
-import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operator;
-import org.pdtoolkit.schedule.operator.Orders;
+import org.pdtoolkit.schedule.operator.OperatorFactory;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
@@ -207,7 +207,8 @@ class BalanceRegionTest {
         crowd.set(Setting.TOLERANT_SIZE_RATIO, 1.0);
         Region moving = crowd.put(Fixture.region(1, "a", "b", "{2*}"), 96);
         crowd.operators.add(
-                Orders.movePeer(crowd.cluster, moving, "test", 2, Peer.voter(0, 1), Kind.REGION));
+                OperatorFactory.movePeer(
+                        crowd.cluster, moving, "test", 2, Peer.voter(0, 1), OperatorKind.REGION));
         // The operator's region already counts as one of the 95 on store 2.
         crowd.cluster.regions().remove(100_000 + first + 95);
         assertEquals(expected, move(crowd));

@@ -14,8 +14,8 @@ import org.pdtoolkit.schedule.FakeStores;
 import org.pdtoolkit.schedule.Fixture;
 import org.pdtoolkit.schedule.checker.Patrol;
 import org.pdtoolkit.schedule.cluster.Cluster;
-import org.pdtoolkit.schedule.cluster.Trail;
-import org.pdtoolkit.schedule.operator.Operators;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
+import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.RegionFlow;
 import org.pdtoolkit.schedule.region.StoreRegions;
@@ -42,7 +42,7 @@ class BalanceSimulationTest {
     private static final long TOO_LONG_MILLIS = 600_000;
 
     private Cluster cluster;
-    private Operators operators;
+    private OperatorController operators;
     private Schedulers schedulers;
     private Patrol patrol;
     private FakeStores stores;
@@ -55,9 +55,9 @@ class BalanceSimulationTest {
                 cluster.settings()
                         .with(Setting.DEFAULT_ADD_PEER_LIMIT, 0.0)
                         .with(Setting.DEFAULT_REMOVE_PEER_LIMIT, 0.0));
-        operators = new Operators(cluster);
+        operators = new OperatorController(cluster);
         schedulers = new Schedulers(cluster, operators);
-        schedulers.follow(
+        schedulers.applyPersisted(
                 List.of(
                         new Schedulers.Entry("balance-region", List.of(), false),
                         new Schedulers.Entry("balance-leader", List.of(), false)),
@@ -96,7 +96,7 @@ class BalanceSimulationTest {
 
     private void step() {
         cluster.now(cluster.now() + Scheduler.INTERVAL_MIN_MILLIS);
-        patrol.tick(Trail.SILENT, () -> false);
+        patrol.tick(DiagnosisListener.SILENT, () -> false);
         schedulers.tick();
         operators.tick();
         stores.executeCommands();
@@ -137,11 +137,11 @@ class BalanceSimulationTest {
     }
 
     private double leaders(Store store) {
-        return cluster.regions().on(store.id()).count(Part.LEADER) / store.leaderWeight();
+        return cluster.regions().onStore(store.id()).count(Part.LEADER) / store.leaderWeight();
     }
 
     private double peers(Store store) {
-        return cluster.regions().on(store.id()).count() / store.regionWeight();
+        return cluster.regions().onStore(store.id()).count() / store.regionWeight();
     }
 
     private String spread(ToDoubleFunction<Store> load) {
@@ -185,8 +185,8 @@ class BalanceSimulationTest {
         fill();
         cluster.settings(cluster.settings().with(Setting.DEFAULT_ADD_PEER_LIMIT, 600.0));
         Store removed = cluster.stores().get(10);
-        removed.info(removed.info().in(NodeState.REMOVING));
-        StoreRegions held = cluster.regions().on(10);
+        removed.info(removed.info().withState(NodeState.REMOVING));
+        StoreRegions held = cluster.regions().onStore(10);
         stepUntil(() -> held.count(Part.LEADER) == 0);
         assertTrue(held.count() > 300, held.count() + " of 600 peers are left");
         stepUntil(() -> held.count() == 0);

@@ -12,12 +12,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.schedule.Fixture;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.cluster.StoreFilter.Role;
-import org.pdtoolkit.schedule.cluster.Trail;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.TransferLeader;
-import org.pdtoolkit.schedule.scheduler.SchedulerRefused.Problem;
+import org.pdtoolkit.schedule.scheduler.SchedulerRequestException.Problem;
 import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.SlowTrend;
 import org.pdtoolkit.schedule.store.StoreStats;
@@ -56,7 +56,7 @@ class EvictionTest {
         int[] counts = Stream.of(leaders.split(" ")).mapToInt(Integer::parseInt).toArray();
         SchedulerFixture crowd = new SchedulerFixture().leading(10, counts);
         crowd.put(Fixture.region(1, "a", "b", region), 10);
-        List<Operator> found = evictLeader(crowd, STORE_1).schedule(Trail.SILENT);
+        List<Operator> found = evictLeader(crowd, STORE_1).schedule(DiagnosisListener.SILENT);
         if (targets.equals("none")) {
             assertEquals(List.of(), found);
             return;
@@ -109,7 +109,12 @@ class EvictionTest {
         }
         Scheduler scheduler = evictLeader(crowd, Map.of("store-id-ranges", stores));
         long firsts =
-                Stream.generate(() -> scheduler.schedule(Trail.SILENT).get(0).regionId())
+                Stream.generate(
+                                () ->
+                                        scheduler
+                                                .schedule(DiagnosisListener.SILENT)
+                                                .get(0)
+                                                .regionId())
                         .limit(100)
                         .distinct()
                         .count();
@@ -127,7 +132,7 @@ class EvictionTest {
                         new GrantLeader(
                                 crowd.cluster, crowd.operators, Map.of("store-id-ranges", stores)));
         assertTrue(crowd.store(1).leaderOutPaused());
-        List<Operator> found = scheduler.schedule(Trail.SILENT);
+        List<Operator> found = scheduler.schedule(DiagnosisListener.SILENT);
         assertTrue(found.stream().allMatch(operator -> operator.regionId() == 2), found::toString);
         assertEquals(Priority.HIGH, found.get(0).priority());
     }
@@ -233,7 +238,7 @@ class EvictionTest {
         StringBuilder evicted = new StringBuilder();
         for (String own : "900+- 900+- 900 100 100 100 100".split(" ")) {
             trends(crowd, own + " 100- 100 100 100");
-            scheduler.schedule(Trail.SILENT);
+            scheduler.schedule(DiagnosisListener.SILENT);
             evicted.append(crowd.store(1).evictedByTrend() ? "x" : "-");
             crowd.cluster.now(crowd.cluster.now() + 3_000);
         }
@@ -250,7 +255,7 @@ class EvictionTest {
         StringBuilder evicted = new StringBuilder();
         for (long score : new long[] {100, 1, 1, 50, 1, 1, 1, 1}) {
             slow(crowd, 1, score, Map.of());
-            scheduler.schedule(Trail.SILENT);
+            scheduler.schedule(DiagnosisListener.SILENT);
             evicted.append(crowd.store(1).evictedAsSlow() ? "x" : "-");
             crowd.cluster.now(crowd.cluster.now() + 5_000);
         }
@@ -262,7 +267,7 @@ class EvictionTest {
         SchedulerFixture crowd = new SchedulerFixture().leading(10, 0, 0);
         slow(crowd, 1, 100, Map.of());
         Scheduler before = evictSlow(crowd, Map.of());
-        before.schedule(Trail.SILENT);
+        before.schedule(DiagnosisListener.SILENT);
         crowd.store(1).evictedAsSlow(false);
         Scheduler after = evictSlow(crowd, before.config());
         assertTrue(crowd.store(1).evictedAsSlow());
@@ -292,7 +297,8 @@ class EvictionTest {
             }
         }
         slow(crowd, 1, 1, ways);
-        evictSlow(crowd, Map.of("enable-network-slow-store", true)).schedule(Trail.SILENT);
+        evictSlow(crowd, Map.of("enable-network-slow-store", true))
+                .schedule(DiagnosisListener.SILENT);
         assertEquals(slow, crowd.store(1).leaderInPaused());
     }
 
@@ -305,18 +311,18 @@ class EvictionTest {
         Scheduler scheduler = evictSlow(crowd, config);
         for (int heartbeats = 0; heartbeats < 8; heartbeats++) {
             slow(crowd, 1, 100, ways);
-            scheduler.schedule(Trail.SILENT);
+            scheduler.schedule(DiagnosisListener.SILENT);
             crowd.cluster.now(crowd.cluster.now() + 10_000);
         }
         assertEquals(List.of(1L), scheduler.config().get("evicted-network-slow-stores"));
         slow(crowd, 1, 1, ways);
-        scheduler.schedule(Trail.SILENT);
+        scheduler.schedule(DiagnosisListener.SILENT);
         assertEquals(List.of(), scheduler.config().get("evict-stores"));
         assertTrue(crowd.store(1).evictedAsSlow() && crowd.store(1).leaderInPaused());
         slow(crowd, 1, 1, Map.of());
-        scheduler.schedule(Trail.SILENT);
+        scheduler.schedule(DiagnosisListener.SILENT);
         crowd.cluster.now(crowd.cluster.now() + 10_000);
-        scheduler.schedule(Trail.SILENT);
+        scheduler.schedule(DiagnosisListener.SILENT);
         assertFalse(crowd.store(1).evictedAsSlow() || crowd.store(1).leaderInPaused());
     }
 

@@ -10,9 +10,9 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.pdtoolkit.schedule.cluster.Trail;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.option.Setting;
-import org.pdtoolkit.schedule.scheduler.SchedulerRefused.Problem;
+import org.pdtoolkit.schedule.scheduler.SchedulerRequestException.Problem;
 
 class HotConfigTest {
     private final SchedulerFixture crowd = new SchedulerFixture();
@@ -45,7 +45,7 @@ class HotConfigTest {
                 rank-formula-version=v2 split-thresholds=0.2 history-sample-duration=5m0s
                 history-sample-interval=30s
                 """;
-        Map<?, ?> shown = (Map<?, ?>) scheduler.shown();
+        Map<?, ?> shown = (Map<?, ?>) scheduler.apiConfig();
         assertEquals(
                 expected.replace('\n', ' ').strip(),
                 shown.entrySet().stream().map(Object::toString).collect(Collectors.joining(" ")));
@@ -66,8 +66,8 @@ class HotConfigTest {
             """)
     void replacesDimensionsThatStoresDoNotReport(String version, String read, String writeLeader) {
         crowd.set(Setting.CLUSTER_VERSION, version);
-        scheduler.schedule(Trail.SILENT);
-        Map<?, ?> shown = (Map<?, ?>) scheduler.shown();
+        scheduler.schedule(DiagnosisListener.SILENT);
+        Map<?, ?> shown = (Map<?, ?>) scheduler.apiConfig();
         assertEquals(read, shown.get("read-priorities").toString());
         assertEquals(writeLeader, shown.get("write-leader-priorities").toString());
         assertEquals("[cpu, byte]", scheduler.config().get("read-priorities").toString());
@@ -131,9 +131,9 @@ class HotConfigTest {
     void badValuesAreRefusedAndChangeNothing(
             String name, String value, Problem problem, String text) {
         Map<String, Object> before = scheduler.config();
-        SchedulerRefused refused =
+        SchedulerRequestException refused =
                 assertThrows(
-                        SchedulerRefused.class,
+                        SchedulerRequestException.class,
                         () -> scheduler.updatedConfig(Map.of(name, value(value))));
         assertEquals(problem, refused.problem());
         String prefix = problem == Problem.WRONG_CONFIG ? "wrong scheduler config " : "";
@@ -143,9 +143,9 @@ class HotConfigTest {
 
     @Test
     void aSinglePriorityIsTooFew() {
-        SchedulerRefused refused =
+        SchedulerRequestException refused =
                 assertThrows(
-                        SchedulerRefused.class,
+                        SchedulerRequestException.class,
                         () -> scheduler.updatedConfig(Map.of("read-priorities", List.of("byte"))));
         assertEquals(
                 "wrong scheduler config priorities should have at least 2 dimensions",
@@ -161,6 +161,6 @@ class HotConfigTest {
         scheduler.applyConfig(old);
         assertEquals("[byte, key]", scheduler.config().get("read-priorities").toString());
         assertEquals("", scheduler.config().get("rank-formula-version"));
-        assertEquals("v1", ((Map<?, ?>) scheduler.shown()).get("rank-formula-version"));
+        assertEquals("v1", ((Map<?, ?>) scheduler.apiConfig()).get("rank-formula-version"));
     }
 }

@@ -12,12 +12,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.schedule.FakeStores;
 import org.pdtoolkit.schedule.Fixture;
-import org.pdtoolkit.schedule.cluster.Trail;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.hot.Loads;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
-import org.pdtoolkit.schedule.scheduler.SchedulerRefused.Problem;
+import org.pdtoolkit.schedule.scheduler.SchedulerRequestException.Problem;
 import org.pdtoolkit.schedule.store.Priority;
 
 /** Tests grant-hot-region and shuffle-hot-region. */
@@ -56,7 +56,7 @@ class HotPlacingTest {
         load.run(
                 900,
                 () -> {
-                    for (Operator operator : scheduler.schedule(Trail.SILENT)) {
+                    for (Operator operator : scheduler.schedule(DiagnosisListener.SILENT)) {
                         assertEquals(Priority.HIGH, operator.priority());
                         crowd.operators.offer(operator);
                     }
@@ -75,10 +75,11 @@ class HotPlacingTest {
                         crowd.cluster, crowd.operators, GrantHotRegion.config(List.of("1", "2,3")));
         Map<String, Object> input = Map.of("store-leader-id", "2", "store-id", "2,4");
         scheduler.applyConfig(scheduler.updatedConfig(input).config());
-        assertEquals(Map.of("store-leader-id", 2L, "store-id", List.of(2L, 4L)), scheduler.shown());
+        assertEquals(
+                Map.of("store-leader-id", 2L, "store-id", List.of(2L, 4L)), scheduler.apiConfig());
         Problem problem =
                 assertThrows(
-                                SchedulerRefused.class,
+                                SchedulerRequestException.class,
                                 () ->
                                         scheduler.updatedConfig(
                                                 Map.of("store-leader-id", "x", "store-id", "2")))
@@ -91,7 +92,7 @@ class HotPlacingTest {
         Scheduler scheduler = new ShuffleHotRegion(crowd.cluster, crowd.operators, Map.of());
         Set<String> moves = new TreeSet<>();
         for (int i = 0; i < 200; i++) {
-            for (Operator operator : scheduler.schedule(Trail.SILENT)) {
+            for (Operator operator : scheduler.schedule(DiagnosisListener.SILENT)) {
                 assertEquals("random-move-hot-leader", operator.description());
                 assertTrue(operator.regionId() <= REGIONS);
                 assertEquals(Priority.LOW, operator.priority());
@@ -105,7 +106,7 @@ class HotPlacingTest {
                         "mv peer: store [4] to [3]"),
                 moves);
         scheduler.applyConfig(scheduler.updatedConfig(Map.of("limit", 3L)).config());
-        assertEquals(Map.of("limit", 3L), scheduler.shown());
+        assertEquals(Map.of("limit", 3L), scheduler.apiConfig());
         BalanceLeaderTest.refused(scheduler, "limit", "x", Problem.INVALID, "invalid limit");
     }
 }

@@ -17,7 +17,7 @@ import org.pdtoolkit.schedule.FakeStores;
 import org.pdtoolkit.schedule.Fixture;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.hot.Loads;
-import org.pdtoolkit.schedule.operator.Operators;
+import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.option.Setting;
 
 /**
@@ -33,7 +33,7 @@ class HotSimulationTest {
     private static final String HOT = SchedulerType.BALANCE_HOT_REGION.text();
 
     private Cluster cluster;
-    private Operators operators;
+    private OperatorController operators;
     private Schedulers schedulers;
     private FakeStores stores;
     private Workload load;
@@ -45,9 +45,10 @@ class HotSimulationTest {
                 cluster.settings()
                         .with(Setting.DEFAULT_ADD_PEER_LIMIT, 0.0)
                         .with(Setting.DEFAULT_REMOVE_PEER_LIMIT, 0.0));
-        operators = new Operators(cluster);
+        operators = new OperatorController(cluster);
         schedulers = new Schedulers(cluster, operators);
-        schedulers.follow(List.of(new Schedulers.Entry("hot-region", List.of(), false)), Map.of());
+        schedulers.applyPersisted(
+                List.of(new Schedulers.Entry("hot-region", List.of(), false)), Map.of());
         Fixture.stores(cluster, STORES);
         stores = new FakeStores(cluster, operators);
         load = new Workload(cluster);
@@ -142,7 +143,7 @@ class HotSimulationTest {
         assertEquals(0, stores.commands());
         Map<String, Object> hasty = new HashMap<>(schedulers.get(HOT).config());
         hasty.put("history-sample-duration", "0s");
-        schedulers.follow(schedulers.list(), Map.of(HOT, hasty));
+        schedulers.applyPersisted(schedulers.list(), Map.of(HOT, hasty));
         run(60);
         assertTrue(stores.commands() > 0, "without patience");
     }

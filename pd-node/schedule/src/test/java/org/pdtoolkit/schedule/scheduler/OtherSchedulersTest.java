@@ -15,13 +15,13 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.FakeStores;
 import org.pdtoolkit.schedule.Fixture;
 import org.pdtoolkit.schedule.StepNotation;
-import org.pdtoolkit.schedule.cluster.Trail;
-import org.pdtoolkit.schedule.operator.Kind;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.rule.LabelRule;
-import org.pdtoolkit.schedule.scheduler.SchedulerRefused.Problem;
+import org.pdtoolkit.schedule.scheduler.SchedulerRequestException.Problem;
 import org.pdtoolkit.schedule.store.Priority;
 
 /** Tests the shuffle, random-merge, label and scatter-range schedulers. */
@@ -35,10 +35,10 @@ class OtherSchedulersTest {
         Scheduler scheduler = new ShuffleLeader(crowd.cluster, crowd.operators, Map.of());
         Set<String> seen = new HashSet<>();
         for (int i = 0; i < 50; i++) {
-            for (Operator operator : scheduler.schedule(Trail.SILENT)) {
+            for (Operator operator : scheduler.schedule(DiagnosisListener.SILENT)) {
                 seen.add(StepNotation.of(operator));
                 assertEquals(Priority.LOW, operator.priority());
-                assertEquals("admin,leader", Kind.text(operator.kinds()));
+                assertEquals("admin,leader", OperatorKind.text(operator.kinds()));
             }
         }
         assertEquals(Set.of("TL1>2", "TL1>3"), seen);
@@ -58,7 +58,7 @@ class OtherSchedulersTest {
         Scheduler scheduler = new RandomMerge(crowd.cluster, crowd.operators, Map.of());
         Set<String> seen = new TreeSet<>();
         for (int i = 0; i < 100; i++) {
-            List<Operator> pair = scheduler.schedule(Trail.SILENT);
+            List<Operator> pair = scheduler.schedule(DiagnosisListener.SILENT);
             for (Operator operator : pair) {
                 assertEquals(Priority.LOW, operator.priority());
                 assertEquals("random-merge-scheduler", operator.description());
@@ -88,7 +88,7 @@ class OtherSchedulersTest {
         scheduler.applyConfig(scheduler.updatedConfig(input).config());
         Set<String> seen = new TreeSet<>();
         for (int i = 0; i < 100; i++) {
-            for (Operator operator : scheduler.schedule(Trail.SILENT)) {
+            for (Operator operator : scheduler.schedule(DiagnosisListener.SILENT)) {
                 assertTrue(operator.brief().endsWith(" to [4]"), operator.brief());
                 seen.add(operator.brief().replaceAll(".*\\[(\\d)] to.*", "$1"));
             }
@@ -125,8 +125,8 @@ class OtherSchedulersTest {
         Set<String> descriptions = new HashSet<>();
         for (int quiet = 0; quiet < 50; quiet++) {
             crowd.cluster.now(crowd.cluster.now() + 10);
-            for (Operator operator : scheduler.schedule(Trail.SILENT)) {
-                assertTrue(operator.kinds().contains(Kind.RANGE));
+            for (Operator operator : scheduler.schedule(DiagnosisListener.SILENT)) {
+                assertTrue(operator.kinds().contains(OperatorKind.RANGE));
                 descriptions.add(operator.description());
                 crowd.operators.offer(operator);
                 quiet = 0;
@@ -159,6 +159,6 @@ class OtherSchedulersTest {
     }
 
     private static Set<?> shownNames(Scheduler scheduler) {
-        return ((Map<?, ?>) scheduler.shown()).keySet();
+        return ((Map<?, ?>) scheduler.apiConfig()).keySet();
     }
 }

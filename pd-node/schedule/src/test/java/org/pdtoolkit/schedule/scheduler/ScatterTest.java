@@ -25,16 +25,16 @@ import org.pdtoolkit.schedule.StepNotation;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.PeerIds;
 import org.pdtoolkit.schedule.operator.CancelReason;
-import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorController;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
-import org.pdtoolkit.schedule.operator.Operators;
 import org.pdtoolkit.schedule.region.EncodedKey;
 import org.pdtoolkit.schedule.region.Epoch;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.StoreRegions.Part;
-import org.pdtoolkit.schedule.scheduler.ScatterWatch.End;
+import org.pdtoolkit.schedule.scheduler.ScatterListener.ScatterOutcome;
 import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 
@@ -42,7 +42,8 @@ class ScatterTest {
     private final SchedulerFixture crowd = new SchedulerFixture();
     private final FakeStores stores = new FakeStores(crowd.cluster, crowd.operators);
     private final List<Long> toCheck = new ArrayList<>();
-    private final Scatter scatter = new Scatter(crowd.cluster, crowd.operators, toCheck::add);
+    private final RegionScatterer scatter =
+            new RegionScatterer(crowd.cluster, crowd.operators, toCheck::add);
 
     @BeforeEach
     void addStores() {
@@ -63,8 +64,8 @@ class ScatterTest {
 
     private int count(long store, Part part) {
         return part == null
-                ? crowd.cluster.regions().on(store).count()
-                : crowd.cluster.regions().on(store).count(part);
+                ? crowd.cluster.regions().onStore(store).count()
+                : crowd.cluster.regions().onStore(store).count(part);
     }
 
     @Test
@@ -86,7 +87,7 @@ class ScatterTest {
         Operator operator = scatter.scatter(region(2, "{1*,2,3}"), "g", false);
         assertEquals("scatter-region", operator.description());
         assertEquals(Priority.HIGH, operator.priority());
-        assertTrue(operator.kinds().contains(Kind.ADMIN));
+        assertTrue(operator.kinds().contains(OperatorKind.ADMIN));
         crowd.operators.add(operator);
         Region moving = crowd.cluster.regions().get(2);
         assertNull(scatter.scatter(moving, "g", false), "on its way already");
@@ -95,13 +96,13 @@ class ScatterTest {
 
     @Test
     void listenerReceivesOutcomeAndPlacement() {
-        List<End> ends = new ArrayList<>();
+        List<ScatterOutcome> ends = new ArrayList<>();
         Map<Long, Integer> peers = new TreeMap<>();
         List<Long> leaders = new ArrayList<>();
-        scatter.watch(
-                new ScatterWatch() {
+        scatter.setListener(
+                new ScatterListener() {
                     @Override
-                    public void ended(End end) {
+                    public void ended(ScatterOutcome end) {
                         ends.add(end);
                     }
 
@@ -119,7 +120,13 @@ class ScatterTest {
         region(2, "{1*,2,3}");
         new ScatterRequest(crowd.cluster, scatter, ids, "", 1, false).work();
         scatter.scatter(crowd.cluster.regions().get(2), "", false);
-        assertEquals(List.of(End.STAYS, End.MOVES, End.UNKNOWN, End.RUNS), ends);
+        assertEquals(
+                List.of(
+                        ScatterOutcome.STAYS,
+                        ScatterOutcome.MOVES,
+                        ScatterOutcome.UNKNOWN,
+                        ScatterOutcome.RUNS),
+                ends);
         assertEquals(Map.of(1L, 1, 2L, 1, 3L, 1, 4L, 1, 5L, 1, 6L, 1), peers);
         assertEquals(2, leaders.size());
     }
@@ -169,8 +176,8 @@ class ScatterTest {
         cluster.now(3_600_000);
         Fixture.stores(cluster, 6);
         cluster.regions().put(Fixture.region(1, "{1*,2,3}"));
-        Operators operators = new Operators(cluster);
-        Scatter onIt = new Scatter(cluster, operators, toCheck::add);
+        OperatorController operators = new OperatorController(cluster);
+        RegionScatterer onIt = new RegionScatterer(cluster, operators, toCheck::add);
         // The first region of a group stays in place; the second needs new peers.
         onIt.scatter(Fixture.region(2, "{1*,2,3}"), "g", false);
         ScatterRequest request = new ScatterRequest(cluster, onIt, List.of(1L), "g", 0, false);
@@ -216,8 +223,8 @@ class ScatterTest {
         Fixture.stores(cluster, 6);
         List<Long> ids = LongStream.rangeClosed(1, 48).boxed().toList();
         ids.forEach(id -> cluster.regions().put(region(id, "{1*,2,3}")));
-        Operators operators = new Operators(cluster);
-        Scatter spreading = new Scatter(cluster, operators, toCheck::add);
+        OperatorController operators = new OperatorController(cluster);
+        RegionScatterer spreading = new RegionScatterer(cluster, operators, toCheck::add);
 
         for (boolean skipStoreLimit : List.of(false, true)) {
             ScatterRequest request =
@@ -235,7 +242,7 @@ class ScatterTest {
 
         new FakeStores(cluster, operators).executeCommands();
         for (long store = 1; store <= 6; store++) {
-            assertEquals(24, cluster.regions().on(store).count(), 1);
+            assertEquals(24, cluster.regions().onStore(store).count(), 1);
         }
     }
 

@@ -6,9 +6,9 @@ import java.util.Map;
 import org.pdtoolkit.schedule.Fixture;
 import org.pdtoolkit.schedule.StepNotation;
 import org.pdtoolkit.schedule.cluster.Cluster;
-import org.pdtoolkit.schedule.cluster.Trail;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.operator.Operator;
-import org.pdtoolkit.schedule.operator.Operators;
+import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionFlow;
@@ -28,7 +28,7 @@ final class SchedulerFixture {
     private static final int ROUNDS = 50;
 
     final Cluster cluster = Fixture.cluster();
-    final Operators operators = new Operators(cluster);
+    final OperatorController operators = new OperatorController(cluster);
     private int regions;
 
     /**
@@ -67,7 +67,7 @@ final class SchedulerFixture {
     }
 
     int leaders(long storeId) {
-        return cluster.regions().on(storeId).count(Part.LEADER);
+        return cluster.regions().onStore(storeId).count(Part.LEADER);
     }
 
     Store store(long id) {
@@ -81,7 +81,7 @@ final class SchedulerFixture {
             case "busy" -> store.heartbeat(busy(), cluster.now());
             case "disconnected" -> store.heartbeat(store.stats(), cluster.now() - 60_000);
             case "down" -> store.heartbeat(store.stats(), cluster.now() - 3_500_000);
-            case "removing" -> store.info(store.info().in(NodeState.REMOVING));
+            case "removing" -> store.info(store.info().withState(NodeState.REMOVING));
             default -> store.heartbeat(store.stats(), cluster.now());
         }
     }
@@ -104,7 +104,7 @@ final class SchedulerFixture {
     List<Operator> rounds(Scheduler scheduler) {
         List<Operator> found = new ArrayList<>();
         for (int i = 0; i < ROUNDS && found.isEmpty(); i++) {
-            found.addAll(scheduler.schedule(Trail.SILENT));
+            found.addAll(scheduler.schedule(DiagnosisListener.SILENT));
         }
         return found;
     }

@@ -23,7 +23,7 @@ import org.pdtoolkit.schedule.operator.OperatorEvent;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.scheduler.Diagnosis.Status;
 import org.pdtoolkit.schedule.scheduler.Diagnosis.Verdict;
-import org.pdtoolkit.schedule.scheduler.SchedulerRefused.Problem;
+import org.pdtoolkit.schedule.scheduler.SchedulerRequestException.Problem;
 import org.pdtoolkit.schedule.scheduler.Schedulers.Changes;
 import org.pdtoolkit.schedule.scheduler.Schedulers.Entry;
 
@@ -40,15 +40,15 @@ class SchedulersTest {
 
     private void start(int... leaders) {
         crowd.leading(10, leaders);
-        schedulers.follow(list, configs);
+        schedulers.applyPersisted(list, configs);
     }
 
     /** Persists a change and then applies it, as the server does. */
     private String store(Changes changes) {
         list = changes.list();
         changes.configs().forEach(this::store);
-        assertEquals(List.of(), schedulers.follow(list, configs));
-        return changes.answer();
+        assertEquals(List.of(), schedulers.applyPersisted(list, configs));
+        return changes.message();
     }
 
     private void store(String name, Map<String, Object> config) {
@@ -67,7 +67,8 @@ class SchedulersTest {
     }
 
     private static void refused(Problem problem, Supplier<?> request) {
-        assertEquals(problem, assertThrows(SchedulerRefused.class, request::get).problem());
+        assertEquals(
+                problem, assertThrows(SchedulerRequestException.class, request::get).problem());
     }
 
     @Test
@@ -118,11 +119,11 @@ class SchedulersTest {
         start(0, 0);
         store(schedulers.remove(LEADER));
         Schedulers restarted = new Schedulers(crowd.cluster, crowd.operators);
-        restarted.follow(list, configs);
+        restarted.applyPersisted(list, configs);
         assertFalse(restarted.names().contains(LEADER));
         assertEquals(5, restarted.list().size());
         store(schedulers.add(SchedulerType.BALANCE_LEADER, List.of()));
-        assertEquals(Schedulers.standard(), schedulers.list());
+        assertEquals(Schedulers.defaultEntries(), schedulers.list());
     }
 
     @Test
@@ -137,10 +138,10 @@ class SchedulersTest {
                 "The scheduler has been applied to the store.",
                 store(schedulers.configure(name, Map.of("store_id", 2.0))));
         assertTrue(crowd.store(1).leaderInPaused() && crowd.store(2).leaderInPaused());
-        store(schedulers.forget(name, 1));
+        store(schedulers.removeStore(name, 1));
         assertFalse(crowd.store(1).leaderInPaused());
-        refused(Problem.NOT_LISTED, () -> schedulers.forget(name, 1));
-        assertEquals("The last store has been deleted", store(schedulers.forget(name, 2)));
+        refused(Problem.NOT_LISTED, () -> schedulers.removeStore(name, 1));
+        assertEquals("The last store has been deleted", store(schedulers.removeStore(name, 2)));
         assertFalse(crowd.store(2).leaderInPaused());
         refused(Problem.NOT_FOUND, () -> schedulers.get(name));
     }
@@ -151,7 +152,7 @@ class SchedulersTest {
         Map<String, Map<String, Object>> changes = schedulers.takeChanges();
         assertEquals(Set.copyOf(schedulers.names()), changes.keySet());
         changes.forEach(this::store);
-        schedulers.follow(list, configs);
+        schedulers.applyPersisted(list, configs);
         assertEquals(Map.of(), schedulers.takeChanges());
     }
 

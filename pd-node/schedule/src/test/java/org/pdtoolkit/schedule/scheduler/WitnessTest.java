@@ -9,16 +9,16 @@ import org.junit.jupiter.api.Test;
 import org.pdtoolkit.schedule.FakeStores;
 import org.pdtoolkit.schedule.Fixture;
 import org.pdtoolkit.schedule.Scheduling;
-import org.pdtoolkit.schedule.cluster.Trail;
-import org.pdtoolkit.schedule.operator.Kind;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.operator.TransferLeader;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.StoreRegions.Part;
 import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.rule.RuleChange;
-import org.pdtoolkit.schedule.scheduler.SchedulerRefused.Problem;
+import org.pdtoolkit.schedule.scheduler.SchedulerRequestException.Problem;
 import org.pdtoolkit.schedule.scheduler.Schedulers.Entry;
 import org.pdtoolkit.schedule.store.Priority;
 
@@ -33,11 +33,11 @@ class WitnessTest {
         RuleChange change = crowd.cluster.rules().change().deleteBundles(group -> true);
         change.set(Rule.of("pd", "full", Rule.Role.VOTER, 2));
         change.set(Rule.of("pd", "witness", Rule.Role.VOTER, 1).asWitness());
-        crowd.cluster.rules(change.done(0));
+        crowd.cluster.rules(change.build(0));
     }
 
     private int witnesses(long store) {
-        return crowd.cluster.regions().on(store).count(Part.WITNESS);
+        return crowd.cluster.regions().onStore(store).count(Part.WITNESS);
     }
 
     @Test
@@ -53,8 +53,8 @@ class WitnessTest {
         for (int i = 0; i < 500; i++) {
             crowd.cluster.now(crowd.cluster.now() + 1_000);
             stores.report(100_000);
-            for (Operator operator : scheduler.schedule(Trail.SILENT)) {
-                assertTrue(operator.kinds().contains(Kind.WITNESS), operator::toString);
+            for (Operator operator : scheduler.schedule(DiagnosisListener.SILENT)) {
+                assertTrue(operator.kinds().contains(OperatorKind.WITNESS), operator::toString);
                 crowd.operators.offer(operator);
             }
             stores.executeCommands();
@@ -84,13 +84,15 @@ class WitnessTest {
         Scheduling scheduling = new Scheduling(crowd.cluster);
         scheduling
                 .schedulers()
-                .follow(List.of(new Entry("transfer-witness-leader", List.of(), false)), Map.of());
+                .applyPersisted(
+                        List.of(new Entry("transfer-witness-leader", List.of(), false)), Map.of());
         Region region = Fixture.region(1, "a", "b", "1w*,2,3p,4L");
         scheduling.regionHeartbeat(region);
         Scheduler scheduler = scheduling.schedulers().get("transfer-witness-leader-scheduler");
-        List<Operator> found = scheduler.schedule(Trail.SILENT);
+        List<Operator> found = scheduler.schedule(DiagnosisListener.SILENT);
         assertEquals(Priority.URGENT, found.get(0).priority());
         assertEquals(List.of(2L), ((TransferLeader) found.get(0).steps().get(0)).any());
-        assertEquals(List.of(), scheduler.schedule(Trail.SILENT), "once for each report");
+        assertEquals(
+                List.of(), scheduler.schedule(DiagnosisListener.SILENT), "once for each report");
     }
 }

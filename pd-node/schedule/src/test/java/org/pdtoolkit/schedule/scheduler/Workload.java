@@ -11,8 +11,8 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionFlow;
 import org.pdtoolkit.schedule.store.Store;
-import org.pdtoolkit.schedule.store.StoreReads;
-import org.pdtoolkit.schedule.store.StoreReads.PeerReads;
+import org.pdtoolkit.schedule.store.StoreReadStats;
+import org.pdtoolkit.schedule.store.StoreReadStats.PeerReads;
 import org.pdtoolkit.schedule.store.StoreStats;
 
 /**
@@ -139,8 +139,8 @@ final class Workload {
                         (long) (read.queries() + queries) * STORE_SECONDS,
                         0,
                         STORE_SECONDS);
-        StoreReads more =
-                new StoreReads((long) read.queries() * STORE_SECONDS, (long) read.cpu(), peers);
+        StoreReadStats more =
+                new StoreReadStats((long) read.queries() * STORE_SECONDS, (long) read.cpu(), peers);
         store.heartbeat(stats.with(more), cluster.now());
         cluster.hot().onStoreHeartbeat(id, stats.with(more));
     }

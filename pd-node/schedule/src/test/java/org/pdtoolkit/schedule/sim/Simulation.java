@@ -78,7 +78,7 @@ final class Simulation {
             stores.put(id, StoreInfo.of(id, "store" + id, labels));
         }
         settings =
-                Settings.STANDARD
+                Settings.DEFAULTS
                         // An interval of one second is short enough here, and needs a tenth of the
                         // work.
                         .with(Setting.PATROL_REGION_INTERVAL, 1_000L)
@@ -178,7 +178,7 @@ final class Simulation {
     /** Takes a store offline permanently. At most one store is taken offline per run. */
     private void takeOut(long id) {
         if (stores.values().stream().noneMatch(info -> info.state() == NodeState.REMOVING)) {
-            stores.put(id, stores.get(id).in(NodeState.REMOVING));
+            stores.put(id, stores.get(id).withState(NodeState.REMOVING));
             pd.cluster().stores().get(id).info(stores.get(id));
         }
     }
@@ -212,7 +212,7 @@ final class Simulation {
     }
 
     private void beat(long store) {
-        long used = pd.cluster().regions().on(store).sizeMib() << 20;
+        long used = pd.cluster().regions().onStore(store).sizeMib() << 20;
         long free = full.contains(store) ? GIB : 1_000 * GIB - used;
         pd.storeHeartbeat(store, StoreStats.ofSpace(1_000 * GIB, free, 1_000 * GIB - free));
     }
@@ -268,7 +268,7 @@ final class Simulation {
                 good += store.state() != NodeState.REMOVING && !peer.isLearner() ? 1 : 0;
             }
             boolean apart =
-                    settings.words(Setting.LOCATION_LABELS).isEmpty() || places.size() == zones();
+                    settings.strings(Setting.LOCATION_LABELS).isEmpty() || places.size() == zones();
             if (good != REPLICAS
                     || region.peers().size() != REPLICAS
                     || region.inJointState()

@@ -14,7 +14,7 @@ import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.store.StoreLimits.Change;
 
 class StoreLimitsTest {
-    private Settings settings = Settings.STANDARD;
+    private Settings settings = Settings.DEFAULTS;
     private long now = 1_000_000;
     private final StoreLimits limits = new StoreLimits(() -> settings, () -> now);
 

@@ -7,7 +7,7 @@ import org.pdtoolkit.net.observe.Counters;
 import org.pdtoolkit.net.observe.Histogram;
 import org.pdtoolkit.net.observe.Histograms;
 import org.pdtoolkit.net.observe.MetricRegistry;
-import org.pdtoolkit.net.observe.Readings;
+import org.pdtoolkit.net.observe.MetricSamples;
 import org.pdtoolkit.placement.PlacementEvent;
 import org.pdtoolkit.placement.StepDownReason;
 
@@ -72,12 +72,12 @@ final class LeaseMetrics {
         return Histogram.ofDurations(REQUEST_NANOS, REQUEST_BOUNDS);
     }
 
-    private Readings left() {
+    private MetricSamples left() {
         OptionalLong deadline = deadlineNanos;
         if (deadline.isEmpty()) {
-            return Readings.NONE;
+            return MetricSamples.NONE;
         }
-        Readings left = new Readings();
+        MetricSamples left = new MetricSamples();
         double seconds = Math.max(0, deadline.getAsLong() - nanos.getAsLong()) / 1e9;
         left.put(LEFT, Map.of("purpose", PURPOSE), seconds);
         return left;
@@ -85,7 +85,7 @@ final class LeaseMetrics {
 
     void count(PlacementEvent event) {
         if (event instanceof PlacementEvent.LeaseRenewal renewal) {
-            answered(renewal);
+            onRenewal(renewal);
         } else if (event instanceof PlacementEvent.SteppedDown ended) {
             deadlineNanos = OptionalLong.empty();
             answeredNanos = OptionalLong.empty();
@@ -94,7 +94,7 @@ final class LeaseMetrics {
         }
     }
 
-    private void answered(PlacementEvent.LeaseRenewal renewal) {
+    private void onRenewal(PlacementEvent.LeaseRenewal renewal) {
         long now = nanos.getAsLong();
         requests.of(PURPOSE, renewal.renewed() ? "success" : "error").record(renewal.tookNanos());
         if (renewal.sinceLastNanos() > 0) {

@@ -5,7 +5,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import org.pdtoolkit.net.observe.MetricRegistry;
-import org.pdtoolkit.net.observe.Readings;
+import org.pdtoolkit.net.observe.MetricSamples;
 import org.pdtoolkit.placement.PdLeadership;
 import org.pdtoolkit.placement.PdTimestamps;
 import org.pdtoolkit.placement.PlacementEvent;
@@ -37,8 +37,8 @@ public final class PlacementMetrics {
     private final LongAdder clockBehind = new LongAdder();
     private final LongAdder clockJumpsBack = new LongAdder();
 
-    private volatile Readings ids = Readings.NONE;
-    private volatile Readings cluster = Readings.NONE;
+    private volatile MetricSamples ids = MetricSamples.NONE;
+    private volatile MetricSamples cluster = MetricSamples.NONE;
 
     public PlacementMetrics(
             MetricRegistry metrics, PdLeadership leadership, PdTimestamps timestamps) {
@@ -74,21 +74,21 @@ public final class PlacementMetrics {
      * Samples the TSO by allocating one timestamp. Returns no samples if this member is not the
      * allocator.
      */
-    private Readings time() {
+    private MetricSamples time() {
         long physical;
         try {
             physical = Timestamps.physicalMillis(timestamps.allocateTimestamps(1));
         } catch (PlacementException elsewhere) {
-            return Readings.NONE;
+            return MetricSamples.NONE;
         }
-        Readings time = new Readings();
+        MetricSamples time = new MetricSamples();
         time.put(TIME, Map.of("type", "tso", "group", GROUP), physical);
         time.put(LAG, Map.of("group", GROUP), System.currentTimeMillis() - physical);
         return time;
     }
 
-    private static Readings one(String name, String type, double value) {
-        Readings one = new Readings();
+    private static MetricSamples one(String name, String type, double value) {
+        MetricSamples one = new MetricSamples();
         one.put(name, Map.of("type", type), value);
         return one;
     }

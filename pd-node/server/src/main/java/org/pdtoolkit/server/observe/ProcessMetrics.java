@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.pdtoolkit.net.observe.MetricRegistry;
-import org.pdtoolkit.net.observe.Readings;
+import org.pdtoolkit.net.observe.MetricSamples;
 import org.pdtoolkit.net.work.FailureLog;
 
 /** Registers the process and JVM metrics, under the standard Prometheus names. */
@@ -61,11 +61,11 @@ public final class ProcessMetrics {
             metrics.gauge(
                             "process_virtual_memory_bytes",
                             "Virtual memory size in bytes.",
-                            () -> pages(0) * PAGE_BYTES)
+                            () -> statmPages(0) * PAGE_BYTES)
                     .gauge(
                             "process_resident_memory_bytes",
                             "Resident memory size in bytes.",
-                            () -> pages(1) * PAGE_BYTES)
+                            () -> statmPages(1) * PAGE_BYTES)
                     .gauge(
                             "process_swap_bytes",
                             "Swapped-out memory of this process, in bytes.",
@@ -78,8 +78,8 @@ public final class ProcessMetrics {
                 ProcessMetrics::internalErrors);
     }
 
-    private static Readings internalErrors() {
-        Readings readings = new Readings();
+    private static MetricSamples internalErrors() {
+        MetricSamples readings = new MetricSamples();
         for (FailureLog.Entry entry : FailureLog.entries()) {
             readings.put(INTERNAL_ERRORS, Map.of("source", entry.source()), entry.count());
         }
@@ -134,7 +134,7 @@ public final class ProcessMetrics {
         return Double.NaN;
     }
 
-    private static double pages(int column) {
+    private static double statmPages(int column) {
         try {
             String[] cells = Files.readString(STATM, StandardCharsets.US_ASCII).split(" ");
             return Double.parseDouble(cells[column]);

@@ -97,7 +97,7 @@ final class Endpoints {
     }
 
     /** Marks an endpoint as unavailable for the failure wait time. */
-    void failed(Endpoint endpoint) {
+    void markFailed(Endpoint endpoint) {
         endpoint.failedAtNanos = nanos.getAsLong();
         endpoint.failed = true;
     }
@@ -133,14 +133,14 @@ final class Endpoints {
     }
 
     /**
-     * Registers a task to run whenever the set of endpoints changes, until {@link #forget} is
-     * called.
+     * Registers a task to run whenever the set of endpoints changes, until {@link #removeListener}
+     * is called.
      */
     void onChange(Runnable task) {
         listeners.add(task);
     }
 
-    void forget(Runnable task) {
+    void removeListener(Runnable task) {
         listeners.remove(task);
     }
 }

@@ -18,7 +18,7 @@ import io.netty.channel.ChannelOption;
 import java.net.URI;
 import java.util.concurrent.TimeUnit;
 import org.pdtoolkit.net.port.ForwardedCall;
-import org.pdtoolkit.net.port.PlainBytes;
+import org.pdtoolkit.net.port.RawBytesMarshaller;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.server.proxy.RpcTable.Kind;
 import org.pdtoolkit.wire.ErrorCatalogue;
@@ -35,7 +35,7 @@ import org.pdtoolkit.wire.etcdserverpb.MaintenanceGrpc;
  * <p>Thread: network event loops; never blocks.
  */
 final class GrpcForwarder extends HandlerRegistry {
-    private static final Attributes.Key<Onward> ONWARD =
+    private static final Attributes.Key<Upstream> UPSTREAM =
             Attributes.Key.create("org.pdtoolkit.server.proxy.upstream");
     private static final int PING_SECONDS = 10;
     private static final int PING_TIMEOUT_SECONDS = 3;
@@ -56,12 +56,12 @@ final class GrpcForwarder extends HandlerRegistry {
         return new ServerTransportFilter() {
             @Override
             public Attributes transportReady(Attributes attributes) {
-                return attributes.toBuilder().set(ONWARD, new Onward()).build();
+                return attributes.toBuilder().set(UPSTREAM, new Upstream()).build();
             }
 
             @Override
             public void transportTerminated(Attributes attributes) {
-                Onward upstream = attributes == null ? null : attributes.get(ONWARD);
+                Upstream upstream = attributes == null ? null : attributes.get(UPSTREAM);
                 if (upstream != null) {
                     upstream.close();
                 }
@@ -73,7 +73,7 @@ final class GrpcForwarder extends HandlerRegistry {
      * The upstream channel of one client connection. It is opened on first use, because the members
      * may be unknown when the client connects. Thread-safe.
      */
-    private final class Onward {
+    private final class Upstream {
         private ManagedChannel channel;
         private boolean secure;
         private long lastTryNanos;
@@ -160,8 +160,8 @@ final class GrpcForwarder extends HandlerRegistry {
                 MethodDescriptor.<byte[], byte[]>newBuilder()
                         .setType(MethodDescriptor.MethodType.UNKNOWN)
                         .setFullMethodName(path)
-                        .setRequestMarshaller(PlainBytes.INSTANCE)
-                        .setResponseMarshaller(PlainBytes.INSTANCE)
+                        .setRequestMarshaller(RawBytesMarshaller.INSTANCE)
+                        .setResponseMarshaller(RawBytesMarshaller.INSTANCE)
                         .setSchemaDescriptor(parsedSchema(path))
                         .build();
         return ServerMethodDefinition.create(method, this::start);
@@ -189,7 +189,7 @@ final class GrpcForwarder extends HandlerRegistry {
             case WRITE -> refuse(call);
             case TXN, ALARM -> {
                 call.request(1);
-                yield new DecidedByMessage(RpcTable.kind(method), call, headers);
+                yield new DeferredReadOnlyCheck(RpcTable.kind(method), call, headers);
             }
         };
     }
@@ -200,7 +200,7 @@ final class GrpcForwarder extends HandlerRegistry {
         if (deadline != null) {
             options = options.withDeadline(deadline);
         }
-        ManagedChannel upstream = call.getAttributes().get(ONWARD).channel();
+        ManagedChannel upstream = call.getAttributes().get(UPSTREAM).channel();
         return ForwardedCall.start(
                 call, upstream.newCall(call.getMethodDescriptor(), options), headers);
     }
@@ -214,13 +214,13 @@ final class GrpcForwarder extends HandlerRegistry {
     }
 
     /** Defers the read-only check of a call until its only message has arrived. */
-    private final class DecidedByMessage extends ServerCall.Listener<byte[]> {
+    private final class DeferredReadOnlyCheck extends ServerCall.Listener<byte[]> {
         private final Kind kind;
         private final ServerCall<byte[], byte[]> call;
         private final Metadata headers;
         private ServerCall.Listener<byte[]> decided = new ServerCall.Listener<>() {};
 
-        DecidedByMessage(Kind kind, ServerCall<byte[], byte[]> call, Metadata headers) {
+        DeferredReadOnlyCheck(Kind kind, ServerCall<byte[], byte[]> call, Metadata headers) {
             this.kind = kind;
             this.call = call;
             this.headers = headers;

@@ -17,7 +17,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.kv.KvException;
-import org.pdtoolkit.net.errors.Reasons;
+import org.pdtoolkit.net.errors.CauseChain;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpField;
 import org.pdtoolkit.net.port.HttpReply;
@@ -85,7 +85,7 @@ final class HttpForwarder {
             int index,
             CompletableFuture<HttpReply> reply) {
         if (index == candidates.size()) {
-            reply.complete(ProxyReplies.noAnswer(candidates.size()));
+            reply.complete(ProxyReplies.noResponse(candidates.size()));
             return;
         }
         Endpoint endpoint = candidates.get(index);
@@ -97,7 +97,7 @@ final class HttpForwarder {
             reply.complete(ProxyReplies.badRequest());
             return;
         }
-        call.gone().thenRun(() -> exchange.cancel(true));
+        call.disconnected().thenRun(() -> exchange.cancel(true));
         exchange.whenComplete(
                 (response, failure) -> {
                     if (failure == null) {
@@ -105,16 +105,16 @@ final class HttpForwarder {
                         return;
                     }
                     Throwable cause = KvException.unwrapped(failure);
-                    if (call.gone().toCompletableFuture().isDone()) {
+                    if (call.disconnected().toCompletableFuture().isDone()) {
                         reply.completeExceptionally(cause);
                         return;
                     }
-                    LOG.warn("cannot reach member {}: {}", endpoint, Reasons.of(cause));
-                    endpoints.failed(endpoint);
+                    LOG.warn("cannot reach member {}: {}", endpoint, CauseChain.describe(cause));
+                    endpoints.markFailed(endpoint);
                     if (repeatable || nothingWasSent(cause)) {
                         attempt(call, repeatable, candidates, index + 1, reply);
                     } else {
-                        reply.complete(ProxyReplies.noAnswer(index + 1));
+                        reply.complete(ProxyReplies.noResponse(index + 1));
                     }
                 });
     }
@@ -129,10 +129,10 @@ final class HttpForwarder {
         if (!times.read().isZero()) {
             request.timeout(times.read().plus(times.dial()).plus(times.write()));
         }
-        for (HttpField field : Forwarded.request(call)) {
+        for (HttpField field : ForwardedHeaders.request(call)) {
             request.header(field.name(), field.value());
         }
-        WatchedBody body = new WatchedBody(call.body());
+        WriteTimeoutPublisher body = new WriteTimeoutPublisher(call.body());
         request.method(
                 call.method(),
                 call.body().length == 0 ? HttpRequest.BodyPublishers.noBody() : body);
@@ -154,7 +154,7 @@ final class HttpForwarder {
                                 stream -> new Body(new byte[0], Optional.of(stream)));
         return times.read().isZero()
                 ? subscriber
-                : new SilenceLimit<>(subscriber, timer, times.read());
+                : new ReadTimeoutSubscriber<>(subscriber, timer, times.read());
     }
 
     private static HttpReply reply(HttpResponse<Body> response) {
@@ -166,6 +166,9 @@ final class HttpForwarder {
                                 values.forEach(value -> fields.add(new HttpField(name, value))));
         Body body = response.body();
         return new HttpReply(
-                response.statusCode(), Forwarded.answer(fields), body.whole(), body.stream());
+                response.statusCode(),
+                ForwardedHeaders.response(fields),
+                body.whole(),
+                body.stream());
     }
 }

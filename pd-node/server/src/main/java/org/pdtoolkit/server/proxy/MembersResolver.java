@@ -60,6 +60,6 @@ final class MembersResolver extends NameResolver {
 
     @Override
     public void shutdown() {
-        endpoints.forget(publish);
+        endpoints.removeListener(publish);
     }
 }

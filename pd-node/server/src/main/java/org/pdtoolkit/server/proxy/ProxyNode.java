@@ -16,9 +16,9 @@ import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.net.observe.MetricRegistry;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.LazyHttpClient;
-import org.pdtoolkit.net.port.PortContent;
 import org.pdtoolkit.net.port.PortException;
 import org.pdtoolkit.net.port.PortLimits;
+import org.pdtoolkit.net.port.PortServices;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.server.observe.ProcessMetrics;
 
@@ -34,10 +34,10 @@ public final class ProxyNode implements AutoCloseable {
     private static final String MEMBER_MARK = "FORMAT";
 
     private final ClientPort port;
-    private final MemberWatch members;
+    private final MemberRefresher members;
     private final ScheduledExecutorService timer;
 
-    private ProxyNode(ClientPort port, MemberWatch members, ScheduledExecutorService timer) {
+    private ProxyNode(ClientPort port, MemberRefresher members, ScheduledExecutorService timer) {
         this.port = port;
         this.members = members;
         this.timer = timer;
@@ -95,19 +95,19 @@ public final class ProxyNode implements AutoCloseable {
                 "pd_proxy_endpoints",
                 "Number of member endpoints that the proxy considers available.",
                 () -> endpoints.available().size());
-        Optional<SSLContext> tls = settings.tls().map(TlsContexts::calling);
+        Optional<SSLContext> tls = settings.tls().map(TlsContexts::jdkClient);
         LazyHttpClient client =
                 new LazyHttpClient(
                         settings.times().dial(), builder -> tls.ifPresent(builder::sslContext));
         HttpForwarder http = new HttpForwarder(endpoints, settings.times(), client, timer);
         GrpcForwarder grpc = new GrpcForwarder(endpoints, settings);
-        PortContent content =
-                PortContent.forwarding(
+        PortServices content =
+                PortServices.forwarding(
                         grpc,
                         grpc.connections(),
                         new ProxyApi(endpoints, http, metrics, timer, settings.readOnly()));
         PortLimits limits = PortLimits.defaults();
-        MemberWatch members = new MemberWatch(settings, file, endpoints, client, peers);
+        MemberRefresher members = new MemberRefresher(settings, file, endpoints, client, peers);
         // Fetch the members while the port opens; the two take about equally long.
         members.start();
         ClientPort port;

@@ -19,7 +19,7 @@ final class ProxyReplies {
      *
      * @param tried the number of members tried
      */
-    static HttpReply noAnswer(int tried) {
+    static HttpReply noResponse(int tried) {
         return message(ErrorCatalogue.PROXY_NO_ANSWER, tried);
     }
 

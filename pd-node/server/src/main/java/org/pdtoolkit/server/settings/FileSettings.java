@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import org.pdtoolkit.cluster.record.BadValue;
 import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.ConfigTable;
 import org.pdtoolkit.cluster.record.ConfigTable.Row;
+import org.pdtoolkit.cluster.record.InvalidSettingException;
 import org.pdtoolkit.cluster.record.KeyspaceRows;
 import org.pdtoolkit.cluster.record.ReplicationRows;
 import org.pdtoolkit.cluster.record.ScheduleRows;
@@ -23,7 +23,7 @@ import org.pdtoolkit.config.ConfigLoader;
 import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.config.Suggestion;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 
 /**
  * The replicated settings in a configuration file, which are the initial values of a new cluster.
@@ -189,7 +189,7 @@ public final class FileSettings {
         values.forEach(this::apply);
         try {
             ConfigChecks.check(before, document);
-        } catch (Refusal e) {
+        } catch (ApiException e) {
             problems.add("[" + section + "]: " + e.getMessage());
             document = before;
             given.subList(givenBefore, given.size()).clear();
@@ -219,8 +219,8 @@ public final class FileSettings {
             }
             document = ConfigEdit.set(document, row, json);
             given.add(row);
-        } catch (Refusal | BadValue e) {
-            boolean explained = e instanceof Refusal && row.range().contains(json);
+        } catch (ApiException | InvalidSettingException e) {
+            boolean explained = e instanceof ApiException && row.range().contains(json);
             problems.add(
                     explained
                             ? row.path() + ": " + e.getMessage()

@@ -20,9 +20,9 @@ import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.kv.ReplicatedKv;
-import org.pdtoolkit.placement.election.Duty;
+import org.pdtoolkit.placement.election.LeaderService;
+import org.pdtoolkit.placement.election.LeaderTerm;
 import org.pdtoolkit.placement.election.LeaderWriter;
-import org.pdtoolkit.placement.election.Term;
 import org.pdtoolkit.placement.keys.KeyPath;
 
 /**
@@ -35,7 +35,7 @@ import org.pdtoolkit.placement.keys.KeyPath;
  *
  * <p>Thread: any; never blocks.
  */
-public final class SettingsSeed implements Duty {
+public final class SettingsSeed implements LeaderService {
     private static final Logger LOG = LogManager.getLogger(SettingsSeed.class);
 
     /**
@@ -93,7 +93,7 @@ public final class SettingsSeed implements Duty {
     }
 
     @Override
-    public void enter(Term term, Consumer<String> done) {
+    public void startTerm(LeaderTerm term, Consumer<String> done) {
         var unused =
                 seed(new LeaderWriter(kv, term))
                         .whenComplete(
@@ -106,7 +106,7 @@ public final class SettingsSeed implements Duty {
     }
 
     @Override
-    public void leave() {
+    public void endTerm() {
         // There is no per-term state to release.
     }
 

@@ -50,7 +50,7 @@ final class ExistingCluster {
      * @param cluster peer URLs by member name, including this member
      * @throws NodeStartException as {@link #join} does, once the retries have timed out
      */
-    ColdStart.Joining joinPatiently(Map<String, List<String>> cluster) throws InterruptedException {
+    ColdStart.Joining joinWithRetry(Map<String, List<String>> cluster) throws InterruptedException {
         long start = System.nanoTime();
         while (true) {
             try {
@@ -147,7 +147,8 @@ final class ExistingCluster {
                             + " is empty. A member that lost its data cannot vote safely:"
                             + " remove it from the cluster and add it again");
         }
-        members.forEach(member -> requireOwnUrls(config, member.name(), member.clientUrls()));
+        members.forEach(
+                member -> requireUniqueClientUrls(config, member.name(), member.clientUrls()));
         return new ColdStart.Joining(listing.clusterId(), self, members);
     }
 
@@ -157,7 +158,7 @@ final class ExistingCluster {
      *
      * @throws NodeStartException if this node advertises one of the other member's client URLs
      */
-    static void requireOwnUrls(NodeConfig config, String member, List<String> clientUrls) {
+    static void requireUniqueClientUrls(NodeConfig config, String member, List<String> clientUrls) {
         if (config.etcdOnly()) {
             return;
         }
@@ -194,7 +195,7 @@ final class ExistingCluster {
     }
 
     /** Returns the cluster's client URLs if {@code url} is a peer port, or else empty. */
-    Optional<List<String>> clientUrlsBehind(URI url) {
+    Optional<List<String>> clientUrlsViaPeer(URI url) {
         try {
             return Optional.of(
                     PeerHttpClient.members(url, tls, TIMEOUT_MILLIS).members().stream()

@@ -45,7 +45,7 @@ final class JoinByClientUrl implements ColdStart {
     /**
      * How long to retry. A cluster rejects new members for five seconds after a membership change.
      */
-    private static final int PATIENCE_SECONDS = 30;
+    private static final int RETRY_SECONDS = 30;
 
     private static final int PAUSE_MILLIS = 500;
 
@@ -74,11 +74,11 @@ final class JoinByClientUrl implements ColdStart {
         try {
             if (Files.exists(file)) {
                 LOG.info("this member was already added, resuming the join: file={}", file);
-                return existing.joinPatiently(read(Files.readString(file).strip()));
+                return existing.joinWithRetry(read(Files.readString(file).strip()));
             }
-            Map<String, List<String>> cluster = added(urls);
+            Map<String, List<String>> cluster = addWithRetry(urls);
             Files.writeString(file, text(cluster) + "\n", StandardCharsets.UTF_8);
-            return existing.joinPatiently(cluster);
+            return existing.joinWithRetry(cluster);
         } catch (IOException e) {
             throw new NodeStartException(
                     "cannot read or write the join file " + file + ": " + e, e);
@@ -91,14 +91,14 @@ final class JoinByClientUrl implements ColdStart {
     /**
      * Adds this member. Retries while the cluster has only just started, is busy or has no leader.
      */
-    private Map<String, List<String>> added(List<String> urls) throws InterruptedException {
-        Deadline deadline = Deadline.after(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    private Map<String, List<String>> addWithRetry(List<String> urls) throws InterruptedException {
+        Deadline deadline = Deadline.after(RETRY_SECONDS, TimeUnit.SECONDS);
         try (MemberChannels channels = new MemberChannels(tls)) {
             while (true) {
                 try {
-                    return addedNow(channels, urls);
+                    return addMember(channels, urls);
                 } catch (StatusRuntimeException e) {
-                    if (!willPass(e.getStatus()) || deadline.isExpired()) {
+                    if (!isRetriable(e.getStatus()) || deadline.isExpired()) {
                         throw refused(urls, e);
                     }
                     LOG.info("cannot add this member yet, retrying: {}", reason(e.getStatus()));
@@ -108,19 +108,19 @@ final class JoinByClientUrl implements ColdStart {
         }
     }
 
-    private Map<String, List<String>> addedNow(MemberChannels channels, List<String> urls) {
+    private Map<String, List<String>> addMember(MemberChannels channels, List<String> urls) {
         // Try a serializable read first: the cluster may already need this member for its quorum.
         List<Member> members = list(channels, urls, false);
-        if (members.stream().noneMatch(this::isOwnPlace)) {
+        if (members.stream().noneMatch(this::isUnstartedSelf)) {
             members = list(channels, urls, true);
         }
-        if (members.stream().anyMatch(this::isOwnPlace)) {
+        if (members.stream().anyMatch(this::isUnstartedSelf)) {
             LOG.info(
                     "the cluster already has an unstarted member with these peer URLs;"
                             + " joining as that member");
             return cluster(members);
         }
-        members.forEach(this::requireRoomBeside);
+        members.forEach(this::requireNoConflict);
         MemberAddRequest request =
                 MemberAddRequest.newBuilder().addAllPeerURLs(ownPeerUrls()).build();
         return cluster(call(channels, urls, stub -> stub.memberAdd(request)).getMembersList());
@@ -131,7 +131,7 @@ final class JoinByClientUrl implements ColdStart {
      * the response to the add was lost, if this node exited before saving it, or if the member was
      * added manually.
      */
-    private boolean isOwnPlace(Member member) {
+    private boolean isUnstartedSelf(Member member) {
         return member.getName().isEmpty()
                 && Set.copyOf(member.getPeerURLsList()).equals(Set.copyOf(ownPeerUrls()));
     }
@@ -140,7 +140,7 @@ final class JoinByClientUrl implements ColdStart {
         return config.advertisePeerUrls().stream().map(URI::toString).toList();
     }
 
-    private void requireRoomBeside(Member member) {
+    private void requireNoConflict(Member member) {
         if (member.getName().isEmpty()) {
             throw notJoined(member);
         }
@@ -156,13 +156,14 @@ final class JoinByClientUrl implements ColdStart {
                             + config.name()
                             + "') and start again, or choose another --name");
         }
-        ExistingCluster.requireOwnUrls(config, member.getName(), member.getClientURLsList());
+        ExistingCluster.requireUniqueClientUrls(
+                config, member.getName(), member.getClientURLsList());
     }
 
     private Map<String, List<String>> cluster(List<Member> members) {
         Map<String, List<String>> cluster = new LinkedHashMap<>();
         for (Member member : members) {
-            boolean self = isOwnPlace(member);
+            boolean self = isUnstartedSelf(member);
             if (!self && member.getName().isEmpty()) {
                 throw notJoined(member);
             }
@@ -215,7 +216,7 @@ final class JoinByClientUrl implements ColdStart {
      * Returns whether to retry: yes for a timeout or a temporary cluster error, no for a wrong
      * address.
      */
-    private static boolean willPass(Status status) {
+    private static boolean isRetriable(Status status) {
         return status.getCode() == Status.Code.DEADLINE_EXCEEDED
                 || (status.getCode() == Status.Code.UNAVAILABLE
                         && reason(status).startsWith("etcdserver: "))
@@ -238,7 +239,7 @@ final class JoinByClientUrl implements ColdStart {
 
     private String hint(List<String> urls) {
         for (String url : urls) {
-            Optional<List<String>> clients = existing.clientUrlsBehind(URI.create(url));
+            Optional<List<String>> clients = existing.clientUrlsViaPeer(URI.create(url));
             if (clients.isPresent()) {
                 return ". "
                         + url

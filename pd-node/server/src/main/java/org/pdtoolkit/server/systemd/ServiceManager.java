@@ -16,7 +16,7 @@ import org.apache.logging.log4j.Logger;
  */
 public final class ServiceManager {
     private static final Logger LOG = LogManager.getLogger(ServiceManager.class);
-    private static final long LOOK_MILLIS = 1_000;
+    private static final long POLL_MILLIS = 1_000;
     private static final int BEATS_PER_TIMEOUT = 4;
 
     /** The node whose state is reported. */
@@ -33,9 +33,9 @@ public final class ServiceManager {
 
     private final NotifySocket socket;
     private final long timeoutMillis;
-    private String told = "";
+    private String lastStatus = "";
     private boolean ready;
-    private boolean mute;
+    private boolean failureLogged;
     private volatile Service service;
     private volatile boolean stopping;
 
@@ -120,7 +120,7 @@ public final class ServiceManager {
             return;
         }
         try {
-            HangUp.handle(() -> reload(reload));
+            SighupHandler.handle(() -> reload(reload));
         } catch (ReflectiveOperationException | RuntimeException e) {
             LOG.warn(
                     "cannot install the SIGHUP handler, so a reload will terminate this"
@@ -147,7 +147,7 @@ public final class ServiceManager {
 
     private void watch() {
         long pause = timeoutMillis / BEATS_PER_TIMEOUT;
-        long look = timeoutMillis == 0 ? LOOK_MILLIS : Math.min(LOOK_MILLIS, Math.max(1, pause));
+        long look = timeoutMillis == 0 ? POLL_MILLIS : Math.min(POLL_MILLIS, Math.max(1, pause));
         long next = System.nanoTime();
         while (!stopping) {
             sendState();
@@ -176,8 +176,8 @@ public final class ServiceManager {
             ready = true;
             lines.add("READY=1");
         }
-        if (!state.equals(told)) {
-            told = state;
+        if (!state.equals(lastStatus)) {
+            lastStatus = state;
             // The state may contain names chosen by other members, so remove control characters.
             lines.add("STATUS=" + state.replaceAll("\\p{Cntrl}", "?"));
         }
@@ -192,12 +192,12 @@ public final class ServiceManager {
         }
         try {
             socket.send(lines);
-            mute = false;
+            failureLogged = false;
         } catch (IOException e) {
-            if (!mute) {
+            if (!failureLogged) {
                 LOG.warn("cannot notify systemd: cause={}", e.toString());
             }
-            mute = true;
+            failureLogged = true;
         }
     }
 }

@@ -80,7 +80,7 @@ class GoldenTest {
     @Test
     void anIdBeyond64BitsIsRefused() throws IOException {
         cluster = ScriptedCluster.open("pd1");
-        RawHttp.Answer answer =
+        RawHttp.Response answer =
                 RawHttp.request(
                         cluster.address("pd1"),
                         "DELETE",
@@ -109,7 +109,7 @@ class GoldenTest {
         List<Case> cases = read("/golden/" + scenario + ".jsonl");
         assertEquals(expectedCases, cases.size());
         for (Case recorded : cases) {
-            RawHttp.Answer answer =
+            RawHttp.Response answer =
                     RawHttp.request(
                             cluster.address(recorded.get("node")),
                             recorded.get("method"),
@@ -144,7 +144,7 @@ class GoldenTest {
      * Adapts the response to the recording: the recorded PD embeds etcd 3.5, whose /version has no
      * storage version.
      */
-    private static String recordable(RawHttp.Answer answer) {
+    private static String recordable(RawHttp.Response answer) {
         return answer.body().replaceFirst(",\"storage\":\"[^\"]*\"", "");
     }
 

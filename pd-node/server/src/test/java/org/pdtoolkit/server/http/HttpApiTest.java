@@ -48,11 +48,11 @@ class HttpApiTest {
         cluster.close();
     }
 
-    private RawHttp.Answer get(String node, String target) throws IOException {
+    private RawHttp.Response get(String node, String target) throws IOException {
         return RawHttp.get(cluster.address(node), target);
     }
 
-    private RawHttp.Answer request(String node, String method, String target, String body)
+    private RawHttp.Response request(String node, String method, String target, String body)
             throws IOException {
         return RawHttp.request(cluster.address(node), method, target, Map.of(), body);
     }
@@ -80,7 +80,7 @@ class HttpApiTest {
 
     @Test
     void aWrongMethodHasNeitherBodyNorContentType() throws IOException {
-        RawHttp.Answer answer = request("pd1", "DELETE", "/pd/api/v1/leader", "");
+        RawHttp.Response answer = request("pd1", "DELETE", "/pd/api/v1/leader", "");
         assertEquals("", answer.body());
         assertFalse(answer.fields().containsKey("content-type"));
     }
@@ -100,7 +100,7 @@ class HttpApiTest {
                     """)
     void uncleanPathsAreRedirectedWithinThisServer(String target, String location)
             throws IOException {
-        RawHttp.Answer answer = get("pd1", target);
+        RawHttp.Response answer = get("pd1", target);
         assertEquals(307, answer.status());
         assertEquals(location, answer.fields().get("location"));
         assertTrue(answer.body().endsWith("\">Temporary Redirect</a>.\n\n"));
@@ -109,7 +109,7 @@ class HttpApiTest {
 
     @Test
     void namesInPathsAreDecoded() throws IOException {
-        RawHttp.Answer answer =
+        RawHttp.Response answer =
                 request("pd1", "POST", "/pd/api/v1/members/name/a%20b+%3C%26", "{}");
         assertEquals(404, answer.status());
         assertEquals("\"not found, pd: a b+\\u003c\\u0026\"\n", answer.body());
@@ -132,7 +132,7 @@ class HttpApiTest {
             throws IOException {
         cluster.placement("pd1").allocators =
                 Map.of("dc-1", Optional.of(cluster.placement("pd1").members.get(0)));
-        RawHttp.Answer answer =
+        RawHttp.Response answer =
                 request("pd1", "POST", "/pd/api/v1/tso/allocator/transfer/" + member + query, "");
         assertEquals(status, answer.status());
         assertEquals('"' + text + "\"\n", answer.body());
@@ -177,17 +177,17 @@ class HttpApiTest {
     }
 
     @Test
-    void twoMembersThatTakeEachOtherForTheLeaderDoNotPassARequestToAndFro() throws IOException {
+    void forwardingDoesNotLoopBetweenTwoMembers() throws IOException {
         cluster.placement("pd1").serving = false;
         cluster.placement("pd1").leader = Optional.of(cluster.placement("pd1").members.get(0));
-        RawHttp.Answer answer = get("pd2", "/pd/api/v1/leader");
+        RawHttp.Response answer = get("pd2", "/pd/api/v1/leader");
         assertEquals(500, answer.status());
         assertEquals("[PD:apiutil:ErrRedirectToNotLeader]redirect to not leader\n", answer.body());
     }
 
     @Test
     void charactersThatUrisForbidSurviveTheWayToTheLeader() throws IOException {
-        RawHttp.Answer answer =
+        RawHttp.Response answer =
                 request("pd2", "POST", "/pd/api/v1/members/name/a%20b{|}\"%00%25", "{}");
         assertEquals(404, answer.status());
         assertEquals("\"not found, pd: a b{|}\\\"\\u0000%\"\n", answer.body());
@@ -195,7 +195,7 @@ class HttpApiTest {
 
     @Test
     void aRequestThatWasPassedOnAlreadyIsNotPassedOnAgain() throws IOException {
-        RawHttp.Answer answer =
+        RawHttp.Response answer =
                 RawHttp.request(
                         cluster.address("pd2"),
                         "GET",
@@ -217,16 +217,16 @@ class HttpApiTest {
     }
 
     @Test
-    void withoutALeaderTheFirstApiWaitsThreeSecondsAndTheSecondDoesNot() throws IOException {
+    void withoutALeaderV1WaitsThreeSecondsAndV2DoesNot() throws IOException {
         cluster.lead("nobody");
         long start = System.nanoTime();
-        RawHttp.Answer second = get("pd2", "/pd/api/v2/keyspaces");
+        RawHttp.Response second = get("pd2", "/pd/api/v2/keyspaces");
         assertEquals(503, second.status());
         assertEquals("\"[PD:server:ErrLeaderNil]leader is nil\"", second.body());
         assertEquals("application/json; charset=utf-8", second.fields().get("content-type"));
         long afterSecond = System.nanoTime();
         assertTrue(TimeUnit.NANOSECONDS.toMillis(afterSecond - start) < 2_000);
-        RawHttp.Answer first = get("pd2", "/pd/api/v1/members");
+        RawHttp.Response first = get("pd2", "/pd/api/v1/members");
         assertEquals(503, first.status());
         assertEquals(REFUSED_NO_LEADER, first.body());
         assertEquals("text/plain; charset=utf-8", first.fields().get("content-type"));
@@ -236,7 +236,7 @@ class HttpApiTest {
     @Test
     void aLeaderThatAppearsDuringTheWaitIsAsked() throws Exception {
         cluster.lead("nobody");
-        CompletableFuture<RawHttp.Answer> answer =
+        CompletableFuture<RawHttp.Response> answer =
                 CompletableFuture.supplyAsync(
                         () -> {
                             try {
@@ -259,18 +259,18 @@ class HttpApiTest {
                 Optional.of(
                         new Member(
                                 5, "gone", List.of(), List.of("http://127.0.0.1:1", "x y"), false));
-        RawHttp.Answer answer = get("pd2", "/pd/api/v1/members");
+        RawHttp.Response answer = get("pd2", "/pd/api/v1/members");
         assertEquals(500, answer.status());
         assertEquals("[PD:apiutil:ErrRedirect]redirect failed\n", answer.body());
     }
 
     @Test
-    void whatAMemberSaysOfItselfNeedsNoLeader() throws IOException {
+    void memberLocalEndpointsNeedNoLeader() throws IOException {
         cluster.lead("nobody");
         for (String path : List.of("ping", "version", "status", "health")) {
             assertEquals(200, get("pd2", "/pd/api/v1/" + path).status(), path);
         }
-        RawHttp.Answer members =
+        RawHttp.Response members =
                 RawHttp.request(
                         cluster.address("pd2"),
                         "GET",
@@ -279,7 +279,7 @@ class HttpApiTest {
                         "");
         assertEquals(200, members.status());
         assertFalse(members.body().contains("\"leader\""));
-        RawHttp.Answer leader =
+        RawHttp.Response leader =
                 RawHttp.request(
                         cluster.address("pd2"),
                         "GET",
@@ -363,7 +363,7 @@ class HttpApiTest {
                     """)
     void leaderPriorityTakesANumberAndNothingElse(String body, int status, String call)
             throws IOException {
-        RawHttp.Answer answer = request("pd1", "POST", "/pd/api/v1/members/name/pd2", body);
+        RawHttp.Response answer = request("pd1", "POST", "/pd/api/v1/members/name/pd2", body);
         assertEquals(status, answer.status(), answer.body());
         assertEquals(call == null ? List.of() : List.of(call), cluster.placement("pd1").calls);
     }
@@ -380,30 +380,30 @@ class HttpApiTest {
                 Optional.of(
                         new PlacementException(
                                 PlacementError.STORE, "test", new KvException(KvError.TIMEOUT)));
-        RawHttp.Answer answer = request("pd1", "POST", "/pd/api/v1/leader/resign", "");
+        RawHttp.Response answer = request("pd1", "POST", "/pd/api/v1/leader/resign", "");
         assertEquals(500, answer.status());
         assertEquals("\"etcdserver: request timed out\"\n", answer.body());
     }
 
     @Test
     void etcdHealthNeedsALeaderAndARead() throws IOException {
-        RawHttp.Answer healthy = get("pd2", "/health");
+        RawHttp.Response healthy = get("pd2", "/health");
         assertEquals(200, healthy.status());
         assertEquals("{\"health\":\"true\",\"reason\":\"\"}", healthy.body());
         assertEquals("text/plain; charset=utf-8", healthy.fields().get("content-type"));
         ScriptedCluster.Node node = cluster.nodes.get("pd2");
         node.consensus.leaderId = 0;
-        RawHttp.Answer alone = get("pd2", "/health");
+        RawHttp.Response alone = get("pd2", "/health");
         assertEquals(503, alone.status());
         assertEquals("{\"health\":\"false\",\"reason\":\"RAFT NO LEADER\"}", alone.body());
         assertEquals(200, get("pd2", "/health?serializable=true").status());
         node.kv.failure = Optional.of(new KvException(KvError.TIMEOUT));
-        RawHttp.Answer broken = get("pd2", "/health?exclude=NOSPACE&serializable=true");
+        RawHttp.Response broken = get("pd2", "/health?exclude=NOSPACE&serializable=true");
         assertEquals(503, broken.status());
         assertEquals(
                 "{\"health\":\"false\",\"reason\":\"RANGE ERROR:etcdserver: request timed out\"}",
                 broken.body());
-        RawHttp.Answer post = request("pd2", "POST", "/health", "x");
+        RawHttp.Response post = request("pd2", "POST", "/health", "x");
         assertEquals(405, post.status());
         assertEquals("Method Not Allowed\n", post.body());
         assertEquals("GET", post.fields().get("allow"));
@@ -411,7 +411,7 @@ class HttpApiTest {
 
     @Test
     void metricsAreInPrometheusFormUnderTheOriginalsNames() throws IOException {
-        RawHttp.Answer answer = get("pd2", "/metrics");
+        RawHttp.Response answer = get("pd2", "/metrics");
         assertEquals(200, answer.status());
         assertTrue(answer.fields().get("content-type").startsWith("text/plain; version=0.0.4"));
         for (String line :

@@ -48,7 +48,7 @@ class LoggingTest {
     }
 
     @Test
-    void librariesOnlyWarnUntilOneDebugs() throws IOException {
+    void librariesLogOnlyWarningsUnlessTheLevelIsDebug() throws IOException {
         Path file = folder.resolve("pd.log");
         Logging.start(settings(file, 0));
         Logger netty = LogManager.getLogger("io.netty.Some");
@@ -68,7 +68,7 @@ class LoggingTest {
     }
 
     @Test
-    void turnsTheFileAtItsSizeAndKeepsTheNewestOldFiles() throws IOException {
+    void rotatesAtTheSizeLimitAndKeepsTheNewestFiles() throws IOException {
         Path file = folder.resolve("pd.log");
         Logging.start(settings(file, 2));
         Logger log = LogManager.getLogger("org.pdtoolkit.Some");

@@ -42,7 +42,7 @@ class PlacementMetricsTest {
 
     /** PromQL's changes() misses the first event of a series that appears only with that event. */
     @Test
-    void everyFigureIsThereFromTheBeginning() {
+    void everyMetricExistsFromTheStart() {
         for (String type : new String[] {"save", "system_time_slow", "err_save_update_ts"}) {
             assertFigure("pd_tso_events{group=\"0\",type=\"" + type + "\"} 0");
         }
@@ -96,7 +96,7 @@ class PlacementMetricsTest {
     }
 
     @Test
-    void timestampsIdsAndTheClusterHaveTheirFigures() {
+    void timestampsIdsAndTheClusterIdAreExported() {
         long now = System.currentTimeMillis();
         placement.timestampSource = count -> now << 18;
         placementMetrics.count(new IdsReserved(2_000));
@@ -115,7 +115,7 @@ class PlacementMetricsTest {
     }
 
     @Test
-    void transactionsAreMeasuredByTheirEnd() {
+    void transactionsAreTimedByResult() {
         MemoryKv store = new MemoryKv();
         MeasuredKv kv = new MeasuredKv(store, metrics);
         Op.Txn txn = Op.Txn.when(List.of(), List.of(Op.Put.of(Bytes.utf8("a"), Bytes.utf8("b"))));

@@ -29,7 +29,7 @@ class EndpointsTest {
     void oneThatFailedComesBackAfterTheWait() {
         endpoints.update(THREE);
         Endpoints.Endpoint first = endpoints.available().get(0);
-        endpoints.failed(first);
+        endpoints.markFailed(first);
         assertFalse(endpoints.available().contains(first));
         assertEquals(first, endpoints.usableFirst().get(2), "the last resort");
         endpoints.update(THREE);
@@ -51,7 +51,7 @@ class EndpointsTest {
     }
 
     @Test
-    void onlyAChangeIsTold() {
+    void listenersRunOnlyOnAChange() {
         AtomicInteger told = new AtomicInteger();
         Runnable listener = told::incrementAndGet;
         endpoints.onChange(listener);
@@ -61,7 +61,7 @@ class EndpointsTest {
         assertTrue(endpoints.update(THREE.subList(1, 3)));
         assertEquals(2, endpoints.available().size());
         assertEquals(2, told.get());
-        endpoints.forget(listener);
+        endpoints.removeListener(listener);
         endpoints.update(List.of());
         assertTrue(endpoints.isEmpty());
         assertEquals(2, told.get());

@@ -182,18 +182,18 @@ class ProxyNodeTest {
         return proxy.port().addresses().get(0);
     }
 
-    private RawHttp.Answer get(String target) throws IOException {
+    private RawHttp.Response get(String target) throws IOException {
         return RawHttp.get(address(), target);
     }
 
-    private RawHttp.Answer post(String target, String body) throws IOException {
+    private RawHttp.Response post(String target, String body) throws IOException {
         return RawHttp.request(address(), "POST", target, Map.of(), body);
     }
 
     @Test
     void requestsAndAnswersPassUnchanged() throws IOException {
         start(false);
-        RawHttp.Answer answer = get("/any%20path?with=query");
+        RawHttp.Response answer = get("/any%20path?with=query");
         assertEquals(203, answer.status());
         assertEquals("answer to /any%20path?with=query", answer.body());
         assertEquals("text/mine", answer.fields().get("content-type"));
@@ -242,7 +242,7 @@ class ProxyNodeTest {
     }
 
     @Test
-    void anUnknownCallIsTheMembersToRefuse() throws IOException {
+    void anUnknownCallIsForwardedToTheMember() throws IOException {
         start(false);
         StatusRuntimeException refused =
                 assertThrows(
@@ -254,7 +254,7 @@ class ProxyNodeTest {
     }
 
     @Test
-    void anyMemberMayGo() throws IOException {
+    void theProxyFailsOverToAnotherMember() throws IOException {
         start(false);
         members.remove(0).close();
         for (int i = 0; i < 20; i++) {
@@ -264,7 +264,7 @@ class ProxyNodeTest {
         assertEquals(20, puts.get());
         members.remove(0).close();
         assertEquals(502, get("/version").status());
-        RawHttp.Answer none = get("/version");
+        RawHttp.Response none = get("/version");
         assertEquals(503, none.status());
         assertEquals(
                 "{\"message\":\"httpproxy: zero endpoints currently available\"}", none.body());
@@ -279,7 +279,7 @@ class ProxyNodeTest {
         String write = "{\"success\":[{\"requestPut\":{\"key\":\"YQ==\"}}]}";
         calls.clear();
         for (String path : List.of("/v3/kv/put", "/v3/lease/grant", "/pd/api/v1/stores", "/")) {
-            RawHttp.Answer answer = post(path, "{}");
+            RawHttp.Response answer = post(path, "{}");
             assertEquals(501, answer.status(), path);
             assertEquals("", answer.body());
         }

@@ -43,7 +43,7 @@ class SettingRangesTest {
                     "[[]]",
                     "{\"\":[]}");
 
-    private final RecordedAnswersTest.Session session = new RecordedAnswersTest.Session();
+    private final RecordedResponsesTest.Session session = new RecordedResponsesTest.Session();
 
     @AfterEach
     void close() {
@@ -287,7 +287,7 @@ class SettingRangesTest {
         assertEquals(5, cluster().settings().count(Setting.MAX_REPLICAS), "from the default rule");
         accepted("POST /config {\"max-replicas\":5}");
         assertEquals("", reported());
-        assertEquals(List.of("zone"), cluster().settings().words(Setting.LOCATION_LABELS));
+        assertEquals(List.of("zone"), cluster().settings().strings(Setting.LOCATION_LABELS));
     }
 
     @Test

@@ -81,12 +81,12 @@ class ServiceManagerTest {
                             "STATUS=follows a?READY=0",
                             "STOPPING=1",
                             "STATUS=stopping"),
-                    systemd.heard());
+                    systemd.received());
         }
     }
 
     @Test
-    void onlyANodeThatGetsOnWithItsWorkIsSaidToLive() throws Exception {
+    void watchdogIsSentOnlyWhileTheNodeMakesProgress() throws Exception {
         try (NotifyListener systemd = listen()) {
             manage(systemd, "40000");
             Node node = new Node();
@@ -97,10 +97,10 @@ class ServiceManagerTest {
             node.state = "hangs";
             systemd.await("STATUS=hangs", PATIENCE);
             TimeUnit.MILLISECONDS.sleep(40);
-            systemd.forget();
+            systemd.clear();
             TimeUnit.MILLISECONDS.sleep(200);
 
-            assertFalse(systemd.heard().contains("WATCHDOG=1"));
+            assertFalse(systemd.received().contains("WATCHDOG=1"));
         }
     }
 
@@ -114,14 +114,14 @@ class ServiceManagerTest {
 
             for (int i = 0; i < 3; i++) {
                 systemd.await("WATCHDOG=1", PATIENCE);
-                systemd.forget();
+                systemd.clear();
             }
         }
     }
 
     /** In a container, systemd may listen on an abstract socket. */
     @Test
-    void aNameWithoutAFileWillDo() {
+    void anAbstractSocketWorks() {
         try (NotifyListener systemd = new NotifyListener("@pd-test-" + UUID.randomUUID())) {
             manage(systemd, "");
 
@@ -132,7 +132,7 @@ class ServiceManagerTest {
     }
 
     @Test
-    void withoutANativeLibrarySystemdsOwnCommandSpeaks() throws Exception {
+    void withoutTheNativeLibrarySystemdNotifyIsUsed() throws Exception {
         assumeTrue(new File("/usr/bin/systemd-notify").canExecute(), "there is no systemd-notify");
         try (NotifyListener systemd = listen()) {
             NotifySocket socket = new NotifySocket(systemd.address(), false);
@@ -155,7 +155,7 @@ class ServiceManagerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "vsock:2:1", "nonsense"})
-    void elsewhereNothingIsSaidAndNothingFails(String address) {
+    void withoutSystemdNothingIsSent(String address) {
         manager = ServiceManager.of(Map.of("NOTIFY_SOCKET", address));
         manager.onReload(() -> {});
         manager.started(new Node());

@@ -238,7 +238,7 @@ public final class CrowdBench implements AutoCloseable {
             }
             await("grant of every lease", PATIENCE, () -> granted.get() >= size);
             double grantSeconds = secondsSince(start);
-            keepOn(System.nanoTime() + Duration.ofSeconds(LEASE_SECONDS + 20).toNanos());
+            keepAliveUntil(System.nanoTime() + Duration.ofSeconds(LEASE_SECONDS + 20).toNanos());
             listed =
                     LeaseGrpc.newBlockingStub(member(0))
                             .leaseLeases(LeaseLeasesRequest.getDefaultInstance())
@@ -284,7 +284,7 @@ public final class CrowdBench implements AutoCloseable {
         }
 
         /** Sends puts and rounds of keep-alives until the deadline. */
-        private void keepOn(long until) {
+        private void keepAliveUntil(long until) {
             Semaphore puts = new Semaphore(PUTS_IN_FLIGHT);
             int number = 0;
             while (until - System.nanoTime() > 0) {

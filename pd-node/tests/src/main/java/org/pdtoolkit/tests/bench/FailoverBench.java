@@ -47,7 +47,7 @@ public final class FailoverBench {
          * Returns how many responses each client must receive between two faults. A timed run needs
          * more, so that the members reach a steady state.
          */
-        int answersBetween() {
+        int responsesBetweenFaults() {
             return timed ? 200 : 40;
         }
     }
@@ -153,7 +153,7 @@ public final class FailoverBench {
                 TsoClient client = new TsoClient(cluster.endpoints(), i, plan.countMax());
                 clients.add((plan.timed() ? client.eager() : client).start());
             }
-            awaitTimestamps((plan.timed() ? 5 : 1) * plan.answersBetween());
+            awaitTimestamps((plan.timed() ? 5 : 1) * plan.responsesBetweenFaults());
             List<long[]> killSpans = new ArrayList<>();
             for (int i = 0; i < plan.kills(); i++) {
                 plan.beforeKill().accept(i);
@@ -204,7 +204,7 @@ public final class FailoverBench {
         NodeProcess leader = cluster.node(cluster.awaitLeader(PATIENCE));
         long from = System.nanoTime();
         leader.kill();
-        awaitTimestamps(plan.answersBetween());
+        awaitTimestamps(plan.responsesBetweenFaults());
         long until = System.nanoTime();
         leader.start();
         cluster.awaitAll(PATIENCE);
@@ -214,7 +214,7 @@ public final class FailoverBench {
                 leader.name() + " back in the cluster",
                 PATIENCE,
                 () -> cluster.endpoints().members(url).map(m -> m.hasLeader()).orElse(false));
-        awaitTimestamps(plan.answersBetween());
+        awaitTimestamps(plan.responsesBetweenFaults());
         progress("kill", round, from, until);
         return new long[] {from, until};
     }
@@ -238,11 +238,11 @@ public final class FailoverBench {
             until = System.nanoTime();
             // Let the new leader allocate timestamps, so that the paused leader's TSO state is
             // stale when it resumes.
-            awaitTimestamps(plan.answersBetween());
+            awaitTimestamps(plan.responsesBetweenFaults());
         } finally {
             leader.resume();
         }
-        awaitTimestamps(plan.answersBetween());
+        awaitTimestamps(plan.responsesBetweenFaults());
         progress("pause", round, from, until);
         return (until - from) / 1e6;
     }
@@ -260,7 +260,7 @@ public final class FailoverBench {
         String target = cluster.nodes().get((from + 1) % cluster.nodes().size()).name();
         long begun = System.nanoTime();
         cluster.transferLeader(target, PATIENCE);
-        awaitTimestamps(plan.answersBetween());
+        awaitTimestamps(plan.responsesBetweenFaults());
         long until = System.nanoTime();
         progress("transfer", round, begun, until);
         return new long[] {begun, until};

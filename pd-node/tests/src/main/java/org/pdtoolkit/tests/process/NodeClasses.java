@@ -40,7 +40,7 @@ public final class NodeClasses {
     }
 
     /** Returns the JVM flags for running the server with {@code jar} first on the class path. */
-    public static List<String> flagsBehind(Path jar) {
+    public static List<String> flagsWithOverrides(Path jar) {
         return flags(List.of(jar.toString()), jar.resolveSibling("classes-of-nodes"));
     }
 

@@ -88,7 +88,7 @@ class DiscoveryProcessTest {
     }
 
     @Test
-    void threeThatKnowOnlyATokenAreOneClusterAndStayItWithoutTheRegistry() {
+    void threeNodesBootstrapFromATokenAndRestartWithoutTheRegistry() {
         NodeProcess second;
         String flag;
         try (KeysApiStub registry = new KeysApiStub()) {
@@ -133,7 +133,7 @@ class DiscoveryProcessTest {
     }
 
     @Test
-    void threeThatDnsNamesAreOneCluster() {
+    void threeNodesBootstrapFromSrvRecords() {
         try (DnsStub dns = new DnsStub()) {
             dns.add(
                     "_etcd-server._tcp.pd.test",

@@ -3,8 +3,8 @@ package org.pdtoolkit.tests.discovery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.pdtoolkit.tests.discovery.Asker.PORT;
-import static org.pdtoolkit.tests.discovery.Asker.within;
+import static org.pdtoolkit.tests.discovery.DiscoveryRunner.PORT;
+import static org.pdtoolkit.tests.discovery.DiscoveryRunner.awaitResult;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,7 +37,7 @@ class EtcdRegistryTest {
 
     @TempDir Path directory;
     private String token;
-    private Asker asker;
+    private DiscoveryRunner asker;
 
     @BeforeAll
     static void startRegistry() {
@@ -54,7 +54,7 @@ class EtcdRegistryTest {
     void prepare(TestInfo test) {
         token = test.getTestMethod().orElseThrow().getName() + test.getDisplayName().hashCode();
         asker =
-                new Asker(
+                new DiscoveryRunner(
                         directory,
                         "--discovery-endpoints=" + registry.address(),
                         "--discovery-token=" + token);
@@ -70,7 +70,7 @@ class EtcdRegistryTest {
     }
 
     private void signedIn(String id, String text) {
-        registry.signedIn(token, id, text);
+        registry.register(token, id, text);
     }
 
     private List<String> members() {
@@ -82,7 +82,7 @@ class EtcdRegistryTest {
         size("3");
         List<Future<InitialCluster>> asking = new ArrayList<>();
         for (int i = 1; i <= 3; i++) {
-            asking.add(asker.asking("m" + i, PORT + i));
+            asking.add(asker.discoverAsync("m" + i, PORT + i));
         }
         Map<String, List<String>> expected =
                 Map.of(
@@ -90,27 +90,27 @@ class EtcdRegistryTest {
                         "m2", List.of("http://127.0.0.1:" + (PORT + 2)),
                         "m3", List.of("http://127.0.0.1:" + (PORT + 3)));
         for (Future<InitialCluster> answer : asking) {
-            assertEquals(new InitialCluster(expected, token), within(answer));
+            assertEquals(new InitialCluster(expected, token), awaitResult(answer));
         }
         ClusterFullException full =
-                assertThrows(ClusterFullException.class, () -> asker.ask("m4", PORT + 4));
+                assertThrows(ClusterFullException.class, () -> asker.discover("m4", PORT + 4));
         assertTrue(full.getMessage().contains("(discovery: cluster is full)"), full.getMessage());
         assertEquals(3, members().size());
         assertEquals(
                 new InitialCluster(expected, token),
-                asker.ask("m2", PORT + 2),
+                asker.discover("m2", PORT + 2),
                 "a registered node that restarts must be accepted again");
     }
 
     @Test
-    void thoseWhoComeTooLateAreNoFounders() throws Exception {
+    void lateNodesAreNotInitialMembers() throws Exception {
         size("3");
         signedIn("fff1", "m1=http://127.0.0.1:1");
-        Future<InitialCluster> asking = asker.asking("m2", PORT);
+        Future<InitialCluster> asking = asker.discoverAsync("m2", PORT);
         LocalCluster.await("registration", PATIENCE, () -> members().size() == 2);
         signedIn("fff4", "m3=http://127.0.0.1:3");
         signedIn("fff3", "m4=http://127.0.0.1:4");
-        assertEquals(Set.of("m1", "m2", "m3"), within(asking).members().keySet());
+        assertEquals(Set.of("m1", "m2", "m3"), awaitResult(asking).members().keySet());
     }
 
     @Test
@@ -138,7 +138,7 @@ class EtcdRegistryTest {
                     m2=nowhere                   | invalid peer URL
                     m2=http://127.0.0.1:20001    | has duplicate url
                     """)
-    void nobodyIsFoundedWithWhatIsWrongInTheRegistry(String other, String because) {
+    void anInvalidRegistryEntryFailsTheBootstrap(String other, String because) {
         size("2");
         signedIn("fff1", other);
         String reason = asker.refusal("m1", PORT);
@@ -149,7 +149,7 @@ class EtcdRegistryTest {
     @Test
     void anIdThatAnotherNameHasTakenIsRefused() throws Exception {
         size("1");
-        within(asker.asking("m1", PORT));
+        awaitResult(asker.discoverAsync("m1", PORT));
         String reason = asker.refusal("other", PORT);
         assertTrue(reason.contains("(discovery: found duplicate id)"), reason);
         assertEquals(List.of("m1=http://127.0.0.1:" + PORT), members());
@@ -158,24 +158,25 @@ class EtcdRegistryTest {
     @Test
     void anEndpointThatIsDownIsAskedUntilItIsUp() throws Exception {
         size("2");
-        Future<InitialCluster> asking = asker.asking("m1", PORT);
+        Future<InitialCluster> asking = asker.discoverAsync("m1", PORT);
         LocalCluster.await("registration", PATIENCE, () -> members().size() == 1);
         registry.kill();
         registry.start();
         signedIn("fff2", "m2=http://127.0.0.1:2");
-        assertEquals(Set.of("m1", "m2"), within(asking).members().keySet());
+        assertEquals(Set.of("m1", "m2"), awaitResult(asking).members().keySet());
     }
 
     @Test
-    void anEndpointThatAnswersStandsInForOneThatDoesNot() {
+    void discoveryFailsOverToAWorkingEndpoint() {
         size("1");
         String endpoints =
                 "--discovery-endpoints=127.0.0.1:"
                         + Ports.free(1)
                         + ",http://"
                         + registry.address();
-        try (Asker careful = new Asker(directory, endpoints, "--discovery-token=" + token)) {
-            assertEquals(Set.of("m1"), careful.ask("m1", PORT).members().keySet());
+        try (DiscoveryRunner careful =
+                new DiscoveryRunner(directory, endpoints, "--discovery-token=" + token)) {
+            assertEquals(Set.of("m1"), careful.discover("m1", PORT).members().keySet());
         }
     }
 }

@@ -26,7 +26,7 @@ import org.pdtoolkit.tests.process.Ports;
 final class KeysApiStub implements AutoCloseable {
 
     /** The fault to inject into subsequent requests. */
-    enum Trouble {
+    enum Fault {
         NONE,
         UNAVAILABLE,
         /** A write is applied, but its response is lost. */
@@ -41,7 +41,7 @@ final class KeysApiStub implements AutoCloseable {
     private final Map<String, Value> values = new TreeMap<>();
     private final CountDownLatch troubled = new CountDownLatch(1);
     private long index;
-    private Trouble trouble = Trouble.NONE;
+    private Fault trouble = Fault.NONE;
 
     KeysApiStub() {
         int port = Ports.free(1);
@@ -78,12 +78,12 @@ final class KeysApiStub implements AutoCloseable {
                 .toList();
     }
 
-    synchronized void trouble(Trouble next) {
+    synchronized void trouble(Fault next) {
         trouble = next;
     }
 
     /** Waits until a request has hit the injected fault. */
-    void awaitTroubled() throws InterruptedException {
+    void awaitFaultHit() throws InterruptedException {
         if (!troubled.await(30, TimeUnit.SECONDS)) {
             throw new IllegalStateException("no request hit the injected fault");
         }
@@ -91,7 +91,7 @@ final class KeysApiStub implements AutoCloseable {
 
     private void answer(HttpExchange call) throws IOException {
         try (call) {
-            Trouble now = met(call.getRequestMethod());
+            Fault now = met(call.getRequestMethod());
             switch (now) {
                 case UNAVAILABLE -> send(call, 503, "busy");
                 case NOT_JSON -> send(call, 200, "<html>welcome</html>");
@@ -109,15 +109,15 @@ final class KeysApiStub implements AutoCloseable {
         }
     }
 
-    private synchronized Trouble met(String method) {
-        if (trouble == Trouble.LOST_ANSWER) {
+    private synchronized Fault met(String method) {
+        if (trouble == Fault.LOST_ANSWER) {
             if (!method.equals("PUT")) {
-                return Trouble.NONE;
+                return Fault.NONE;
             }
-            trouble = Trouble.NONE;
-            return Trouble.LOST_ANSWER;
+            trouble = Fault.NONE;
+            return Fault.LOST_ANSWER;
         }
-        if (trouble != Trouble.NONE) {
+        if (trouble != Fault.NONE) {
             troubled.countDown();
         }
         return trouble;
@@ -199,7 +199,7 @@ final class KeysApiStub implements AutoCloseable {
     }
 
     /** Registers other members under a token, in the given order. */
-    synchronized void signedIn(String token, List<String> texts) {
+    synchronized void register(String token, List<String> texts) {
         texts.forEach(text -> put("/" + token + "/" + Long.toHexString(0xfff0 + index), text));
     }
 

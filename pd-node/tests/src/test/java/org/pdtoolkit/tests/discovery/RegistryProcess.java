@@ -134,7 +134,7 @@ final class RegistryProcess implements AutoCloseable {
         put(prefix(token) + "_config/size", text);
     }
 
-    void signedIn(String token, String id, String text) {
+    void register(String token, String id, String text) {
         put(prefix(token) + "members/" + id, text);
     }
 

@@ -2,7 +2,7 @@ package org.pdtoolkit.tests.discovery;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.pdtoolkit.tests.discovery.Asker.PORT;
+import static org.pdtoolkit.tests.discovery.DiscoveryRunner.PORT;
 
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
@@ -97,8 +97,9 @@ class SecureRegistryTest {
                 "--discovery-cacert=" + trusts.authority().orElseThrow());
     }
 
-    private Asker asker(String endpoint) {
-        return new Asker(directory, flags(endpoint, papers, papers).toArray(String[]::new));
+    private DiscoveryRunner asker(String endpoint) {
+        return new DiscoveryRunner(
+                directory, flags(endpoint, papers, papers).toArray(String[]::new));
     }
 
     private static String url() {
@@ -106,12 +107,12 @@ class SecureRegistryTest {
     }
 
     @Test
-    void aFounderWithTheRightPapersIsLetIn() {
-        try (Asker asker = asker(url())) {
+    void aNodeWithValidCredentialsIsAccepted() {
+        try (DiscoveryRunner asker = asker(url())) {
             assertFound(asker, "--discovery-user=founder:secret");
             assertFound(asker, "--discovery-user=founder", "--discovery-password=secret");
         }
-        try (Asker asker = asker(registry.address())) {
+        try (DiscoveryRunner asker = asker(registry.address())) {
             assertFound(
                     asker,
                     "--discovery-user=founder:secret",
@@ -119,8 +120,8 @@ class SecureRegistryTest {
         }
     }
 
-    private static void assertFound(Asker asker, String... flags) {
-        assertEquals(Set.of("m1"), asker.ask("m1", PORT, flags).members().keySet());
+    private static void assertFound(DiscoveryRunner asker, String... flags) {
+        assertEquals(Set.of("m1"), asker.discover("m1", PORT, flags).members().keySet());
     }
 
     @ParameterizedTest
@@ -133,8 +134,8 @@ class SecureRegistryTest {
                     stranger:secret | permission denied
                     ''              | user name is empty
                     """)
-    void othersAreRefusedInEtcdsWords(String login, String because) {
-        try (Asker asker = asker(url())) {
+    void invalidCredentialsAreRejectedWithEtcdsErrors(String login, String because) {
+        try (DiscoveryRunner asker = asker(url())) {
             String reason =
                     login.isEmpty()
                             ? asker.refusal("m1", PORT)
@@ -153,13 +154,13 @@ class SecureRegistryTest {
      * retrying.
      */
     @Test
-    void whoTrustsAnotherAuthoritySaysSoAndGoesOnTrying() throws Exception {
+    void anUntrustedRegistryIsLoggedAndRetried() throws Exception {
         TlsFiles other = Certificates.issue().files(directory, true);
         goesOnTrying(flags(url(), papers, other), "PKIX path");
     }
 
     @Test
-    void whoShowsACertificateOfAnotherAuthoritySaysThatItWasRefused() throws Exception {
+    void aRejectedClientCertificateIsLogged() throws Exception {
         TlsFiles other = Certificates.issue().files(directory, true);
         goesOnTrying(flags(url(), other, papers), "certificate");
     }

@@ -21,11 +21,11 @@ class SrvTest {
 
     @TempDir Path directory;
     private final DnsStub dns = new DnsStub();
-    private Asker asker;
+    private DiscoveryRunner asker;
 
     @BeforeEach
     void prepare() {
-        asker = new Asker(directory, "--discovery-srv=" + dns.domain(DOMAIN));
+        asker = new DiscoveryRunner(directory, "--discovery-srv=" + dns.domain(DOMAIN));
     }
 
     @AfterEach
@@ -35,7 +35,7 @@ class SrvTest {
     }
 
     @Test
-    void eachFounderKnowsItselfByItsAddressAndNumbersTheOthers() {
+    void eachNodeFindsItselfByAddressAndNumbersTheOthers() {
         dns.add(
                 PLAIN,
                 new Target("localhost", 20_003),
@@ -48,7 +48,7 @@ class SrvTest {
                                 "m2", List.of("http://localhost:20002"),
                                 "1", List.of("http://localhost:20003")),
                         "pd-cluster"),
-                asker.ask("m2", 20_002));
+                asker.discover("m2", 20_002));
     }
 
     @Test
@@ -59,21 +59,21 @@ class SrvTest {
                 Map.of(
                         "0", List.of("https://127.0.0.2:20001"),
                         "m2", List.of("http://localhost:20002")),
-                asker.ask("m2", 20_002).members());
+                asker.discover("m2", 20_002).members());
     }
 
     @Test
     void theServiceMayHaveAName() {
         dns.add("_etcd-server-green._tcp." + DOMAIN, new Target("localhost", 20_001));
         InitialCluster found =
-                asker.ask(
+                asker.discover(
                         "m1", 20_001, "--discovery-srv-name=green", "--initial-cluster-token=mine");
         assertEquals(
                 new InitialCluster(Map.of("m1", List.of("http://localhost:20001")), "mine"), found);
     }
 
     @Test
-    void aNodeThatNoRecordLeadsToIsRefused() {
+    void aNodeWithoutARecordIsRejected() {
         dns.add(PLAIN, new Target("localhost", 20_001));
         String reason = asker.refusal("m1", 20_009);
         assertTrue(

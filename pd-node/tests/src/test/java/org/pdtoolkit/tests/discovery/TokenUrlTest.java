@@ -3,8 +3,8 @@ package org.pdtoolkit.tests.discovery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.pdtoolkit.tests.discovery.Asker.PORT;
-import static org.pdtoolkit.tests.discovery.Asker.within;
+import static org.pdtoolkit.tests.discovery.DiscoveryRunner.PORT;
+import static org.pdtoolkit.tests.discovery.DiscoveryRunner.awaitResult;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,18 +21,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.member.start.InitialCluster;
 import org.pdtoolkit.server.start.discovery.ClusterFullException;
-import org.pdtoolkit.tests.discovery.KeysApiStub.Trouble;
+import org.pdtoolkit.tests.discovery.KeysApiStub.Fault;
 
 /** Tests etcd v2 discovery with a token URL. */
 class TokenUrlTest {
     @TempDir Path directory;
     private final KeysApiStub registry = new KeysApiStub();
-    private Asker asker;
+    private DiscoveryRunner asker;
 
     @BeforeEach
     void prepare() {
         asker =
-                new Asker(
+                new DiscoveryRunner(
                         directory, "--discovery=" + registry.url("t"), "--discovery-fallback=exit");
     }
 
@@ -47,7 +47,7 @@ class TokenUrlTest {
         registry.put("/t/_config/size", "3");
         List<Future<InitialCluster>> asking = new ArrayList<>();
         for (int i = 1; i <= 3; i++) {
-            asking.add(asker.asking("m" + i, PORT + i));
+            asking.add(asker.discoverAsync("m" + i, PORT + i));
         }
         Map<String, List<String>> expected =
                 Map.of(
@@ -56,33 +56,34 @@ class TokenUrlTest {
                         "m3", List.of("http://127.0.0.1:" + (PORT + 3)));
         for (Future<InitialCluster> answer : asking) {
             assertEquals(
-                    new InitialCluster(expected, registry.url("t").toString()), within(answer));
+                    new InitialCluster(expected, registry.url("t").toString()),
+                    awaitResult(answer));
         }
         ClusterFullException full =
-                assertThrows(ClusterFullException.class, () -> asker.ask("m4", PORT + 4));
+                assertThrows(ClusterFullException.class, () -> asker.discover("m4", PORT + 4));
         assertTrue(full.getMessage().contains("(discovery: cluster is full)"), full.getMessage());
         assertEquals(expected, full.initialMembers());
         assertEquals(3, registry.texts("t").size());
     }
 
     @Test
-    void whoLooksOnTakesNoPlaceAndWaitsForTheLast() throws Exception {
+    void anObserverDoesNotRegisterAndWaitsForAllMembers() throws Exception {
         registry.put("/t/_config/size", "2");
-        registry.signedIn("t", List.of("m1=http://127.0.0.1:1"));
-        Future<List<String>> looking = asker.lookingOn();
-        registry.signedIn("t", List.of("m2=http://127.0.0.1:2", "m3=http://127.0.0.1:3"));
-        assertEquals(List.of("http://127.0.0.1:1", "http://127.0.0.1:2"), within(looking));
+        registry.register("t", List.of("m1=http://127.0.0.1:1"));
+        Future<List<String>> looking = asker.observeAsync();
+        registry.register("t", List.of("m2=http://127.0.0.1:2", "m3=http://127.0.0.1:3"));
+        assertEquals(List.of("http://127.0.0.1:1", "http://127.0.0.1:2"), awaitResult(looking));
         assertEquals(3, registry.texts("t").size());
     }
 
     @Test
-    void thoseWhoComeTooLateAreNoFounders() throws Exception {
+    void lateNodesAreNotInitialMembers() throws Exception {
         registry.put("/t/_config/size", "3");
-        registry.signedIn("t", List.of("m1=http://127.0.0.1:1"));
-        Future<InitialCluster> asking = asker.asking("m2", PORT);
+        registry.register("t", List.of("m1=http://127.0.0.1:1"));
+        Future<InitialCluster> asking = asker.discoverAsync("m2", PORT);
         registry.awaitSignedIn("t", 2);
-        registry.signedIn("t", List.of("m3=http://127.0.0.1:3", "m4=http://127.0.0.1:4"));
-        assertEquals(Set.of("m1", "m2", "m3"), within(asking).members().keySet());
+        registry.register("t", List.of("m3=http://127.0.0.1:3", "m4=http://127.0.0.1:4"));
+        assertEquals(Set.of("m1", "m2", "m3"), awaitResult(asking).members().keySet());
     }
 
     @Test
@@ -109,18 +110,18 @@ class TokenUrlTest {
                     m2                           | invalid peer URL
                     m2=http://127.0.0.1:20001    | has duplicate url
                     """)
-    void nobodyIsFoundedWithWhatIsWrongInTheRegistry(String other, String because) {
+    void anInvalidRegistryEntryFailsTheBootstrap(String other, String because) {
         registry.put("/t/_config/size", "2");
-        registry.signedIn("t", List.of(other));
+        registry.register("t", List.of(other));
         String reason = asker.refusal("m1", PORT);
         assertTrue(reason.contains("failed to join discovery cluster (discovery"), reason);
         assertTrue(reason.contains(because), reason);
     }
 
     @Test
-    void anIdThatHasSignedInBeforeIsRefused() throws Exception {
+    void anAlreadyRegisteredIdIsRejected() throws Exception {
         registry.put("/t/_config/size", "1");
-        within(asker.asking("m1", PORT));
+        awaitResult(asker.discoverAsync("m1", PORT));
         for (String name : List.of("m1", "other")) {
             String reason = asker.refusal(name, PORT);
             assertTrue(reason.contains("(discovery: found duplicate id)"), reason);
@@ -129,8 +130,8 @@ class TokenUrlTest {
     }
 
     @Test
-    void whatIsNoRegistryIsRefused() {
-        registry.trouble(Trouble.NOT_JSON);
+    void aServerThatIsNotARegistryIsRejected() {
+        registry.trouble(Fault.NOT_JSON);
         String reason = asker.refusal("m1", PORT);
         assertTrue(reason.contains("(discovery: bad discovery endpoint)"), reason);
     }
@@ -138,29 +139,29 @@ class TokenUrlTest {
     @Test
     void aRegistryThatIsDownIsAskedUntilItIsUp() throws Exception {
         registry.put("/t/_config/size", "1");
-        registry.trouble(Trouble.UNAVAILABLE);
-        Future<InitialCluster> asking = asker.asking("m1", PORT);
-        registry.awaitTroubled();
-        registry.trouble(Trouble.NONE);
-        assertEquals(Set.of("m1"), within(asking).members().keySet());
+        registry.trouble(Fault.UNAVAILABLE);
+        Future<InitialCluster> asking = asker.discoverAsync("m1", PORT);
+        registry.awaitFaultHit();
+        registry.trouble(Fault.NONE);
+        assertEquals(Set.of("m1"), awaitResult(asking).members().keySet());
     }
 
     @Test
-    void aLostAnswerToTheOwnSigningInIsNoDuplicate() throws Exception {
+    void aRetriedRegistrationIsNotADuplicate() throws Exception {
         registry.put("/t/_config/size", "1");
-        registry.trouble(Trouble.LOST_ANSWER);
-        assertEquals(Set.of("m1"), within(asker.asking("m1", PORT)).members().keySet());
+        registry.trouble(Fault.LOST_ANSWER);
+        assertEquals(Set.of("m1"), awaitResult(asker.discoverAsync("m1", PORT)).members().keySet());
     }
 
     @Test
-    void theWayMayLeadThroughAProxy() {
+    void discoveryWorksThroughAnHttpProxy() {
         registry.put("/t/_config/size", "1");
-        try (Asker far =
-                new Asker(
+        try (DiscoveryRunner far =
+                new DiscoveryRunner(
                         directory,
                         "--discovery=http://registry.invalid/t",
                         "--discovery-proxy=" + registry.address())) {
-            assertEquals(Set.of("m1"), far.ask("m1", PORT).members().keySet());
+            assertEquals(Set.of("m1"), far.discover("m1", PORT).members().keySet());
         }
     }
 }

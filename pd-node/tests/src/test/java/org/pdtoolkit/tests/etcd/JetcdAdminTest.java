@@ -104,7 +104,7 @@ class JetcdAdminTest {
     }
 
     @Test
-    void membersHoldTheSameBeforeAndAfterTheyAreDefragmented() throws Exception {
+    void hashesAgreeBeforeAndAfterDefragmentation() throws Exception {
         Maintenance maintenance = client.getMaintenanceClient();
         KV kv = client.getKVClient();
         for (int i = 0; i < 50; i++) {
@@ -170,7 +170,7 @@ class JetcdAdminTest {
     }
 
     @Test
-    void theLeaderHandsOver() throws Exception {
+    void leadershipIsTransferred() throws Exception {
         String leader = cluster.leader();
         String next = leader.equals("pd2") ? "pd3" : "pd2";
         long id = cluster.status(client, next).getHeader().getMemberId();
@@ -277,7 +277,7 @@ class JetcdAdminTest {
 
     /** Permissions are checked for both branches, whichever is taken. */
     @Test
-    void transactionsAreJudgedAsAWhole() throws Exception {
+    void transactionsAreAuthorizedAsAWhole() throws Exception {
         Op mine = Op.put(bytes("a/1"), bytes("1"), PutOption.DEFAULT);
         Op others = Op.put(bytes("c/1"), bytes("1"), PutOption.DEFAULT);
         Cmp always = new Cmp(bytes("a/1"), Cmp.Op.GREATER, CmpTarget.version(-1));
@@ -410,7 +410,7 @@ class JetcdAdminTest {
     }
 
     @Test
-    void nobodyGetsInWithoutThePassword() throws Exception {
+    void accessRequiresAValidPassword() throws Exception {
         String nobody =
                 switch (transport()) {
                     case PLAIN -> "INVALID_ARGUMENT: etcdserver: user name is empty";

@@ -259,7 +259,7 @@ class JetcdTest {
                     cluster.processes().node(leader).kill();
                 }
                 String key = "w/" + i;
-                createAtLast(survivors.getKVClient(), bytes(key));
+                createWithRetries(survivors.getKVClient(), bytes(key));
                 written.add("PUT " + key);
             }
             seen.add(watch(survivors, from + 1));
@@ -267,7 +267,7 @@ class JetcdTest {
                 LocalCluster.await("all events", PATIENCE, () -> events.size() >= written.size());
                 assertEquals(written, events);
             }
-            waiting.goesOn();
+            waiting.assertSurvived();
         } finally {
             watchers.forEach(Client::close);
         }
@@ -290,7 +290,7 @@ class JetcdTest {
     }
 
     /** Creates a key, with retries that take effect only once. */
-    private static void createAtLast(KV kv, ByteSequence key) {
+    private static void createWithRetries(KV kv, ByteSequence key) {
         Cmp absent = new Cmp(key, Cmp.Op.EQUAL, CmpTarget.version(0));
         Op put = Op.put(key, key, PutOption.DEFAULT);
         JetcdCluster.untilDone("key " + key, () -> kv.txn().If(absent).Then(put).commit());
@@ -320,7 +320,7 @@ class JetcdTest {
             awaitKeys(first, "C/", 2);
         }
 
-        void goesOn() throws Exception {
+        void assertSurvived() throws Exception {
             assertEquals(TTL, get(survivors.getLeaseClient().keepAliveOnce(lease)).getTTL());
             GetResponse leased = get(survivors.getKVClient().get(bytes("leased")));
             assertEquals(lease, leased.getKvs().get(0).getLease());

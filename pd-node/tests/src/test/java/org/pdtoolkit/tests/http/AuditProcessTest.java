@@ -132,7 +132,7 @@ class AuditProcessTest {
     }
 
     @Test
-    void aLeaderThatRemovesItselfRecordsWhoseCertificateAskedForIt() throws Exception {
+    void aLeaderThatRemovesItselfRecordsTheCallersCertificate() throws Exception {
         Certificates certificates = Certificates.issue();
         X509Bundle operator =
                 new CertificateBuilder()

@@ -45,7 +45,7 @@ class AuthProcessTest {
     @TempDir Path directory;
 
     @Test
-    void usersHoldOnEveryMemberAndThroughAKilledLeader() {
+    void authIsEnforcedOnEveryMemberAndAfterALeaderKill() {
         List<String> storages = List.of("file", "h2", "file");
         List<String> cheap = List.of("--bcrypt-cost=4");
         try (LocalCluster cluster = new LocalCluster(storages, directory, cheap)) {
@@ -139,7 +139,7 @@ class AuthProcessTest {
     }
 
     @Test
-    void badInputIsRefusedInEtcdsWords() {
+    void badInputIsRejectedWithEtcdsErrors() {
         List<String> cheap = List.of("--etcd-only", "--bcrypt-cost=4");
         try (LocalCluster cluster = new LocalCluster(List.of("file"), directory, cheap)) {
             cluster.start();
@@ -251,7 +251,7 @@ class AuthProcessTest {
     }
 
     @Test
-    void aFullStoreRaisesAnAlarmThatGoesWhenThereIsSpaceAgain() {
+    void aFullStoreRaisesAnAlarmThatClearsWhenSpaceIsFreed() {
         List<String> quota = List.of("--quota-backend-bytes=16MiB");
         try (LocalCluster cluster = new LocalCluster(List.of("file"), directory, quota)) {
             cluster.start();

@@ -50,7 +50,7 @@ class BadInputTest {
     }
 
     @Test
-    void aFlagTypoNamesTheFlagMeant() {
+    void aFlagTypoGetsASuggestion() {
         NodeProcess node = run("typo", List.of("--data-dirr=" + directory.resolve("x")));
         assertEquals(2, node.await(30));
         refusedCleanly(node, "--data-dir");
@@ -133,7 +133,7 @@ class BadInputTest {
     }
 
     @Test
-    void tenThousandGarbageConnectionsOnBothPortsHurtNobody() throws IOException {
+    void aNodeSurvivesTenThousandGarbageConnectionsOnBothPorts() throws IOException {
         URI client = URI.create(lone.clientUrls().get(0));
         SplittableRandom random = new SplittableRandom(7);
         try (TsoClient load = new TsoClient(lone.endpoints(), 1).start()) {
@@ -159,7 +159,7 @@ class BadInputTest {
     }
 
     @Test
-    void anHttpClientOnThePeerPortIsToldWhichPortItWants() throws IOException {
+    void anHttpClientOnThePeerPortIsPointedToTheClientPort() throws IOException {
         int peer = URI.create(lone.clientUrls().get(0)).getPort() + 1;
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), peer)) {
             socket.getOutputStream().write("GET / HTTP/1.1\r\nHost: x\r\n\r\n".getBytes());

@@ -61,7 +61,7 @@ class ClusterProcessTest {
 
     @Test
     void killedPausedAndMovedLeadersLoseNothingAndRepeatNothing() {
-        requireNothingLost(FailoverBench.run(cluster, new Plan(3, 1, 2, this::letTheNextLead)));
+        requireNothingLost(FailoverBench.run(cluster, new Plan(3, 1, 2, this::rotateLeader)));
     }
 
     @Test
@@ -71,7 +71,7 @@ class ClusterProcessTest {
     }
 
     /** Transfers leadership to the next member, so that every member is killed while it leads. */
-    private void letTheNextLead(int killed) {
+    private void rotateLeader(int killed) {
         cluster.transferLeader(cluster.nodes().get(killed).name(), PATIENCE);
     }
 

@@ -56,7 +56,7 @@ class FullHeapTest {
      * seconds, which exceeds the timeout.
      */
     @Test
-    void aCompactionThatIsNotWaitedForMakesSpaceWithoutFurtherWrites() {
+    void anAsynchronousCompactionFreesSpaceWithoutFurtherWrites() {
         try (LocalCluster cluster = new LocalCluster(List.of("file"), directory, ALONE);
                 EtcdSession session = EtcdSession.anonymous(cluster.clientUrls().get(0))) {
             cluster.start();
@@ -79,7 +79,7 @@ class FullHeapTest {
     @Tag("long")
     @ParameterizedTest
     @CsvSource({"file, 256m", "h2, 256m", "file, 1g", "h2, 1g"})
-    void soItDoesWithTheHeapsOfRealNodes(String storage, String heap) {
+    void theQuotaAlsoProtectsProductionSizedHeaps(String storage, String heap) {
         List<String> flags =
                 List.of("-XX:-UseSerialGC", "-XX:+UseParallelGC", "-Xms" + heap, "-Xmx" + heap);
         fillEmptyAndFillAgain(storage, ALONE, flags, 2_048);

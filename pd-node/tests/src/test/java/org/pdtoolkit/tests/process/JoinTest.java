@@ -144,18 +144,18 @@ class JoinTest {
     }
 
     @Test
-    void whoCannotJoinIsToldWhy() {
+    void aRejectedJoinReportsTheReason() {
         joiningOneselfIsForbidden();
-        thePeerPortIsTheWrongOne();
+        joiningThroughAPeerUrlIsRejected();
         anotherMemberThatHasNotStartedKeepsNewOnesOut();
     }
 
     @Test
     void membersJoinAndComeBackWithTheirDataOrAsNewOnes() throws IOException {
         NodeProcess second = newMembersJoinOneAfterTheOther();
-        whoLostItsDataIsRefusedUntilItIsRemoved(second);
-        whoWasDeletedRejoinsAsANewMemberOnly(second);
-        withDataNobodyIsAskedAnything(second);
+        aMemberThatLostItsDataIsRejectedUntilItIsRemoved(second);
+        aRemovedMemberRejoinsOnlyAsANewMember(second);
+        aMemberWithDataIgnoresTheJoinUrl(second);
     }
 
     private void joiningOneselfIsForbidden() {
@@ -187,7 +187,7 @@ class JoinTest {
     }
 
     /** Writes the {@code join} file that a joining member persists once it has been added. */
-    private void keepJoined(String peerUrl) throws IOException {
+    private void writeJoinFile(String peerUrl) throws IOException {
         Files.createDirectories(dataDir("pd2"));
         Files.writeString(
                 dataDir("pd2").resolve("join"), "pd1=" + peerUrl("pd1") + ",pd2=" + peerUrl);
@@ -199,10 +199,10 @@ class JoinTest {
      * unavailable if it gave up.
      */
     @Test
-    void whoFailedAfterBeingAddedGoesOnAndWaitsForABusyCluster()
+    void aMemberThatCrashedAfterBeingAddedResumesAndWaitsForTheCluster()
             throws IOException, InterruptedException {
         int port = Ports.free(2);
-        keepJoined(added(port));
+        writeJoinFile(added(port));
         cluster.node("pd1").pause();
         NodeProcess node = member("pd2", port, clientUrl);
         node.start();
@@ -218,7 +218,7 @@ class JoinTest {
      * response, reuses its entry in the member list.
      */
     @Test
-    void whoNeverHeardThatItWasAddedTakesItsPlace() {
+    void aMemberThatMissedTheAddResponseReusesItsEntry() {
         int port = Ports.free(2);
         added(port);
         NodeProcess node = member("pd2", port, clientUrl);
@@ -240,7 +240,8 @@ class JoinTest {
         refused(node, "there is a member that has not joined successfully");
     }
 
-    private void whoLostItsDataIsRefusedUntilItIsRemoved(NodeProcess node) throws IOException {
+    private void aMemberThatLostItsDataIsRejectedUntilItIsRemoved(NodeProcess node)
+            throws IOException {
         node.kill();
         wipe("pd2");
         node.start();
@@ -251,7 +252,7 @@ class JoinTest {
         awaitNamed(node);
     }
 
-    private void whoWasDeletedRejoinsAsANewMemberOnly(NodeProcess node) throws IOException {
+    private void aRemovedMemberRejoinsOnlyAsANewMember(NodeProcess node) throws IOException {
         remove("pd2");
         assertEquals(REMOVED, node.await(END_SECONDS), node.output());
         assertTrue(node.output().contains("was removed from the cluster"), node.output());
@@ -263,7 +264,7 @@ class JoinTest {
         awaitNamed(node);
     }
 
-    private void withDataNobodyIsAskedAnything(NodeProcess node) {
+    private void aMemberWithDataIgnoresTheJoinUrl(NodeProcess node) {
         node.stop();
         NodeProcess again =
                 new NodeProcess(
@@ -296,7 +297,7 @@ class JoinTest {
                 .getMembersList();
     }
 
-    private void thePeerPortIsTheWrongOne() {
+    private void joiningThroughAPeerUrlIsRejected() {
         NodeProcess node = member("astray", Ports.free(2), peerUrl("pd1"));
         node.start();
         refused(node, "is a peer URL");

@@ -30,8 +30,8 @@ class LostPeerTest {
      * partition.
      */
     @Test
-    void aCutCableIsNoticedAndAMendedOneUsedAtOnce() {
-        try (Cable cable = layCable()) {
+    void aPartitionIsDetectedAndPeersReconnectPromptlyWhenItHeals() {
+        try (NetworkLink cable = layCable()) {
             List<NodeProcess> nodes = new ArrayList<>();
             try {
                 for (int i = 1; i <= 3; i++) {
@@ -52,19 +52,19 @@ class LostPeerTest {
         }
     }
 
-    private static Cable layCable() {
+    private static NetworkLink layCable() {
         try {
-            return Cable.lay();
+            return NetworkLink.create();
         } catch (UnsupportedOperationException e) {
             return Assumptions.abort(e.getMessage());
         }
     }
 
     private NodeProcess member(int number) {
-        String url = "http://" + Cable.ADDRESSES.get(number / 3) + ":";
+        String url = "http://" + NetworkLink.ADDRESSES.get(number / 3) + ":";
         String cluster =
                 "pd1=http://%1$s:2380,pd2=http://%1$s:2480,pd3=http://%2$s:2580"
-                        .formatted(Cable.ADDRESSES.get(0), Cable.ADDRESSES.get(1));
+                        .formatted(NetworkLink.ADDRESSES.get(0), NetworkLink.ADDRESSES.get(1));
         return node(
                 "pd" + number,
                 "--client-urls=" + url + (2279 + 100 * number),

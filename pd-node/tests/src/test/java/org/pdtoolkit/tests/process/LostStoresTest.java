@@ -169,7 +169,7 @@ class LostStoresTest {
      * Waits until {@code count} stores are Disconnected. PD rejects the recovery while they count
      * as connected.
      */
-    private void awaitSilence(int count) {
+    private void awaitDisconnected(int count) {
         LocalCluster.await(
                 count + " disconnected stores",
                 PATIENCE,
@@ -201,7 +201,7 @@ class LostStoresTest {
     }
 
     @Test
-    void aClusterGoesOnWithTheOnlyStoreThatIsLeft() throws IOException {
+    void aClusterRecoversFromItsOnlyRemainingStore() throws IOException {
         start(1, 3, 1);
         String lost = ids(2, 3);
         Files.createFile(stopped(2));
@@ -209,7 +209,7 @@ class LostStoresTest {
         String refused = pdctl("unsafe", "remove-failed-stores", lost);
         assertTrue(refused.contains("is up and connected"), refused);
         assertNotEquals('0', refused.charAt(0));
-        awaitSilence(2);
+        awaitDisconnected(2);
         removeFailedStores(lost);
         awaitRecovery("Unsafe recovery Finished");
         Map<Long, Integer> left = numbers();
@@ -229,12 +229,12 @@ class LostStoresTest {
      */
     @Test
     @Tag("long")
-    void theLeaderOfPdIsKilledInTheMiddle() throws IOException {
+    void recoveryCanBeRepeatedAfterThePdLeaderIsKilled() throws IOException {
         start(3, 4, 10);
         String lost = ids(1, 2);
         Files.createFile(stopped(1));
         Files.createFile(stopped(2));
-        awaitSilence(2);
+        awaitDisconnected(2);
         removeFailedStores(lost);
         awaitRecovery("force leader on regions");
         cluster.node(cluster.awaitLeader(PATIENCE)).kill();

@@ -88,7 +88,7 @@ class OfflineToolTest {
      */
     @ParameterizedTest
     @MethodSource("backends")
-    void aNodeGoesOnFromACopyInAnotherBackend(String backend) {
+    void aNodeStartsFromACopyInAnotherBackend(String backend) {
         String original =
                 backends().stream().filter(b -> !b.equals(backend)).findFirst().orElse(backend);
         List<String> flags = List.of("--snapshot-count=50", "--snapshot-catchup-entries=10");

@@ -78,9 +78,9 @@ class PlaygroundScriptTest {
         }
     }
 
-    private record Said(int exit, String text) {}
+    private record ScriptResult(int exit, String text) {}
 
-    private Said playground(String... words) throws Exception {
+    private ScriptResult playground(String... words) throws Exception {
         return end(begin(words));
     }
 
@@ -92,34 +92,34 @@ class PlaygroundScriptTest {
         return builder.start();
     }
 
-    private static Said end(Process process) throws Exception {
+    private static ScriptResult end(Process process) throws Exception {
         String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return new Said(process.waitFor(), text);
+        return new ScriptResult(process.waitFor(), text);
     }
 
     @Test
     void aStoreIsStoppedAndStartedInOneLineThatSaysWhatToWatch() throws Exception {
-        Said stop = playground("--stop-store", "2");
+        ScriptResult stop = playground("--stop-store", "2");
         assertEquals(0, stop.exit(), stop.text());
         assertTrue(
                 stop.text().startsWith("playground: simulated-store-2 has stopped; "), stop.text());
         assertTrue(stop.text().contains("pdctl -u http://127.0.0.1:23001 watch "), stop.text());
         assertEquals(1, stop.text().lines().count());
         assertTrue(Files.exists(stopped));
-        Said again = playground("--stop-store=2");
+        ScriptResult again = playground("--stop-store=2");
         assertTrue(again.text().contains("simulated-store-2 is already stopped"), again.text());
 
-        Said start = playground("--start-store", "2");
+        ScriptResult start = playground("--start-store", "2");
         assertEquals(0, start.exit(), start.text());
         assertTrue(start.text().contains("simulated-store-2 is restarting; "), start.text());
         assertFalse(Files.exists(stopped));
-        Said twice = playground("--start-store", "2");
+        ScriptResult twice = playground("--start-store", "2");
         assertTrue(twice.text().contains("simulated-store-2 is already running"), twice.text());
     }
 
     /** A process's command line is briefly empty during each exec. */
     @Test
-    void aProcessOnItsWayFromScriptToJavaIsNotTakenForEnded() throws Exception {
+    void aProcessIsStillFoundDuringExec() throws Exception {
         String again = "exec bash -c \"$0\" \"$0\" \"$1\"";
         String title = "pd-node stores --dir " + directory.resolve("stores");
         Process process = new ProcessBuilder("bash", "-c", again, again, title).start();
@@ -127,14 +127,14 @@ class PlaygroundScriptTest {
         Files.writeString(directory.resolve("stores/pid"), process.pid() + "\n");
 
         for (int i = 0; i < 30; i++) {
-            Said stop = playground("--stop-store", "2");
+            ScriptResult stop = playground("--stop-store", "2");
             assertEquals(0, stop.exit(), stop.text());
         }
     }
 
     @Test
-    void aStoreThatThereIsNotIsRefused() throws Exception {
-        Said none = playground("--stop-store", "5");
+    void anUnknownStoreIsRejected() throws Exception {
+        ScriptResult none = playground("--stop-store", "5");
 
         assertEquals(2, none.exit(), none.text());
         assertTrue(none.text().contains("there is no store 5"), none.text());
@@ -144,7 +144,7 @@ class PlaygroundScriptTest {
      * Sets up a fake serving member without stores. The lines become the script that replaces the
      * java binary.
      */
-    private void serveWithout(String... java) throws IOException {
+    private void startFakeMember(String... java) throws IOException {
         pretended.remove(0).destroyForcibly();
         Files.delete(directory.resolve("stores/pid"));
         pretend("pd1", "pd-node --data-dir " + directory.resolve("pd1/data") + " ");
@@ -187,8 +187,8 @@ class PlaygroundScriptTest {
     void itReturnsWhenTheStoresHaveJoined() throws Exception {
         Path log = directory.resolve("stores/log");
         Files.writeString(log, "starting 4 stores\nall 4 stores have joined\n");
-        serveWithout("sleep 1", "echo all 4 stores have joined", "while :; do sleep 1; done");
-        Said start = playground("--detach");
+        startFakeMember("sleep 1", "echo all 4 stores have joined", "while :; do sleep 1; done");
+        ScriptResult start = playground("--detach");
 
         assertEquals(0, start.exit(), start.text());
         assertEquals(2, Files.readString(log).split(" have joined", -1).length - 1);
@@ -197,8 +197,8 @@ class PlaygroundScriptTest {
 
     @Test
     void itSaysWhenTheStoresDoNotJoin() throws Exception {
-        serveWithout("sleep 0.5", "echo this PD has real stores", "exit 1");
-        Said start = playground("--detach");
+        startFakeMember("sleep 0.5", "echo this PD has real stores", "exit 1");
+        ScriptResult start = playground("--detach");
 
         assertEquals(1, start.exit(), start.text());
         assertTrue(start.text().contains("this PD has real stores\n"), start.text());
@@ -206,20 +206,20 @@ class PlaygroundScriptTest {
     }
 
     @Test
-    void whoBreaksTheStartOffLeavesNothingRunning() throws Exception {
-        serveWithout("while :; do sleep 1; done");
+    void anInterruptedStartLeavesNothingRunning() throws Exception {
+        startFakeMember("while :; do sleep 1; done");
         Process start = begin();
         Path pid = directory.resolve("stores/pid");
         LocalCluster.await("the stores", Duration.ofSeconds(20), () -> Files.exists(pid));
         // Process.destroy() would also close the output stream.
         start.toHandle().destroy();
-        Said said = end(start);
+        ScriptResult said = end(start);
 
         assertEquals(130, said.exit(), said.text());
         assertTrue(said.text().contains("playground: stopped stores pd1"), said.text());
     }
 
-    private static void assertSaid(int exit, String expected, Said said) {
+    private static void assertResult(int exit, String expected, ScriptResult said) {
         assertEquals(exit, said.exit(), said.text());
         assertTrue(said.text().contains(expected), said.text());
     }
@@ -229,69 +229,69 @@ class PlaygroundScriptTest {
         String tikv = script("tikv-server", "exit 0");
         String settings = Files.readString(directory.resolve("settings"));
 
-        assertSaid(2, "no such file", playground("--tikv", tikv + "-missing"));
-        assertSaid(2, "no such file", playground("--tikv=no-such-tikv-server"));
-        assertSaid(2, "is a directory", playground("--tikv", "" + directory));
-        assertSaid(2, "not executable", playground("--tikv", directory + "/settings"));
-        assertSaid(2, "takes 1 to 9, got '0'", playground("--tikv", tikv, "--stores=0"));
-        assertSaid(2, "takes 1 to 9, got '10'", playground("--tikv", tikv, "--stores=10"));
-        assertSaid(2, "--regions is for simulated", playground("--tikv", tikv, "--regions=5"));
+        assertResult(2, "no such file", playground("--tikv", tikv + "-missing"));
+        assertResult(2, "no such file", playground("--tikv=no-such-tikv-server"));
+        assertResult(2, "is a directory", playground("--tikv", "" + directory));
+        assertResult(2, "not executable", playground("--tikv", directory + "/settings"));
+        assertResult(2, "takes 1 to 9, got '0'", playground("--tikv", tikv, "--stores=0"));
+        assertResult(2, "takes 1 to 9, got '10'", playground("--tikv", tikv, "--stores=10"));
+        assertResult(2, "--regions is for simulated", playground("--tikv", tikv, "--regions=5"));
         Files.createFile(directory.resolve("stores/log"));
-        assertSaid(2, "has simulated stores", playground("--tikv", tikv));
+        assertResult(2, "has simulated stores", playground("--tikv", tikv));
         assertEquals(settings, Files.readString(directory.resolve("settings")));
     }
 
     @Test
     void aTikvThatExitsIsReportedWithItsLog() throws Exception {
-        serveWithout("exit 1");
+        startFakeMember("exit 1");
         String tikv = script("tikv-server", "echo store is tombstone", "exit 1");
-        Said start = playground("--detach", "--tikv", tikv, "--stores=1");
+        ScriptResult start = playground("--detach", "--tikv", tikv, "--stores=1");
 
-        assertSaid(1, "store is tombstone\nplayground: tikv1 (" + tikv + ") has exited", start);
-        assertSaid(1, "delete " + directory.resolve("tikv1/data"), start);
+        assertResult(1, "store is tombstone\nplayground: tikv1 (" + tikv + ") has exited", start);
+        assertResult(1, "delete " + directory.resolve("tikv1/data"), start);
     }
 
     @Test
     void aTikvPortInUseIsReported() throws Exception {
-        serveWithout("exit 1");
+        startFakeMember("exit 1");
         serve(basePort + 2);
-        Said start = playground("--detach", "--tikv", script("tikv-server"), "--stores=1");
+        ScriptResult start = playground("--detach", "--tikv", script("tikv-server"), "--stores=1");
 
-        assertSaid(1, "port " + (basePort + 2) + " of tikv1 is in use", start);
+        assertResult(1, "port " + (basePort + 2) + " of tikv1 is in use", start);
     }
 
     @Test
     void aTikvIsStartedKilledRestartedAndStopped() throws Exception {
-        serveWithout("exit 1");
+        startFakeMember("exit 1");
         String tikv = script("my tikv/server", "echo \"$@\"", "while :; do sleep 0.2; done");
         Process starting = begin("--detach", "--tikv", tikv, "--stores=1");
         HttpServer status = serveStatusAtStart(1);
-        assertSaid(0, "tikv1  127.0.0.1:" + (basePort + 2), end(starting));
+        assertResult(0, "tikv1  127.0.0.1:" + (basePort + 2), end(starting));
         assertEquals(
                 "--data-dir %1$s/tikv1/data --config %1$s/tikv.toml --pd-endpoints http://%2$s:%3$d"
                                 .formatted(directory, "127.0.0.1", basePort)
                         + " --addr 127.0.0.1:%d --status-addr 127.0.0.1:%d"
                                 .formatted(basePort + 2, basePort + 3),
                 tikvLog().get(0));
-        assertSaid(0, "tikv1 is already running", playground("--start-store=1"));
+        assertResult(0, "tikv1 is already running", playground("--start-store=1"));
 
         long first = pid("tikv1");
-        assertSaid(0, "killed tikv1", playground("--stop-store=1"));
+        assertResult(0, "killed tikv1", playground("--stop-store=1"));
         assertEquals("", command(first));
         status.stop(0);
-        assertSaid(0, (basePort + 3) + "  not running", playground("--status"));
-        assertSaid(0, "tikv1 is already stopped", playground("--stop-store=1"));
+        assertResult(0, (basePort + 3) + "  not running", playground("--status"));
+        assertResult(0, "tikv1 is already stopped", playground("--stop-store=1"));
 
         Files.writeString(directory.resolve("tikv.toml"), "# edited\n");
         starting = begin("--start-store=1");
         serveStatusAtStart(2);
-        assertSaid(0, "started tikv1", end(starting));
+        assertResult(0, "started tikv1", end(starting));
         assertEquals("# edited\n", Files.readString(directory.resolve("tikv.toml")));
 
         long second = pid("tikv1");
-        assertSaid(0, "stopped tikv1 pd1", playground("--stop"));
+        assertResult(0, "stopped tikv1 pd1", playground("--stop"));
         assertEquals("", command(second));
-        assertSaid(1, "no member is running", playground("--start-store=1"));
+        assertResult(1, "no member is running", playground("--start-store=1"));
     }
 
     /** Opens the status port of tikv1 when it has been started that many times. */

@@ -101,8 +101,8 @@ class RenewedCertificatesTest {
             cluster.start();
             EtcdSession.untilServed(PATIENCE, () -> put(cluster.clientUrls().get(0)));
             for (String url : cluster.clientUrls()) {
-                clients.add(start(() -> stay(url)));
-                clients.add(start(() -> comeAndGo(url)));
+                clients.add(start(() -> writeOverOneConnection(url)));
+                clients.add(start(() -> writeOverNewConnections(url)));
             }
             awaitMoreWrites();
 
@@ -114,8 +114,10 @@ class RenewedCertificatesTest {
             client = new Identity(newNode, List.of(oldAuthority, newAuthority));
             long end = System.nanoTime() + GONE.toNanos();
             for (String url : everyUrl(cluster)) {
-                while (!shownAt(url).equals("CN=new")) {
-                    assertTrue(System.nanoTime() < end, url + " still presents " + shownAt(url));
+                while (!certificateNameAt(url).equals("CN=new")) {
+                    assertTrue(
+                            System.nanoTime() < end,
+                            url + " still presents " + certificateNameAt(url));
                     TimeUnit.MILLISECONDS.sleep(50);
                 }
             }
@@ -174,7 +176,7 @@ class RenewedCertificatesTest {
     }
 
     /** Runs a client that keeps one connection open. */
-    private void stay(String url) {
+    private void writeOverOneConnection(String url) {
         try {
             ManagedChannel channel = connect(url);
             while (writing) {
@@ -187,7 +189,7 @@ class RenewedCertificatesTest {
     }
 
     /** Runs a client that opens a new connection for each call. */
-    private void comeAndGo(String url) {
+    private void writeOverNewConnections(String url) {
         while (writing) {
             try {
                 put(url);
@@ -256,7 +258,7 @@ class RenewedCertificatesTest {
     }
 
     /** Returns the name in the certificate that a port presents. */
-    private String shownAt(String url) throws Exception {
+    private String certificateNameAt(String url) throws Exception {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(
                 client.keys().getKeyManagers(),

@@ -62,7 +62,7 @@ class SnapshotProcessTest {
      * Restoring a file that is not a snapshot creates no member.
      */
     @Test
-    void newMembersGoOnFromASnapshotTakenUnderWrites() throws Exception {
+    void newMembersAreRestoredFromASnapshotTakenUnderWrites() throws Exception {
         Path file = directory.resolve("backup.db");
         long oldCluster;
         long revision;
@@ -85,17 +85,20 @@ class SnapshotProcessTest {
                 assertRefusals(renewed, i, file);
                 run(
                         0,
-                        restoration(
+                        restoreArguments(
                                 renewed,
                                 i,
                                 file,
                                 "--storage=" + List.of("file", "h2", "file").get(i)));
             }
             start(renewed);
-            assertGoesOn(renewed, oldCluster, revision, expected);
+            assertRestored(renewed, oldCluster, revision, expected);
         }
         try (LocalCluster raised = cluster("raised", List.of("file"))) {
-            run(0, restoration(raised, 0, file, "--bump-revision=" + BUMP, "--mark-compacted"));
+            run(
+                    0,
+                    restoreArguments(
+                            raised, 0, file, "--bump-revision=" + BUMP, "--mark-compacted"));
             start(raised);
             assertRaised(raised.clientUrls().get(0), revision, expected.size());
         }
@@ -221,7 +224,7 @@ class SnapshotProcessTest {
 
     // ---- checks of the restored cluster
 
-    private static void assertGoesOn(
+    private static void assertRestored(
             LocalCluster cluster, long oldCluster, long revision, List<KeyValue> expected)
             throws Exception {
         for (String url : cluster.clientUrls()) {
@@ -309,7 +312,7 @@ class SnapshotProcessTest {
     // ---- the tool -------------------------------------------------------------------------------
 
     /** Returns the arguments that restore one member. */
-    private static List<String> restoration(
+    private static List<String> restoreArguments(
             LocalCluster cluster, int member, Path file, String... more) {
         List<String> words = new ArrayList<>(List.of("snapshot", "restore", file.toString()));
         for (String flag : cluster.arguments(member)) {
@@ -332,7 +335,7 @@ class SnapshotProcessTest {
         List<byte[]> files = List.of(bbolt, Arrays.copyOf(whole, whole.length - 512), flipped);
         String says = List.of("bbolt", "digest", "digest").get(member);
         Path bad = Files.write(directory.resolve("bad.db"), files.get(member));
-        String output = run(3, restoration(cluster, member, bad));
+        String output = run(3, restoreArguments(cluster, member, bad));
         assertTrue(output.contains(says), output);
         assertTrue(output.contains(bad.toString()), output);
         assertFalse(output.contains("\tat "), output);

@@ -61,7 +61,7 @@ class SystemdTest {
     }
 
     @Test
-    void aNodeTellsThatItIsReadyThatItLivesAndThatItStops() throws Exception {
+    void aNodeSendsReadyWatchdogAndStoppingNotifications() throws Exception {
         int port = Ports.free(2);
         try (NodeProcess node = node(port, "pd1=http://127.0.0.1:" + (port + 1))) {
             node.start();
@@ -72,12 +72,12 @@ class SystemdTest {
             assertEquals(0, node.stop());
 
             systemd.await("STOPPING=1", PATIENCE);
-            systemd.forget();
+            systemd.clear();
 
             node.start();
             systemd.await("READY=1", PATIENCE);
             node.kill();
-            systemd.forget();
+            systemd.clear();
 
             node.start();
             systemd.await("READY=1", PATIENCE);
@@ -102,7 +102,7 @@ class SystemdTest {
     }
 
     @Test
-    void aReloadTakesOverTheLogLevelAndAFileWithMistakesChangesNothing() throws Exception {
+    void aReloadAppliesTheLogLevelAndIgnoresAnInvalidFile() throws Exception {
         int port = Ports.free(2);
         try (NodeProcess node = node(port, "pd1=http://127.0.0.1:" + (port + 1))) {
             node.start();
@@ -127,16 +127,16 @@ class SystemdTest {
     }
 
     private void reload(NodeProcess node) {
-        systemd.forget();
+        systemd.clear();
         node.hangUp();
         assertTrue(systemd.await("MONOTONIC_USEC=", PATIENCE).matches("MONOTONIC_USEC=\\d+"));
         systemd.await("READY=1", PATIENCE);
-        List<String> heard = systemd.heard();
+        List<String> heard = systemd.received();
         assertTrue(heard.indexOf("RELOADING=1") < heard.lastIndexOf("READY=1"), heard.toString());
     }
 
     @Test
-    void theUnitHasNoMistakesAndGivesTheNodeLittleRoom() throws Exception {
+    void theUnitIsValidAndSandboxesTheNode() throws Exception {
         assumeTrue(
                 new File("/usr/bin/systemd-analyze").canExecute(),
                 "systemd-analyze is not installed");

@@ -24,7 +24,7 @@ class TlsPerUrlTest {
 
     @ParameterizedTest
     @CsvSource({"http, http", "http, https", "https, http"})
-    void thePortSpeaksWhatItsUrlSays(String clientScheme, String peerScheme) throws Exception {
+    void eachPortUsesTheSchemeOfItsUrl(String clientScheme, String peerScheme) throws Exception {
         Certificates certificates = Certificates.issue();
         TlsFiles papers = certificates.files(directory, true);
         int port = Ports.free(2);

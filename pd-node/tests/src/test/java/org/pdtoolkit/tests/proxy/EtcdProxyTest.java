@@ -166,7 +166,7 @@ class EtcdProxyTest {
 
     @Test
     @Order(1)
-    void itKeepsNothingButThePeerUrls() throws IOException {
+    void theProxyPersistsOnlyThePeerUrls() throws IOException {
         try (Stream<Path> files = Files.walk(proxy.dataDir()).filter(Files::isRegularFile)) {
             assertEquals(List.of(proxy.dataDir().resolve("proxy/cluster")), files.toList());
         }

@@ -84,7 +84,7 @@ class PdProxyTest {
     }
 
     @Test
-    void callsPass() {
+    void grpcCallsAreForwarded() {
         Optional<GetMembersResponse> members = cluster.endpoints().members(proxy.url());
         assertEquals(3, members.orElseThrow().getMembersCount());
         assertEquals(leader, members.get().getLeader().getClientUrls(0));
@@ -137,7 +137,7 @@ class PdProxyTest {
     }
 
     @Test
-    void pagesPass() {
+    void httpRequestsAreForwarded() {
         String name = "\"name\": \"" + cluster.leader().orElseThrow() + "\"";
         assertTrue(proxy.get("/pd/api/v1/leader").body().contains(name));
         for (ProxyProcess through : List.of(proxy, reader)) {
@@ -151,7 +151,7 @@ class PdProxyTest {
     }
 
     @Test
-    void aReadOnlyProxyRefusesWhatChangesSomething() {
+    void aReadOnlyProxyRejectsWrites() {
         assertEquals(501, reader.post("/pd/api/v1/leader/resign", "").statusCode());
         HttpRequest.Builder removal =
                 HttpRequest.newBuilder(URI.create(reader.url() + "/pd/api/v1/members/name/pd1"));

@@ -260,11 +260,11 @@ final class Fixture {
 
     /** Returns null for a response that is not JSON. */
     private Object json(String route) {
-        RawHttp.Answer answer = http("GET", route, "");
+        RawHttp.Response answer = http("GET", route, "");
         return answer.body().startsWith("{") ? JsonTree.parse(Bytes.utf8(answer.body())) : null;
     }
 
-    private RawHttp.Answer http(String method, String target, String body) {
+    private RawHttp.Response http(String method, String target, String body) {
         return SmallCluster.http(leader, method, target, body);
     }
 }

@@ -8,7 +8,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.pdtoolkit.net.port.PlainBytes;
+import org.pdtoolkit.net.port.RawBytesMarshaller;
 
 /**
  * A gRPC call of any method, with serialized messages.
@@ -27,7 +27,8 @@ record RawRpc(
             Metadata headers,
             List<byte[]> requests) {
         MethodDescriptor<byte[], byte[]> descriptor =
-                MethodDescriptor.newBuilder(PlainBytes.INSTANCE, PlainBytes.INSTANCE)
+                MethodDescriptor.newBuilder(
+                                RawBytesMarshaller.INSTANCE, RawBytesMarshaller.INSTANCE)
                         .setType(MethodDescriptor.MethodType.UNKNOWN)
                         .setFullMethodName(method)
                         .build();

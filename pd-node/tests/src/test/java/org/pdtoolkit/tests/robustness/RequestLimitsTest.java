@@ -136,7 +136,7 @@ class RequestLimitsTest {
                         "9".repeat(2_000_000),
                         "\"" + "9".repeat(2_000_000) + "\"",
                         "[".repeat(100_000))) {
-            RawHttp.Answer answer =
+            RawHttp.Response answer =
                     http(cluster.leaderUrl(), "POST", path, "{\"" + field + "\":" + value + "}");
             assertTrue(
                     answer.status() == 400
@@ -233,11 +233,11 @@ class RequestLimitsTest {
                 http(cluster.followerUrl(), "POST", labels, TidbRequests.labelRule(0, 20_000)));
     }
 
-    private static void assertAccepted(RawHttp.Answer answer) {
+    private static void assertAccepted(RawHttp.Response answer) {
         assertEquals(200, answer.status(), () -> abbreviated(answer.body()));
     }
 
-    private static void assertRefused(int status, String reason, RawHttp.Answer answer) {
+    private static void assertRefused(int status, String reason, RawHttp.Response answer) {
         assertTrue(
                 answer.status() == status && answer.body().contains(reason),
                 () -> abbreviated(answer.toString()));

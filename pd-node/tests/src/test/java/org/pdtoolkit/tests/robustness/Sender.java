@@ -74,7 +74,7 @@ final class Sender implements AutoCloseable {
                                     + request.body().length()
                                     + "\r\n\r\n"
                                     + request.body());
-            RawHttp.Answer answer = connection.http().answer();
+            RawHttp.Response answer = connection.http().answer();
             if (answer.fields().containsKey("transfer-encoding")
                     || "close".equals(answer.fields().get("connection"))) {
                 disconnect(url);

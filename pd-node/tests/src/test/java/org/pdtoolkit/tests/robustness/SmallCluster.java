@@ -149,7 +149,7 @@ final class SmallCluster implements AutoCloseable {
     }
 
     /** Sends the whole request before it reads, as simple clients do. */
-    static RawHttp.Answer http(String url, String method, String target, String body) {
+    static RawHttp.Response http(String url, String method, String target, String body) {
         InetSocketAddress address = address(url);
         try (Socket socket = new Socket(address.getAddress(), address.getPort())) {
             RawHttp http = new RawHttp(socket);

@@ -22,7 +22,7 @@ import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.pdapi.grpc.metastorage.GlobalConfigCalls;
 import org.pdtoolkit.pdapi.grpc.metastorage.MetaStorageService;
 import org.pdtoolkit.placement.election.LeaderWriter;
-import org.pdtoolkit.placement.election.OwnedKv;
+import org.pdtoolkit.placement.election.OwnerThreadKv;
 
 /** Checks that PD's state has one list of keys and one guarded write path. */
 class StoredStateTest {
@@ -97,7 +97,7 @@ class StoredStateTest {
                 Set.of(
                         LeaderWriter.class.getSimpleName(),
                         // Elections, leases, the cluster id and each member's own records.
-                        OwnedKv.class.getSimpleName(),
+                        OwnerThreadKv.class.getSimpleName(),
                         // Any member may append to the audit log.
                         AuditStore.class.getSimpleName(),
                         // Client data, under etcd authentication.

@@ -24,7 +24,7 @@ final class TikvClient implements AutoCloseable {
     private final PDClient pd;
 
     /** A region and its leader's store. Keys are in hex, which preserves their order. */
-    record Found(long regionId, String startKey, String endKey, long leaderStore) {
+    record RegionLocation(long regionId, String startKey, String endKey, long leaderStore) {
         boolean contains(String key) {
             return key.compareTo(startKey) >= 0 && (endKey.isEmpty() || key.compareTo(endKey) < 0);
         }
@@ -39,25 +39,25 @@ final class TikvClient implements AutoCloseable {
     }
 
     /** Returns a backoff that fails a call after 30 seconds, whatever happens to the cluster. */
-    private static BackOffer patience() {
+    private static BackOffer backOffer() {
         return ConcreteBackOffer.newCustomBackOff(PATIENCE_MILLIS);
     }
 
     long timestamp() {
-        return pd.getTimestamp(patience()).getVersion();
+        return pd.getTimestamp(backOffer()).getVersion();
     }
 
-    Found byKey(String key) {
+    RegionLocation byKey(String key) {
         ByteString bytes = ByteString.copyFrom(HexFormat.of().parseHex(key));
-        return found(pd.getRegionByKey(patience(), bytes));
+        return found(pd.getRegionByKey(backOffer(), bytes));
     }
 
-    Found byId(long id) {
-        return found(pd.getRegionByID(patience(), id));
+    RegionLocation byId(long id) {
+        return found(pd.getRegionByID(backOffer(), id));
     }
 
-    private static Found found(Pair<Metapb.Region, Metapb.Peer> region) {
-        return new Found(
+    private static RegionLocation found(Pair<Metapb.Region, Metapb.Peer> region) {
+        return new RegionLocation(
                 region.first.getId(),
                 HexFormat.of().formatHex(region.first.getStartKey().toByteArray()),
                 HexFormat.of().formatHex(region.first.getEndKey().toByteArray()),
@@ -65,23 +65,23 @@ final class TikvClient implements AutoCloseable {
     }
 
     int regions(int limit) {
-        return pd.scanRegions(patience(), ByteString.EMPTY, ByteString.EMPTY, limit).size();
+        return pd.scanRegions(backOffer(), ByteString.EMPTY, ByteString.EMPTY, limit).size();
     }
 
     List<Long> stores() {
-        return pd.getAllStores(patience()).stream().map(Metapb.Store::getId).sorted().toList();
+        return pd.getAllStores(backOffer()).stream().map(Metapb.Store::getId).sorted().toList();
     }
 
     String storeAddress(long id) {
-        return pd.getStore(patience(), id).getAddress();
+        return pd.getStore(backOffer(), id).getAddress();
     }
 
     /**
      * Sets a service GC safe point at {@code timestamp}, and returns the minimum service safe
      * point.
      */
-    long protect(String service, long seconds, long timestamp) {
-        return pd.updateServiceGCSafePoint(service, seconds, timestamp, patience());
+    long updateServiceSafePoint(String service, long seconds, long timestamp) {
+        return pd.updateServiceGCSafePoint(service, seconds, timestamp, backOffer());
     }
 
     @Override

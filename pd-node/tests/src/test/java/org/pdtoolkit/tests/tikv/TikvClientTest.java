@@ -91,7 +91,7 @@ class TikvClientTest {
         Set<Long> seen = new HashSet<>();
         String key = "";
         do {
-            TikvClient.Found region = client.byKey(key);
+            TikvClient.RegionLocation region = client.byKey(key);
             assertTrue(region.contains(key), region + " for " + key);
             assertTrue(seen.add(region.regionId()), region + " twice");
             assertEquals(region.regionId(), client.byId(region.regionId()).regionId());
@@ -111,13 +111,13 @@ class TikvClientTest {
     @Test
     void aServiceHoldsTheSafePointBack() {
         long young = client.timestamp();
-        long allowed = client.protect("backup", 60, young);
+        long allowed = client.updateServiceSafePoint("backup", 60, young);
         assertTrue(allowed <= young, allowed + " > " + young);
-        assertEquals(allowed, client.protect("backup", 0, young));
+        assertEquals(allowed, client.updateServiceSafePoint("backup", 0, young));
     }
 
     @Test
-    void nobodyNoticesThatLeadersDie() throws Exception {
+    void callsSucceedWhileLeadersAreKilled() throws Exception {
         AtomicBoolean running = new AtomicBoolean(true);
         AtomicInteger answers = new AtomicInteger();
         ExecutorService threads = Executors.newFixedThreadPool(4);

@@ -39,13 +39,13 @@ import org.pdtoolkit.wire.pdpb.TimeInterval;
  *
  * <p>Runs on the simulator thread; gRPC callbacks are posted to that thread.
  */
-final class PdSession implements World.Pd, AutoCloseable {
+final class PdSession implements SimCluster.Pd, AutoCloseable {
     static final int CALL_SECONDS = 3;
 
     /** The timeout for the calls that the simulation cannot start without, such as Bootstrap. */
-    private static final int FOUNDING_SECONDS = 30;
+    private static final int BOOTSTRAP_SECONDS = 30;
 
-    private static final long ASK_AGAIN_MILLIS = 100;
+    private static final long RETRY_MILLIS = 100;
 
     private static final long DOWN_AFTER_MILLIS = 10_000;
     private static final long BYTES_PER_MIB = 1 << 20;
@@ -58,8 +58,8 @@ final class PdSession implements World.Pd, AutoCloseable {
     private final Executor owner;
     private final Map<Long, ClientCallStreamObserver<RegionHeartbeatRequest>> streams =
             new HashMap<>();
-    private World world;
-    private RecoveryWork recovery;
+    private SimCluster world;
+    private RecoveryExecutor recovery;
     private ManagedChannel leader;
     private RequestHeader header = RequestHeader.getDefaultInstance();
 
@@ -75,9 +75,9 @@ final class PdSession implements World.Pd, AutoCloseable {
         this.owner = owner;
     }
 
-    void serve(World served) {
+    void serve(SimCluster served) {
         world = served;
-        recovery = new RecoveryWork(served);
+        recovery = new RecoveryExecutor(served);
     }
 
     boolean connected() {
@@ -123,15 +123,15 @@ final class PdSession implements World.Pd, AutoCloseable {
      * Makes a blocking call to the leader and retries across leader changes, so the call may be
      * executed twice. Used only to register stores and bootstrap the cluster.
      */
-    <T> T ask(Function<PDGrpc.PDBlockingStub, T> call) {
-        long end = millis() + TimeUnit.SECONDS.toMillis(FOUNDING_SECONDS);
+    <T> T callWithRetry(Function<PDGrpc.PDBlockingStub, T> call) {
+        long end = millis() + TimeUnit.SECONDS.toMillis(BOOTSTRAP_SECONDS);
         while (true) {
             if (leader == null) {
                 connect();
             }
             try {
                 if (leader != null) {
-                    return call.apply(calls(FOUNDING_SECONDS));
+                    return call.apply(blockingStub(BOOTSTRAP_SECONDS));
                 }
             } catch (StatusRuntimeException failure) {
                 if (failure.getStatus().getCode() != Status.Code.UNAVAILABLE || millis() > end) {
@@ -140,7 +140,7 @@ final class PdSession implements World.Pd, AutoCloseable {
                 disconnect();
             }
             if (millis() > end) {
-                throw new StoresException("PD has had no leader for " + FOUNDING_SECONDS + " s");
+                throw new StoresException("PD has had no leader for " + BOOTSTRAP_SECONDS + " s");
             }
             pause();
         }
@@ -148,7 +148,7 @@ final class PdSession implements World.Pd, AutoCloseable {
 
     private static void pause() {
         try {
-            TimeUnit.MILLISECONDS.sleep(ASK_AGAIN_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new StoresException("interrupted");
@@ -156,11 +156,11 @@ final class PdSession implements World.Pd, AutoCloseable {
     }
 
     /** Returns a blocking stub with the given deadline. */
-    PDGrpc.PDBlockingStub calls(int seconds) {
+    PDGrpc.PDBlockingStub blockingStub(int seconds) {
         return PDGrpc.newBlockingStub(leader).withDeadlineAfter(seconds, TimeUnit.SECONDS);
     }
 
-    private PDGrpc.PDStub later() {
+    private PDGrpc.PDStub asyncStub() {
         return PDGrpc.newStub(leader).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
     }
 
@@ -174,19 +174,19 @@ final class PdSession implements World.Pd, AutoCloseable {
 
     private ClientCallStreamObserver<RegionHeartbeatRequest> open(long storeId) {
         int opened = connection;
-        Orders orders = new Orders(opened);
+        CommandObserver orders = new CommandObserver(opened);
         PDGrpc.newStub(leader).regionHeartbeat(orders);
         streams.put(storeId, orders.requests);
         return orders.requests;
     }
 
     /** Receives PD's scheduling commands on a region heartbeat stream. */
-    private final class Orders
+    private final class CommandObserver
             implements ClientResponseObserver<RegionHeartbeatRequest, RegionHeartbeatResponse> {
         private final int opened;
         private ClientCallStreamObserver<RegionHeartbeatRequest> requests;
 
-        Orders(int opened) {
+        CommandObserver(int opened) {
             this.opened = opened;
         }
 
@@ -200,7 +200,7 @@ final class PdSession implements World.Pd, AutoCloseable {
             owner.execute(
                     () -> {
                         if (opened == connection) {
-                            world.obey(order, millis());
+                            world.execute(order, millis());
                         }
                     });
         }
@@ -309,34 +309,35 @@ final class PdSession implements World.Pd, AutoCloseable {
                             .setInterval(
                                     TimeInterval.newBuilder()
                                             .setStartTimestamp(
-                                                    store.heardOfSeconds == 0
+                                                    store.lastHeartbeatSeconds == 0
                                                             ? seconds - 1
-                                                            : store.heardOfSeconds)
+                                                            : store.lastHeartbeatSeconds)
                                             .setEndTimestamp(seconds))
                             .build();
             store.written = 0;
-            store.heardOfSeconds = seconds;
+            store.lastHeartbeatSeconds = seconds;
             send(store, StoreHeartbeatRequest.newBuilder().setStats(stats));
         }
     }
 
     private void send(SimStore store, StoreHeartbeatRequest.Builder heartbeat) {
-        later().storeHeartbeat(
+        asyncStub()
+                .storeHeartbeat(
                         heartbeat.setHeader(header).build(),
-                        new Answer<StoreHeartbeatResponse>(
-                                answer -> answered(store, answer), () -> {}));
+                        new UnaryObserver<StoreHeartbeatResponse>(
+                                answer -> onStoreHeartbeatResponse(store, answer), () -> {}));
     }
 
     /**
      * Handles a store heartbeat response. Reports the result of a recovery plan immediately,
      * because PD waits for the reports of all stores.
      */
-    private void answered(SimStore store, StoreHeartbeatResponse answer) {
-        store.answered = true;
+    private void onStoreHeartbeatResponse(SimStore store, StoreHeartbeatResponse answer) {
+        store.acknowledged = true;
         if (!answer.hasRecoveryPlan() || !store.alive()) {
             return;
         }
-        StoreReport report = recovery.carryOut(store, answer.getRecoveryPlan(), millis());
+        StoreReport report = recovery.execute(store, answer.getRecoveryPlan(), millis());
         if (leader != null) {
             send(
                     store,
@@ -352,13 +353,14 @@ final class PdSession implements World.Pd, AutoCloseable {
             world.splitRefused(region);
             return;
         }
-        later().askBatchSplit(
+        asyncStub()
+                .askBatchSplit(
                         AskBatchSplitRequest.newBuilder()
                                 .setHeader(header)
                                 .setRegion(region.meta())
                                 .setSplitCount(keys.size())
                                 .build(),
-                        new Answer<AskBatchSplitResponse>(
+                        new UnaryObserver<AskBatchSplitResponse>(
                                 answer -> {
                                     if (answer.getHeader().hasError()) {
                                         world.splitRefused(region);
@@ -372,21 +374,22 @@ final class PdSession implements World.Pd, AutoCloseable {
     @Override
     public void reportSplit(List<Region> regions) {
         if (leader != null) {
-            later().reportBatchSplit(
+            asyncStub()
+                    .reportBatchSplit(
                             ReportBatchSplitRequest.newBuilder()
                                     .setHeader(header)
                                     .addAllRegions(regions)
                                     .build(),
-                            new Answer<ReportBatchSplitResponse>(ignored -> {}, () -> {}));
+                            new UnaryObserver<ReportBatchSplitResponse>(ignored -> {}, () -> {}));
         }
     }
 
     /** Posts the response of a unary call to the simulator thread. */
-    private final class Answer<T> implements StreamObserver<T> {
+    private final class UnaryObserver<T> implements StreamObserver<T> {
         private final Consumer<T> answered;
         private final Runnable failed;
 
-        Answer(Consumer<T> answered, Runnable failed) {
+        UnaryObserver(Consumer<T> answered, Runnable failed) {
             this.answered = answered;
             this.failed = failed;
         }

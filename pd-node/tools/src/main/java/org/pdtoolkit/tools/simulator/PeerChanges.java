@@ -28,7 +28,7 @@ final class PeerChanges {
             return false;
         }
         for (ChangePeer change : changes) {
-            one(region, change, changes.size() > 1, snapshotEnd);
+            applyOne(region, change, changes.size() > 1, snapshotEnd);
         }
         region.confVer += changes.size();
         return true;
@@ -50,7 +50,7 @@ final class PeerChanges {
     }
 
     private static boolean fits(SimRegion region, ChangePeer change) {
-        Peer there = region.on(change.getPeer().getStoreId());
+        Peer there = region.peerOnStore(change.getPeer().getStoreId());
         return switch (change.getChangeType()) {
             case RemoveNode -> there != null && there.getId() != region.leader().getId();
             case AddNode, AddLearnerNode ->
@@ -59,10 +59,10 @@ final class PeerChanges {
         };
     }
 
-    private static void one(
+    private static void applyOne(
             SimRegion region, ChangePeer change, boolean joint, LongUnaryOperator snapshotEnd) {
         Peer wanted = change.getPeer();
-        Peer there = region.on(wanted.getStoreId());
+        Peer there = region.peerOnStore(wanted.getStoreId());
         boolean votes = there != null && SimRegion.votes(there);
         switch (change.getChangeType()) {
             case RemoveNode -> region.remove(there);

@@ -62,7 +62,7 @@ final class SimRegion {
      * The ids of peers that their stores have deleted but that are still in the region's
      * configuration.
      */
-    private final Set<Long> givenUp = new HashSet<>(0);
+    private final Set<Long> deletedPeers = new HashSet<>(0);
 
     SimRegion(Region meta, long leaderPeerId, double sizeMib) {
         id = meta.getId();
@@ -102,7 +102,7 @@ final class SimRegion {
         return peers.stream().filter(peer -> peer.getId() == peerId).findFirst().orElse(null);
     }
 
-    Peer on(long storeId) {
+    Peer peerOnStore(long storeId) {
         return peers.stream().filter(peer -> peer.getStoreId() == storeId).findFirst().orElse(null);
     }
 
@@ -132,16 +132,16 @@ final class SimRegion {
     void remove(Peer peer) {
         peers.removeIf(other -> other.getId() == peer.getId());
         catchingUp.remove(peer.getId());
-        givenUp.remove(peer.getId());
+        deletedPeers.remove(peer.getId());
         entries++;
     }
 
-    void giveUp(Peer peer) {
-        givenUp.add(peer.getId());
+    void markDeleted(Peer peer) {
+        deletedPeers.add(peer.getId());
     }
 
-    boolean gaveUp(Peer peer) {
-        return givenUp.contains(peer.getId());
+    boolean isDeleted(Peer peer) {
+        return deletedPeers.contains(peer.getId());
     }
 
     void role(long peerId, PeerRole role) {

@@ -30,7 +30,7 @@ final class SimStore {
     boolean slow;
 
     /** True once PD has responded to a heartbeat and therefore shows the store as up. */
-    boolean answered;
+    boolean acknowledged;
 
     /** True if the store is a tombstone, whose data is lost. */
     boolean removed;
@@ -39,7 +39,7 @@ final class SimStore {
     double written;
 
     /** The Unix time of the last store heartbeat, or 0 before the first. */
-    long heardOfSeconds;
+    long lastHeartbeatSeconds;
 
     /** The time at which the store can start receiving the next snapshot. */
     long snapshotsUntil;

@@ -32,7 +32,7 @@ import picocli.CommandLine.ParameterException;
         footer = "Example: pd-node stores --pd http://127.0.0.1:2379 --stores 4 --regions 100")
 public final class StoresCommand implements Runnable {
     private static final long TICK_MILLIS = 100;
-    private static final long TELL_MILLIS = 10_000;
+    private static final long PROGRESS_MILLIS = 10_000;
     private static final long RECONNECT_MILLIS = 500;
     private static final int EXIT_FAILED = 1;
     private static final long CAPACITY_MIB = 100L << 10;
@@ -219,25 +219,25 @@ public final class StoresCommand implements Runnable {
     /** The state of one simulation run. Used only on the simulator thread. */
     private final class Run {
         private final PdSession pd;
-        private final World world;
-        private Founding founding;
+        private final SimCluster cluster;
+        private ClusterBootstrap bootstrap;
 
         /**
          * True once all stores and regions have been reported to PD. Store failures and time
          * measurement start then.
          */
-        private boolean known;
+        private boolean allRegistered;
 
         private long began;
         private long nextBeat;
-        private long nextTell;
+        private long nextProgress;
         private long nextConnect;
-        private String told = "";
+        private String lastProgress = "";
 
         Run(PdSession pd) {
             this.pd = pd;
-            world = new World(new World.Load(splitMib, writeMib), pd);
-            pd.serve(world);
+            cluster = new SimCluster(new SimCluster.Load(splitMib, writeMib), pd);
+            pd.serve(cluster);
         }
 
         void tick() {
@@ -257,36 +257,36 @@ public final class StoresCommand implements Runnable {
                 nextBeat = now + heartbeatSeconds * 1_000L;
                 pd.reportStores();
             }
-            if (now >= nextTell) {
-                nextTell = now + TELL_MILLIS;
-                tell();
+            if (now >= nextProgress) {
+                nextProgress = now + PROGRESS_MILLIS;
+                printProgress();
             }
-            if (known) {
+            if (allRegistered) {
                 stopAndStart(now);
             }
-            world.tick(now);
-            if (!known && world.allReported()) {
-                known = true;
+            cluster.tick(now);
+            if (!allRegistered && cluster.allReported()) {
+                allRegistered = true;
                 began = now;
-                world.tally.changedAt = now;
+                cluster.stats.changedAt = now;
                 if (untilQuiet == 0) {
                     // scripts/playground waits for this message.
-                    out.println("all " + world.stores().size() + " stores have joined");
+                    out.println("all " + cluster.stores().size() + " stores have joined");
                 }
             }
-            long busyUntil = Math.max(world.tally.changedAt, world.tally.unheardAt);
-            if (untilQuiet > 0 && known && now - busyUntil > untilQuiet * 1_000L) {
+            long busyUntil = Math.max(cluster.stats.changedAt, cluster.stats.sendFailedAt);
+            if (untilQuiet > 0 && allRegistered && now - busyUntil > untilQuiet * 1_000L) {
                 out.println(summary());
                 throw new Quiet();
             }
         }
 
         private void begin() {
-            if (founding == null) {
-                Founding first =
-                        new Founding(
+            if (bootstrap == null) {
+                ClusterBootstrap first =
+                        new ClusterBootstrap(
                                 pd,
-                                new Founding.Plan(
+                                new ClusterBootstrap.Plan(
                                         stores,
                                         regions,
                                         replicas,
@@ -296,11 +296,11 @@ public final class StoresCommand implements Runnable {
                                         empty,
                                         leadersOnFirst,
                                         slow));
-                first.into(world);
-                founding = first;
+                first.populate(cluster);
+                bootstrap = first;
             }
             pd.reportStores();
-            world.reportAll();
+            cluster.reportAll();
         }
 
         /**
@@ -316,7 +316,7 @@ public final class StoresCommand implements Runnable {
             if (dir == null) {
                 return;
             }
-            for (SimStore store : world.stores()) {
+            for (SimStore store : cluster.stores()) {
                 boolean stopped = Files.exists(dir.resolve("store-" + store.number + ".stopped"));
                 if (stopped && store.alive()) {
                     store.stoppedAt = now;
@@ -331,36 +331,36 @@ public final class StoresCommand implements Runnable {
         /** Restarts a store. If PD is unreachable, a later tick retries. */
         private void start(SimStore store) {
             try {
-                out.println("store " + store.number + " " + founding.restart(world, store));
+                out.println("store " + store.number + " " + bootstrap.restart(cluster, store));
             } catch (StatusRuntimeException noAnswer) {
                 pd.disconnect();
             }
         }
 
-        private void tell() {
-            String tally = world.regions().size() + " regions, " + world.tally;
-            if (untilQuiet == 0 && !tally.equals(told)) {
-                told = tally;
+        private void printProgress() {
+            String tally = cluster.regions().size() + " regions, " + cluster.stats;
+            if (untilQuiet == 0 && !tally.equals(lastProgress)) {
+                lastProgress = tally;
                 out.println(tally);
             }
         }
 
         private String summary() {
-            Tally tally = world.tally;
+            SimulationStats tally = cluster.stats;
             return String.format(
                     Locale.ROOT,
                     "{\"seconds\":%.1f,\"regions\":%d,\"commands\":%d,\"leaders_moved\":%d,"
                             + "\"peers_added\":%d,\"peers_removed\":%d,\"splits\":%d,"
                             + "\"merges\":%d,\"stores\":%s}",
                     (tally.changedAt - began) / 1_000.0,
-                    world.regions().size(),
+                    cluster.regions().size(),
                     tally.commands,
                     tally.leadersMoved,
                     tally.peersAdded,
                     tally.peersRemoved,
                     tally.splits,
                     tally.merges,
-                    world.shares());
+                    cluster.distributionJson());
         }
     }
 }

@@ -4,7 +4,7 @@
  * data, and execute PD's commands.
  *
  * <p>Start with {@link org.pdtoolkit.tools.simulator.StoresCommand}. {@link
- * org.pdtoolkit.tools.simulator.World} holds the stores and regions, and {@link
+ * org.pdtoolkit.tools.simulator.SimCluster} holds the stores and regions, and {@link
  * org.pdtoolkit.tools.simulator.PdSession} talks to PD.
  */
 package org.pdtoolkit.tools.simulator;

@@ -46,7 +46,7 @@ record SnapshotFile(Path path, long bytes) {
                     path + ": no such file. Give a file saved by 'etcdctl snapshot save'");
         }
         long size = Files.size(path);
-        requireOurs(path);
+        requireMagic(path);
         long over = size % SnapshotFormat.UNIT_BYTES;
         boolean digest = over == SnapshotFormat.DIGEST_BYTES;
         if (!digest && (checkDigest || over != 0)) {
@@ -65,7 +65,7 @@ record SnapshotFile(Path path, long bytes) {
         return file;
     }
 
-    private static void requireOurs(Path path) throws IOException {
+    private static void requireMagic(Path path) throws IOException {
         byte[] head;
         try (InputStream in = new FileInputStream(path.toFile())) {
             head = in.readNBytes(HEAD_BYTES);

@@ -12,15 +12,15 @@ import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.member.content.ContentEncoder;
 import org.pdtoolkit.member.content.ContentSink;
 import org.pdtoolkit.member.disk.StorageChoice;
-import org.pdtoolkit.member.start.FoundedGroup;
+import org.pdtoolkit.member.start.BootstrapState;
 import org.pdtoolkit.member.start.InitialCluster;
 import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.placement.PdRestore;
 import org.pdtoolkit.tools.storage.BackendOptions;
 import org.pdtoolkit.tools.storage.ExitCode;
-import org.pdtoolkit.tools.storage.LongCommand;
 import org.pdtoolkit.tools.storage.NewDirectory;
 import org.pdtoolkit.tools.storage.Progress;
+import org.pdtoolkit.tools.storage.ProgressCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -46,7 +46,7 @@ import picocli.CommandLine.Parameters;
                     + " /var/lib/pd-node/pd1 --initial-cluster pd1=http://10.0.0.1:2380"
                     + " --advertise-peer-urls http://10.0.0.1:2380"
         })
-final class SnapshotRestoreCommand extends LongCommand {
+final class SnapshotRestoreCommand extends ProgressCommand {
     @Parameters(paramLabel = "FILE", description = "File saved by 'etcdctl snapshot save'.")
     private Path file;
 
@@ -136,13 +136,13 @@ final class SnapshotRestoreCommand extends LongCommand {
     @Override
     public Integer call() throws IOException {
         if (markCompacted != (bump != null) || (bump != null && bump < 1)) {
-            throw refused(
+            throw usageError(
                     "--bump-revision N (at least 1) and --mark-compacted must be used together");
         }
         requireRange("--id-margin", idMargin, RestoreMargins.IDS_MAX);
         requireRange("--timestamp-margin", timestampMarginSeconds, RestoreMargins.SECONDS_MAX);
         RestoreMargins margins = new RestoreMargins(idMargin, timestampMarginSeconds);
-        FoundedGroup group = group();
+        BootstrapState group = group();
         SnapshotFile snapshot = SnapshotFile.open(file, !skipHashCheck);
         Progress progress = progress();
         try (NewDirectory target =
@@ -152,7 +152,8 @@ final class SnapshotRestoreCommand extends LongCommand {
                         ContentEncoder encoder = new ContentEncoder();
                         ContentSink all = ContentSink.all(sink, encoder, progress);
                         snapshot.read(
-                                new FoundedContent(all, group, bump == null ? 0 : bump, margins));
+                                new RestoreTransformer(
+                                        all, group, bump == null ? 0 : bump, margins));
                         return encoder.sha256();
                     });
         }
@@ -181,7 +182,7 @@ final class SnapshotRestoreCommand extends LongCommand {
 
     private void requireRange(String flag, long value, long max) {
         if (value < 0 || value > max) {
-            throw refused("invalid " + flag + " " + value + ": expected 0 to " + max);
+            throw usageError("invalid " + flag + " " + value + ": expected 0 to " + max);
         }
     }
 
@@ -189,7 +190,7 @@ final class SnapshotRestoreCommand extends LongCommand {
      * Builds the new Raft group. The cluster flags are validated by the same loader as at node
      * start.
      */
-    private FoundedGroup group() {
+    private BootstrapState group() {
         List<String> flags = new ArrayList<>();
         flags.add("--name=" + name);
         flags.add("--initial-cluster=" + cluster);
@@ -199,7 +200,7 @@ final class SnapshotRestoreCommand extends LongCommand {
         flags.add("--advertise-peer-urls=" + peerUrls);
         LoadResult loaded = ConfigLoader.load(flags.toArray(String[]::new), Map.of());
         if (loaded instanceof LoadResult.Exit problems) {
-            throw refused(
+            throw usageError(
                     problems.stderrText()
                             .lines()
                             .filter(line -> line.startsWith("  "))
@@ -208,11 +209,11 @@ final class SnapshotRestoreCommand extends LongCommand {
         }
         NodeConfig config = ((LoadResult.Start) loaded).config();
         try {
-            return FoundedGroup.of(
+            return BootstrapState.of(
                     new InitialCluster(config.initialCluster(), config.initialClusterToken()),
                     name);
         } catch (NodeStartException e) {
-            throw refused(e.getMessage());
+            throw usageError(e.getMessage());
         }
     }
 }

@@ -7,9 +7,9 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
-import org.pdtoolkit.tools.storage.DirectoryCommand;
 import org.pdtoolkit.tools.storage.ExitCode;
 import org.pdtoolkit.tools.storage.FormatOption;
+import org.pdtoolkit.tools.storage.OfflineCommand;
 import org.pdtoolkit.units.ByteSize;
 import org.pdtoolkit.wire.Version;
 import picocli.CommandLine.Command;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
                 "Verifies a whole snapshot and shows its hash, latest revision, number"
                         + " of keys and size.",
         footer = "Example: pd-node snapshot status backup.db --format json")
-final class SnapshotStatusCommand extends DirectoryCommand {
+final class SnapshotStatusCommand extends OfflineCommand {
     @Parameters(paramLabel = "FILE", description = "File saved by 'etcdctl snapshot save'.")
     private Path file;
 

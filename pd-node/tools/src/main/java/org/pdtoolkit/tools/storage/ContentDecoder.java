@@ -93,7 +93,7 @@ public final class ContentDecoder {
                 return end(block, sum);
             }
             try {
-                take(block);
+                decodeBlock(block);
                 if (block.payload().hasRemaining()) {
                     throw new IllegalArgumentException("extra bytes after the last record");
                 }
@@ -127,7 +127,7 @@ public final class ContentDecoder {
         digest.update(number);
         offset = magic.length + number.length;
         if (number.length < Integer.BYTES) {
-            throw cutShort();
+            throw truncated();
         }
         version = ByteBuffer.wrap(number).getInt();
         if (version != ContentFormat.VERSION && version != ContentFormat.VERSION_WITH_REGIONS) {
@@ -176,7 +176,7 @@ public final class ContentDecoder {
         byte[] bytes = in.readNBytes(length);
         offset += bytes.length;
         if (bytes.length < length) {
-            throw cutShort();
+            throw truncated();
         }
         digest.update(bytes);
         return bytes;
@@ -199,7 +199,7 @@ public final class ContentDecoder {
         };
     }
 
-    private void take(Block block) throws IOException {
+    private void decodeBlock(Block block) throws IOException {
         ByteBuffer payload = block.payload();
         switch (block.type()) {
             case ContentFormat.LOG -> sink.log(head(payload));
@@ -339,7 +339,7 @@ public final class ContentDecoder {
                 && Arrays.equals(rest, 0, zeros, new byte[zeros], 0, zeros);
     }
 
-    private OfflineException cutShort() {
+    private OfflineException truncated() {
         return damaged(offset, "the end of the stream", "more data");
     }
 

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
             "Example: pd-node storage convert /var/lib/pd-node/pd1 --to h2"
                     + " --output /var/lib/pd-node/pd1.h2"
         })
-final class ConvertCommand extends LongCommand {
+final class ConvertCommand extends ProgressCommand {
     @Parameters(paramLabel = "DIR", description = "Data directory of a stopped node.")
     private Path directory;
 
@@ -47,12 +47,12 @@ final class ConvertCommand extends LongCommand {
     public Integer call() throws IOException {
         String backend = SourceDirectory.backendOf(directory);
         if (from != null && !from.equals(backend)) {
-            throw refused(directory + ": its backend is '" + backend + "', not '" + from + "'");
+            throw usageError(directory + ": its backend is '" + backend + "', not '" + from + "'");
         }
         if (output.toAbsolutePath()
                 .normalize()
                 .startsWith(directory.toAbsolutePath().normalize())) {
-            throw refused("the new data directory must not be inside " + directory);
+            throw usageError("the new data directory must not be inside " + directory);
         }
         Progress progress = progress();
         try (SourceDirectory source = SourceDirectory.open(directory);
@@ -61,7 +61,7 @@ final class ConvertCommand extends LongCommand {
                     target.build(
                             sink -> {
                                 ContentEncoder encoder = new ContentEncoder();
-                                tell(
+                                reportRegionDamage(
                                         ContentSource.read(
                                                 source.storage(),
                                                 ContentSink.all(sink, encoder, progress)));

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
             "  pd-node storage export /var/lib/pd-node/pd1 --output pd1.export",
             "  pd-node storage export /var/lib/pd-node/pd1 --output - | gzip > pd1.gz"
         })
-final class ExportCommand extends LongCommand {
+final class ExportCommand extends ProgressCommand {
     private static final String STANDARD_OUTPUT = "-";
 
     @Parameters(paramLabel = "DIR", description = "Data directory of a stopped node.")
@@ -45,17 +45,19 @@ final class ExportCommand extends LongCommand {
         try (SourceDirectory source = SourceDirectory.open(directory)) {
             if (output.equals(STANDARD_OUTPUT)) {
                 PrintStream out = streams().out();
-                ContentEncoder encoder = new ContentEncoder(new Checked(out));
-                tell(ContentSource.read(source.storage(), ContentSink.all(encoder, progress)));
-                tell(streams().err(), progress, encoder);
+                ContentEncoder encoder = new ContentEncoder(new CheckedOutput(out));
+                reportRegionDamage(
+                        ContentSource.read(source.storage(), ContentSink.all(encoder, progress)));
+                printResult(streams().err(), progress, encoder);
                 return ExitCode.OK.number();
             }
             requireOutside();
             try (ExportFile file = ExportFile.create(Path.of(output))) {
                 ContentEncoder encoder = new ContentEncoder(file.stream());
-                tell(ContentSource.read(source.storage(), ContentSink.all(encoder, progress)));
+                reportRegionDamage(
+                        ContentSource.read(source.storage(), ContentSink.all(encoder, progress)));
                 file.publish();
-                tell(streams().out(), progress, encoder);
+                printResult(streams().out(), progress, encoder);
             }
         }
         return ExitCode.OK.number();
@@ -66,12 +68,12 @@ final class ExportCommand extends LongCommand {
         Path parent = file.getParent();
         Path real = parent.toFile().exists() ? parent.toRealPath() : parent;
         if (real.startsWith(directory.toRealPath())) {
-            throw refused(
+            throw usageError(
                     "the output file must not be inside " + directory + "; choose another path");
         }
     }
 
-    private void tell(PrintStream target, Progress progress, ContentEncoder encoder) {
+    private void printResult(PrintStream target, Progress progress, ContentEncoder encoder) {
         target.println(
                 directory + ": exported: " + progress.counts() + ", digest " + encoder.sha256());
     }
@@ -80,10 +82,10 @@ final class ExportCommand extends LongCommand {
      * Turns the write errors that {@code PrintStream} swallows into exceptions, so that a closed
      * pipe fails the export.
      */
-    private static final class Checked extends OutputStream {
+    private static final class CheckedOutput extends OutputStream {
         private final PrintStream out;
 
-        Checked(PrintStream out) {
+        CheckedOutput(PrintStream out) {
             this.out = out;
         }
 

@@ -19,13 +19,13 @@ final class ExportFile implements AutoCloseable {
     private static final int BUFFER_BYTES = 1 << 16;
 
     private final Path target;
-    private final Path made;
+    private final Path temporaryPath;
     private final FileChannel channel;
     private final OutputStream stream;
 
     private ExportFile(Path target, Path made, FileChannel channel) {
         this.target = target;
-        this.made = made;
+        this.temporaryPath = made;
         this.channel = channel;
         this.stream = new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER_BYTES);
     }
@@ -58,10 +58,10 @@ final class ExportFile implements AutoCloseable {
     /** Syncs the file and renames it to its final name. */
     void publish() throws IOException {
         stream.flush();
-        if (made != null) {
+        if (temporaryPath != null) {
             channel.force(true);
             channel.close();
-            DurableFiles.rename(made, target);
+            DurableFiles.rename(temporaryPath, target);
             DurableFiles.syncDirectory(target.getParent());
         }
     }
@@ -70,8 +70,8 @@ final class ExportFile implements AutoCloseable {
     @Override
     public void close() throws IOException {
         channel.close();
-        if (made != null) {
-            Files.deleteIfExists(made);
+        if (temporaryPath != null) {
+            Files.deleteIfExists(temporaryPath);
         }
     }
 }

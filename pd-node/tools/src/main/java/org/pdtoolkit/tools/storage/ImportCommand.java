@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
             "Example: pd-node storage import pd1.export --data-dir /var/lib/pd-node/new"
                     + " --to file"
         })
-final class ImportCommand extends LongCommand {
+final class ImportCommand extends ProgressCommand {
     private static final String STANDARD_INPUT = "-";
     private static final int BUFFER_BYTES = 1 << 16;
 
@@ -48,7 +48,7 @@ final class ImportCommand extends LongCommand {
         }
         Path path = Path.of(file);
         if (!Files.exists(path) || Files.isDirectory(path)) {
-            throw refused(file + ": no such file");
+            throw usageError(file + ": no such file");
         }
         // Unlike Files.newInputStream, FileInputStream can also read from a pipe.
         try (InputStream in = new FileInputStream(path.toFile())) {

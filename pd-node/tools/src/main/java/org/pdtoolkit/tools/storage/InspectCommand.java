@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
                 "Shows the backend, identity, hard state, log, applied state, members,"
                         + " sizes, regions and snapshot of a data directory.",
         footer = "Example: pd-node storage inspect /var/lib/pd-node/pd1 --format json")
-final class InspectCommand extends DirectoryCommand {
+final class InspectCommand extends OfflineCommand {
     @Parameters(paramLabel = "DIR", description = "Data directory of a stopped node.")
     private Path directory;
 
@@ -25,7 +25,7 @@ final class InspectCommand extends DirectoryCommand {
     @Override
     public Integer call() throws IOException {
         try (SourceDirectory source = SourceDirectory.open(directory)) {
-            InspectionText seen = new InspectionText(Inspection.of(source));
+            InspectionFormatter seen = new InspectionFormatter(Inspection.of(source));
             streams().out().print(format.json() ? seen.json() : seen.table());
             streams().out().flush();
         }

@@ -36,8 +36,8 @@ record Inspection(
         String name,
         Log log,
         AppliedState applied,
-        List<Part> members,
-        Bytes bytes,
+        List<MemberRole> members,
+        DiskUsage bytes,
         Content content) {
 
     /**
@@ -77,10 +77,10 @@ record Inspection(
      * @param role {@code voter}, {@code learner}, {@code outgoing} for a voter that is being
      *     removed, or {@code none}
      */
-    record Part(Member member, String role) {}
+    record MemberRole(Member member, String role) {}
 
     /** Sizes on disk: the live pairs of the state, the whole state, and the whole directory. */
-    record Bytes(long stateLive, long stateTotal, long directory) {}
+    record DiskUsage(long stateLive, long stateTotal, long directory) {}
 
     /** The number of regions and the size of their metadata. */
     record Regions(long count, long bytes) {}
@@ -89,7 +89,7 @@ record Inspection(
      * Statistics of the pairs by space, the regions, the latest snapshot, and any decoding errors.
      */
     record Content(
-            Map<Space, Tally> spaces,
+            Map<Space, SpaceStats> spaces,
             Regions regions,
             Optional<SnapshotId> snapshot,
             List<String> notes) {}
@@ -98,22 +98,22 @@ record Inspection(
         Storage storage = source.storage();
         List<String> notes = new ArrayList<>();
         Optional<ClusterIdentity> identity =
-                understood(() -> StoredGroup.identity(storage.log()), Optional.empty(), notes);
-        Map<Space, Tally> spaces = new EnumMap<>(Space.class);
+                decodeOrNote(() -> StoredGroup.identity(storage.log()), Optional.empty(), notes);
+        Map<Space, SpaceStats> spaces = new EnumMap<>(Space.class);
         List<Member> members;
         AppliedState applied;
         try (OrderedStore.View view = storage.ordered().view()) {
             applied = view.applied();
-            members = understood(() -> StoredGroup.members(view), List.of(), notes);
+            members = decodeOrNote(() -> StoredGroup.members(view), List.of(), notes);
             for (Space space : Space.values()) {
-                Tally tally = new Tally();
+                SpaceStats tally = new SpaceStats();
                 Iterator<OrderedStore.Pair> pairs = view.scan(space, null, null);
                 pairs.forEachRemaining(tally::add);
                 spaces.put(space, tally);
             }
         }
         ConfState group =
-                understood(
+                decodeOrNote(
                         () -> ConfStateCodec.decode(applied.confState()), ConfState.EMPTY, notes);
         SortedRegions regions = new SortedRegions(storage.regions());
         regions.damage().ifPresent(notes::add);
@@ -131,7 +131,7 @@ record Inspection(
                 Log.of(storage.log()),
                 applied,
                 parts(members, group),
-                new Bytes(usage.liveBytes(), usage.totalBytes(), sizeOf(source.path())),
+                new DiskUsage(usage.liveBytes(), usage.totalBytes(), sizeOf(source.path())),
                 new Content(
                         spaces,
                         new Regions(regions.count(), regions.bytes()),
@@ -139,7 +139,7 @@ record Inspection(
                         notes));
     }
 
-    private static <T> T understood(Supplier<T> reading, T otherwise, List<String> notes) {
+    private static <T> T decodeOrNote(Supplier<T> reading, T otherwise, List<String> notes) {
         try {
             return reading.get();
         } catch (IllegalArgumentException e) {
@@ -152,17 +152,17 @@ record Inspection(
      * Lists the members with their roles. A member that is in the Raft configuration but has no
      * record yet has only an id.
      */
-    private static List<Part> parts(List<Member> members, ConfState group) {
-        List<Part> parts = new ArrayList<>();
+    private static List<MemberRole> parts(List<Member> members, ConfState group) {
+        List<MemberRole> parts = new ArrayList<>();
         for (Member member : members) {
-            parts.add(new Part(member, role(member.id(), group)));
+            parts.add(new MemberRole(member, role(member.id(), group)));
         }
         Stream.of(group.voters(), group.votersOutgoing(), group.learners())
                 .flatMap(List::stream)
                 .distinct()
                 .filter(id -> members.stream().noneMatch(m -> m.id() == id))
                 .map(id -> new Member(id, "", List.of(), List.of(), false))
-                .forEach(member -> parts.add(new Part(member, role(member.id(), group))));
+                .forEach(member -> parts.add(new MemberRole(member, role(member.id(), group))));
         return parts;
     }
 

@@ -39,14 +39,14 @@ public final class NewDirectory implements AutoCloseable {
     private static final String DATA = "data";
 
     private final Path target;
-    private final Path workshop;
-    private final FileChannel mark;
+    private final Path stagingDir;
+    private final FileChannel lockFile;
     private final StorageChoice choice;
 
     private NewDirectory(Path target, Path workshop, FileChannel mark, StorageChoice choice) {
         this.target = target;
-        this.workshop = workshop;
-        this.mark = mark;
+        this.stagingDir = workshop;
+        this.lockFile = mark;
         this.choice = choice;
     }
 
@@ -74,7 +74,7 @@ public final class NewDirectory implements AutoCloseable {
         }
         Path target = requireNew(path);
         Path workshop = target.resolveSibling(target.getFileName() + ".importing");
-        requireOurs(workshop);
+        requireOnlyImportFiles(workshop);
         DurableFiles.createDirectories(workshop);
         FileChannel mark =
                 DurableFiles.open(
@@ -117,7 +117,7 @@ public final class NewDirectory implements AutoCloseable {
      * Throws unless the staging directory is absent or holds only an earlier import's files,
      * because it will be deleted.
      */
-    private static void requireOurs(Path workshop) throws IOException {
+    private static void requireOnlyImportFiles(Path workshop) throws IOException {
         if (!Files.exists(workshop, LinkOption.NOFOLLOW_LINKS)) {
             return;
         }
@@ -146,7 +146,7 @@ public final class NewDirectory implements AutoCloseable {
      * @throws OfflineException if the data read back differs from the data written
      */
     public String build(Filler filler) throws IOException {
-        Path data = workshop.resolve(DATA);
+        Path data = stagingDir.resolve(DATA);
         String given;
         String kept;
         try (Storage storage = openNew(data)) {
@@ -192,8 +192,8 @@ public final class NewDirectory implements AutoCloseable {
     /** Deletes the staging directory, including any unfinished storage. */
     @Override
     public void close() throws IOException {
-        try (mark) {
-            delete(workshop);
+        try (lockFile) {
+            delete(stagingDir);
         }
     }
 

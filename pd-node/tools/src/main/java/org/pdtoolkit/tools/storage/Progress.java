@@ -67,7 +67,7 @@ public final class Progress implements ContentSink {
                 ByteSize.formatRounded(bytes));
     }
 
-    private void passed(long size) {
+    private void advance(long size) {
         bytes += size;
         if (!shown) {
             return;
@@ -87,7 +87,7 @@ public final class Progress implements ContentSink {
     @Override
     public void entry(LogRecord entry) {
         entries++;
-        passed(entry.data().size());
+        advance(entry.data().size());
     }
 
     @Override
@@ -98,7 +98,7 @@ public final class Progress implements ContentSink {
     @Override
     public void pair(Space space, Pair pair) {
         pairs++;
-        passed((long) pair.key().size() + pair.value().size());
+        advance((long) pair.key().size() + pair.value().size());
     }
 
     @Override
@@ -108,13 +108,13 @@ public final class Progress implements ContentSink {
 
     @Override
     public void snapshotBytes(byte[] piece, int length) {
-        passed(length);
+        advance(length);
     }
 
     @Override
     public void region(long id, Bytes value) {
         regions++;
-        passed(value.size());
+        advance(value.size());
     }
 
     @Override

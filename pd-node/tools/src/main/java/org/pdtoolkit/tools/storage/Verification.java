@@ -28,7 +28,7 @@ final class Verification implements ContentSink {
 
     private final List<String> problems = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
-    private final Map<Space, Tally> forward = new EnumMap<>(Space.class);
+    private final Map<Space, SpaceStats> forward = new EnumMap<>(Space.class);
     private LogHead head;
     private long lastIndex;
     private long lastTerm;
@@ -103,7 +103,7 @@ final class Verification implements ContentSink {
 
     @Override
     public void pair(Space space, Pair pair) {
-        forward.computeIfAbsent(space, key -> new Tally()).add(pair);
+        forward.computeIfAbsent(space, key -> new SpaceStats()).add(pair);
     }
 
     @Override
@@ -162,7 +162,7 @@ final class Verification implements ContentSink {
     }
 
     private void checkBackward(OrderedStore.View view, Space space) {
-        Tally backward = new Tally();
+        SpaceStats backward = new SpaceStats();
         Bytes before = null;
         Iterator<Pair> pairs = view.scanBackward(space, null, null);
         while (pairs.hasNext()) {
@@ -173,7 +173,7 @@ final class Verification implements ContentSink {
             before = pair.key();
             backward.add(pair);
         }
-        Tally there = forward.getOrDefault(space, new Tally());
+        SpaceStats there = forward.getOrDefault(space, new SpaceStats());
         if (!there.sameAs(backward)) {
             problem(
                     "space "

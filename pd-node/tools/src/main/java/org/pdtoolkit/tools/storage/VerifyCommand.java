@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
                     + " equal content, regardless of their backends."
         },
         footer = "Example: pd-node storage verify /var/lib/pd-node/pd1 --progress")
-final class VerifyCommand extends LongCommand {
+final class VerifyCommand extends ProgressCommand {
     @Parameters(paramLabel = "DIR", description = "Data directory of a stopped node.")
     private Path directory;
 
@@ -30,7 +30,7 @@ final class VerifyCommand extends LongCommand {
         ContentEncoder digest = new ContentEncoder();
         Progress progress = progress();
         try (SourceDirectory source = SourceDirectory.open(directory)) {
-            tell(
+            reportRegionDamage(
                     ContentSource.read(
                             source.storage(), ContentSink.all(verification, digest, progress)));
             verification.finish(source.storage());

@@ -104,7 +104,7 @@ class SnapshotToolTest {
     }
 
     @Test
-    void theSizeIsWhatClientsInsistOn() {
+    void sizeIsValidForEtcdClients() {
         assertEquals(32, saved.length % 512);
     }
 
@@ -279,7 +279,7 @@ class SnapshotToolTest {
     }
 
     @Test
-    void whatIsNoSnapshotIsCalledByItsName() throws IOException {
+    void otherFileTypesAreIdentified() throws IOException {
         byte[] bbolt = new byte[8192 + 32];
         ByteBuffer.wrap(bbolt).order(ByteOrder.LITTLE_ENDIAN).putInt(16, 0xED0CDAED);
         Files.write(file, bbolt);

@@ -75,14 +75,14 @@ class DamagedExportTest {
     }
 
     @Test
-    void oneCutShortAnywhereIsRefused() {
+    void truncatedExportIsRejected() {
         for (int length = 0; length < export.length; length++) {
             assertRefused(Arrays.copyOf(export, length), "cut to " + length);
         }
     }
 
     @Test
-    void oneWithAnyBitFlippedIsRefused() {
+    void flippedBitIsRejected() {
         for (int bit = 0; bit < export.length * Byte.SIZE; bit++) {
             byte[] flipped = export.clone();
             flipped[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
@@ -91,7 +91,7 @@ class DamagedExportTest {
     }
 
     @Test
-    void oneThatGoesOnBehindItsEndIsRefused() {
+    void trailingBytesAreRejected() {
         assertRefused(Arrays.copyOf(export, export.length + 1), "one byte more");
         byte[] twice = Arrays.copyOf(export, export.length * 2);
         System.arraycopy(export, 0, twice, export.length, export.length);
@@ -100,7 +100,7 @@ class DamagedExportTest {
 
     /** All block checksums remain valid, so only the digest reveals the missing block. */
     @Test
-    void oneWithABlockLeftOutIsRefused() {
+    void missingBlockIsRejected() {
         int from = ContentFormat.MAGIC.length + Integer.BYTES;
         while (from < export.length) {
             int length = 5 + ByteBuffer.wrap(export).getInt(from + 1) + 4;

@@ -49,7 +49,7 @@ class GeneratedDamageTest {
     @ValueSource(strings = {"file", "h2"})
     void dataDirectories(String backend) throws IOException {
         Path original = directory.resolve("original");
-        Tool.done("import", write("export", export()), "--data-dir", original, "--to", backend);
+        Tool.runOk("import", write("export", export()), "--data-dir", original, "--to", backend);
         ParserFuzz.run(
                 TRIALS,
                 ALLOCATED_BYTES_MAX,
@@ -167,7 +167,7 @@ class GeneratedDamageTest {
     private byte[] export() throws IOException {
         Path member = directory.resolve("member");
         assertExplained(restore(write("snapshot", snapshot()), member));
-        return Tool.done("export", member, "--output", "-").data();
+        return Tool.runOk("export", member, "--output", "-").data();
     }
 
     private Path write(String name, byte[] content) throws IOException {

@@ -154,18 +154,18 @@ class RoundTripTest {
 
     @ParameterizedTest(name = "{0} to {1}: {2}")
     @MethodSource("cases")
-    void theCopyAnswersAsTheOriginal(String from, String to, String name, Consumer<Storage> content)
+    void copyEqualsOriginal(String from, String to, String name, Consumer<Storage> content)
             throws IOException {
         Path original = folder.resolve("original");
         Picture before = Tool.make(from, original, content);
         Map<Long, Bytes> regions = Tool.regions(from, original);
         Path file = folder.resolve("export");
 
-        String exported = Tool.done("export", original, "--output", file).digest();
+        String exported = Tool.runOk("export", original, "--output", file).digest();
         Path imported = folder.resolve("imported");
-        String digest = Tool.done("import", file, "--data-dir", imported, "--to", to).digest();
+        String digest = Tool.runOk("import", file, "--data-dir", imported, "--to", to).digest();
         Path converted = folder.resolve("converted");
-        Tool.done("convert", original, "--to", to, "--output", converted);
+        Tool.runOk("convert", original, "--to", to, "--output", converted);
 
         assertEquals(exported, digest);
         assertEquals(before, Tool.picture(to, imported));
@@ -175,7 +175,7 @@ class RoundTripTest {
         assertEquals(before, Tool.picture(from, original), "the original has changed");
         assertArrayEquals(
                 Files.readAllBytes(file),
-                Tool.done("export", converted, "--output", "-").data(),
+                Tool.runOk("export", converted, "--output", "-").data(),
                 "equal content gives equal bytes");
         assertEquals(
                 List.of("converted", "export", "imported", "original"), names(folder), "left over");
@@ -185,7 +185,7 @@ class RoundTripTest {
     void anImportFromAPipeIsTheSame() {
         Path original = folder.resolve("original");
         Picture before = Tool.make("file", original, History.random(1, STEPS)::runOn);
-        byte[] stream = Tool.done("export", original, "--output", "-").data();
+        byte[] stream = Tool.runOk("export", original, "--output", "-").data();
         Path imported = folder.resolve("imported");
 
         Tool.Result result =
@@ -203,12 +203,12 @@ class RoundTripTest {
         Tool.make("file", two, History.random(2, STEPS)::runOn);
 
         assertNotEquals(
-                Tool.done("export", one, "--output", folder.resolve("1")).digest(),
-                Tool.done("export", two, "--output", folder.resolve("2")).digest());
+                Tool.runOk("export", one, "--output", folder.resolve("1")).digest(),
+                Tool.runOk("export", two, "--output", folder.resolve("2")).digest());
     }
 
     @Test
-    void lookingWritesNothingIntoTheDirectory() throws IOException {
+    void readCommandsDoNotModifyTheDirectory() throws IOException {
         Path original = folder.resolve("original");
         Tool.make(
                 "file",
@@ -219,9 +219,9 @@ class RoundTripTest {
                 });
         Map<String, Bytes> before = files(original);
 
-        Tool.done("inspect", original);
-        Tool.done("export", original, "--output", folder.resolve("export"));
-        Tool.done("convert", original, "--to", "file", "--output", folder.resolve("copy"));
+        Tool.runOk("inspect", original);
+        Tool.runOk("export", original, "--output", folder.resolve("export"));
+        Tool.runOk("convert", original, "--to", "file", "--output", folder.resolve("copy"));
 
         assertEquals(before, files(original));
     }
@@ -233,7 +233,7 @@ class RoundTripTest {
         Path file = Files.writeString(folder.resolve("export"), "old");
         Path link = Files.createSymbolicLink(folder.resolve("link"), file);
 
-        Tool.done("export", original, "--output", link);
+        Tool.runOk("export", original, "--output", link);
 
         assertTrue(Files.isSymbolicLink(link));
         assertTrue(Files.readString(file, StandardCharsets.ISO_8859_1).startsWith("PDEXPORT"));

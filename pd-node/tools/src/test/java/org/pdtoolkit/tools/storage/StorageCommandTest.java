@@ -121,19 +121,20 @@ class StorageCommandTest {
     @Test
     void anImportMayFillAnEmptyDirectory() throws IOException {
         prepare();
-        Tool.done("export", folder.resolve("node"), "--output", folder.resolve("x"));
+        Tool.runOk("export", folder.resolve("node"), "--output", folder.resolve("x"));
 
-        Tool.done(
+        Tool.runOk(
                 "import", folder.resolve("x"), "--data-dir", folder.resolve("empty"), "--to=file");
 
         assertTrue(Files.exists(folder.resolve("empty/FORMAT")));
-        Tool.done("verify", folder.resolve("empty"));
+        Tool.runOk("verify", folder.resolve("empty"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "inspect", "verify", "export", "import", "convert"})
     void helpFitsAScreenAndHasAnExample(String command) {
-        Tool.Result result = command.isEmpty() ? Tool.done("--help") : Tool.done(command, "--help");
+        Tool.Result result =
+                command.isEmpty() ? Tool.runOk("--help") : Tool.runOk(command, "--help");
 
         assertTrue(result.out().contains("Example"), result.out());
         assertTrue(result.out().lines().count() <= 40, result.out());
@@ -166,12 +167,12 @@ class StorageCommandTest {
 
     @ParameterizedTest
     @MethodSource("org.pdtoolkit.tools.storage.Tool#backends")
-    void inspectTellsWhoseItIsAndHowFarItIs(String backend) throws IOException {
+    void inspectShowsIdentityAndRaftState(String backend) throws IOException {
         Path node = folder.resolve("node");
         Tool.make(backend, node, StorageCommandTest::fill);
 
-        String table = Tool.done("inspect", node).out();
-        String json = Tool.done("inspect", node, "--format", "json").out();
+        String table = Tool.runOk("inspect", node).out();
+        String json = Tool.runOk("inspect", node, "--format", "json").out();
 
         assertTrue(table.contains(backend + ", format version "), table);
         assertTrue(table.contains("42 (2a)"), table);
@@ -203,20 +204,20 @@ class StorageCommandTest {
                         storage.regions().write(List.of(new RegionStore.Write(id, value)));
                     }
                 });
-        assertTrue(Tool.done("inspect", node).out().contains("9, metadata 117"));
+        assertTrue(Tool.runOk("inspect", node).out().contains("9, metadata 117"));
         Path file = node.resolve("regions/0000001.regions");
         byte[] bytes = Files.readAllBytes(file);
         bytes[120] ^= 1;
         Files.write(file, bytes);
 
-        Tool.Result first = Tool.done("verify", node);
-        Tool.Result second = Tool.done("verify", node);
+        Tool.Result first = Tool.runOk("verify", node);
+        Tool.Result second = Tool.runOk("verify", node);
 
         assertTrue(first.err().contains(file + " at offset 96"), first.err());
         assertTrue(first.out().contains("no damage"), first.out());
         assertTrue(second.out().contains("8 regions"), second.out());
         assertEquals("", second.err());
-        String json = Tool.done("inspect", node, "--format", "json").out();
+        String json = Tool.runOk("inspect", node, "--format", "json").out();
         assertTrue(json.replaceAll("\\s+", "").contains("\"regions\":{\"count\":8,"), json);
     }
 

@@ -65,7 +65,7 @@ public final class Tool {
     }
 
     /** Runs a command that must succeed. */
-    public static Result done(Object... words) {
+    public static Result runOk(Object... words) {
         Result result = run(words);
         assertEquals(0, result.code(), Arrays.toString(words) + ": " + result.err());
         return result;

@@ -120,7 +120,7 @@ class VerificationTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("damage")
-    void whatNoCrashLeavesBehindIsAProblem(String expected, Change change) throws IOException {
+    void inconsistencyIsReportedAsDamage(String expected, Change change) throws IOException {
         Verification verification =
                 verify(
                         storage -> {
@@ -134,7 +134,7 @@ class VerificationTest {
     }
 
     @Test
-    void whatANodeLeavesIsSound() throws IOException {
+    void consistentStoragePasses() throws IOException {
         for (Change change :
                 List.<Change>of(
                         storage -> {},

@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.pdtoolkit.ctl.cli.Deeds;
+import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Node;
-import org.pdtoolkit.ctl.cli.Pages;
-import org.pdtoolkit.ctl.cli.Tabled;
+import org.pdtoolkit.ctl.cli.TabularResponse;
+import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
@@ -25,8 +25,9 @@ public final class AuditCommand {
 
     private AuditCommand() {}
 
-    public static Node node() {
-        return Node.command("audit", "Lists the audit records, newest first.", AuditCommand::list)
+    public static CommandNode node() {
+        return CommandNode.command(
+                        "audit", "Lists the audit records, newest first.", AuditCommand::list)
                 .option(
                         "--limit",
                         "N",
@@ -38,22 +39,22 @@ public final class AuditCommand {
                                 + " and limits.")
                 .example(EXAMPLE)
                 .with(
-                        Node.command(
+                        CommandNode.command(
                                         "show",
                                         "Shows one record, with the old and new values.",
                                         AuditCommand::show)
                                 .optional("NUMBER", "the record number; default: the newest", null)
                                 .example(SHOW))
                 .with(
-                        Node.command(
+                        CommandNode.command(
                                         "verify",
                                         "Checks that no record was edited or deleted.",
                                         AuditCommand::verify)
                                 .example("pdctl audit verify"));
     }
 
-    private static String page(Invocation call, String query) {
-        return Pages.ofPdNode(call, "audit records", PATH + query);
+    private static String fetch(Invocation call, String query) {
+        return ApiCommands.getPdNodeOnly(call, "audit records", PATH + query);
     }
 
     private static long positive(String text, String example) {
@@ -66,13 +67,13 @@ public final class AuditCommand {
 
     private static void list(Invocation call) {
         long limit = positive(Objects.requireNonNullElse(call.option("--limit"), "20"), EXAMPLE);
-        call.show(new Tabled(page(call, Long.toString(limit)), AuditCommand::columns));
+        call.show(new TabularResponse(fetch(call, Long.toString(limit)), AuditCommand::columns));
     }
 
     private static void show(Invocation call) {
         long number = call.arguments().isEmpty() ? 0 : positive(call.argument(0), SHOW);
         List<?> found =
-                (List<?>) Json.parse(page(call, number == 0 ? "1" : "1&before=" + (number + 1)));
+                (List<?>) Json.parse(fetch(call, number == 0 ? "1" : "1&before=" + (number + 1)));
         if (found.isEmpty()
                 || (number != 0
                         && !Json.text(found.get(0), "number").equals(Long.toString(number)))) {
@@ -81,11 +82,11 @@ public final class AuditCommand {
                     "audit record not found",
                     "'pdctl audit' lists the retained records");
         }
-        call.show(new Tabled(Json.pretty(found.get(0)), AuditCommand::details));
+        call.show(new TabularResponse(Json.pretty(found.get(0)), AuditCommand::details));
     }
 
     private static void verify(Invocation call) {
-        List<?> all = (List<?>) Json.parse(page(call, Integer.toString(Integer.MAX_VALUE)));
+        List<?> all = (List<?>) Json.parse(fetch(call, Integer.toString(Integer.MAX_VALUE)));
         List<String> broken =
                 all.stream()
                         .filter(record -> !intact(record))
@@ -101,7 +102,7 @@ public final class AuditCommand {
                             + broken.get(0),
                     "compare them with the 'audit:' lines in the members' logs");
         }
-        call.show(new Deeds.Done("Intact records: " + all.size() + "."));
+        call.show(new WriteResults.Done("Intact records: " + all.size() + "."));
     }
 
     private static boolean intact(Object record) {

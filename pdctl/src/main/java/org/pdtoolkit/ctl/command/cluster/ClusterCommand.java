@@ -1,22 +1,22 @@
 package org.pdtoolkit.ctl.command.cluster;
 
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Node;
-import org.pdtoolkit.ctl.client.Answer;
+import org.pdtoolkit.ctl.client.Response;
 import org.pdtoolkit.ctl.render.View;
 
 /** {@code cluster} and {@code cluster status}. */
 public final class ClusterCommand {
     private ClusterCommand() {}
 
-    public static Node node() {
-        return Node.command(
+    public static CommandNode node() {
+        return CommandNode.command(
                         "cluster",
                         "Shows the cluster's id and replica count.",
                         call -> show(call, "get the cluster", "/pd/api/v1/cluster"))
                 .example("pdctl cluster")
                 .with(
-                        Node.command(
+                        CommandNode.command(
                                         "status",
                                         "Shows whether the cluster is bootstrapped and ready.",
                                         call ->
@@ -28,7 +28,7 @@ public final class ClusterCommand {
     }
 
     private static void show(Invocation call, String what, String path) {
-        Answer answer = call.client().get(what, path);
+        Response answer = call.client().get(what, path);
         call.show(View.body(answer.body().strip() + "\n"));
     }
 }

@@ -1,10 +1,10 @@
 package org.pdtoolkit.ctl.command.cluster;
 
 import java.util.List;
-import org.pdtoolkit.ctl.cli.Deeds;
+import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Node;
-import org.pdtoolkit.ctl.cli.Pages;
+import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.Request;
 
 /**
@@ -15,19 +15,19 @@ public final class MaintenanceCommand {
 
     private MaintenanceCommand() {}
 
-    public static Node node() {
-        return Node.group(
+    public static CommandNode node() {
+        return CommandNode.group(
                         "maintenance",
                         "Manages the lock that allows one maintenance task at a time.")
                 .with(
-                        task(Node.command(
+                        task(CommandNode.command(
                                         "set",
                                         "Starts a maintenance task.",
                                         MaintenanceCommand::set))
                                 .option("--desc", "TEXT", "a description of the task")
                                 .example("pdctl maintenance set upgrade t1 --desc 'to 8.5.2'"))
                 .with(
-                        Node.command(
+                        CommandNode.command(
                                         "show",
                                         "Shows the current maintenance task.",
                                         MaintenanceCommand::show)
@@ -35,35 +35,36 @@ public final class MaintenanceCommand {
                                         "TYPE", "show the task only if it has this type", List.of())
                                 .example("pdctl maintenance show"))
                 .with(
-                        task(Node.command(
+                        task(CommandNode.command(
                                         "delete",
                                         "Ends a maintenance task.",
                                         MaintenanceCommand::delete))
                                 .example("pdctl maintenance delete upgrade t1"));
     }
 
-    private static Node task(Node node) {
+    private static CommandNode task(CommandNode node) {
         return node.argument("TYPE", "the task type, such as upgrade")
                 .argument("ID", "the task id");
     }
 
     private static String path(Invocation call) {
         StringBuilder path = new StringBuilder(MAINTENANCE);
-        call.arguments().forEach(word -> path.append('/').append(Pages.segment(word)));
+        call.arguments().forEach(word -> path.append('/').append(ApiCommands.segment(word)));
         return path.toString();
     }
 
     private static void set(Invocation call) {
         String description = call.option("--desc") == null ? "" : call.option("--desc");
         Request request = new Request("start the maintenance task", "PUT", path(call), description);
-        Deeds.tell(call, call.client().call(request.with("Content-Type", "text/plain")));
+        WriteResults.showRaw(
+                call, call.client().call(request.withHeader("Content-Type", "text/plain")));
     }
 
     private static void show(Invocation call) {
-        Pages.show(call, "get the maintenance task", path(call));
+        ApiCommands.show(call, "get the maintenance task", path(call));
     }
 
     private static void delete(Invocation call) {
-        Deeds.tell(call, call.client().delete("end the maintenance task", path(call)));
+        WriteResults.showRaw(call, call.client().delete("end the maintenance task", path(call)));
     }
 }

@@ -4,14 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Confirmation;
-import org.pdtoolkit.ctl.cli.Deeds;
 import org.pdtoolkit.ctl.cli.GlobalOptions;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Live;
-import org.pdtoolkit.ctl.cli.Node;
-import org.pdtoolkit.ctl.cli.Pages;
+import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 
@@ -26,14 +26,17 @@ public final class UnsafeCommand {
 
     private UnsafeCommand() {}
 
-    public static Node node() {
-        Node recovery =
+    public static CommandNode node() {
+        CommandNode recovery =
                 Confirmation.flag(
-                                Node.command(
+                                CommandNode.command(
                                         GlobalOptions.RECOVERY,
                                         "Recovers regions that lost their quorum to failed stores.",
                                         UnsafeCommand::run))
-                        .optional("ID,ID...", "the permanently failed stores", Live.STORES)
+                        .optional(
+                                "ID,ID...",
+                                "the permanently failed stores",
+                                CompletionSource.STORES)
                         .option(
                                 "--plan-execution-timeout",
                                 "SECONDS",
@@ -49,23 +52,26 @@ public final class UnsafeCommand {
                                         + " command again.")
                         .example(EXAMPLE, "pdctl unsafe remove-failed-stores show")
                         .with(
-                                Pages.node(
+                                ApiCommands.node(
                                                 "show",
                                                 "Shows the recovery progress.",
                                                 "get the recovery progress",
                                                 RECOVERY + "/show")
                                         .example("pdctl unsafe remove-failed-stores show"))
                         .with(
-                                Node.command("abort", "Aborts the recovery.", UnsafeCommand::abort)
+                                CommandNode.command(
+                                                "abort",
+                                                "Aborts the recovery.",
+                                                UnsafeCommand::abort)
                                         .example("pdctl unsafe remove-failed-stores abort"));
-        return Node.group("unsafe", "Recovers from lost stores and invalid records.")
+        return CommandNode.group("unsafe", "Recovers from lost stores and invalid records.")
                 .with(recovery)
                 .with(deleteRecordNode());
     }
 
-    private static Node deleteRecordNode() {
+    private static CommandNode deleteRecordNode() {
         return Confirmation.flag(
-                        Node.command(
+                        CommandNode.command(
                                 "delete-record",
                                 "Deletes a stored record that the leader cannot read.",
                                 UnsafeCommand::deleteRecord))
@@ -81,8 +87,8 @@ public final class UnsafeCommand {
     private static void deleteRecord(Invocation call) {
         String path = call.arguments().get(0);
         Confirmation.ask(call, "the record " + path + " will be deleted", "delete");
-        String target = "/pd/api/v1/admin/invalid-record?path=" + Pages.segment(path);
-        Deeds.show(call, call.client().delete("delete the record", target));
+        String target = "/pd/api/v1/admin/invalid-record?path=" + ApiCommands.segment(path);
+        WriteResults.show(call, call.client().delete("delete the record", target));
     }
 
     private static void run(Invocation call) {
@@ -110,14 +116,14 @@ public final class UnsafeCommand {
         if (call.flag("--disable-paranoid-check")) {
             body.put("disable-paranoid-check", true);
         }
-        if (Confirmation.asks(call)) {
+        if (Confirmation.isRequired(call)) {
             String who = detect ? "the detected failed stores" : "stores " + words.get(0);
             Confirmation.require(
                     call,
                     "data that exists only on " + who + " will be lost permanently",
                     detect ? "auto-detect" : words.get(0));
         }
-        Deeds.post(call, "start the recovery", RECOVERY, body);
+        WriteResults.post(call, "start the recovery", RECOVERY, body);
     }
 
     private static void seconds(Invocation call, String name, Map<String, Object> body) {
@@ -138,6 +144,7 @@ public final class UnsafeCommand {
     }
 
     private static void abort(Invocation call) {
-        Deeds.show(call, call.client().post("abort the recovery", RECOVERY + "/abort", "null"));
+        WriteResults.show(
+                call, call.client().post("abort the recovery", RECOVERY + "/abort", "null"));
     }
 }

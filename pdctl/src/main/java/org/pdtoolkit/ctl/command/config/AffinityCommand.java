@@ -4,11 +4,11 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Confirmation;
-import org.pdtoolkit.ctl.cli.Deeds;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Live;
-import org.pdtoolkit.ctl.cli.Node;
+import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Request;
@@ -25,11 +25,11 @@ final class AffinityCommand {
 
     private AffinityCommand() {}
 
-    static Node node() {
-        return Node.group("affinity", "Keeps the regions of a table on the same stores.")
+    static CommandNode node() {
+        return CommandNode.group("affinity", "Keeps the regions of a table on the same stores.")
                 .with(
                         table(
-                                        Node.command(
+                                        CommandNode.command(
                                                 "show",
                                                 "Shows one affinity group, or all.",
                                                 AffinityCommand::show))
@@ -37,7 +37,7 @@ final class AffinityCommand {
                 .with(
                         table(
                                         Confirmation.flag(
-                                                Node.command(
+                                                CommandNode.command(
                                                         "delete",
                                                         "Deletes the affinity group of a table.",
                                                         AffinityCommand::delete)))
@@ -45,7 +45,7 @@ final class AffinityCommand {
                                 .example("pdctl config affinity delete --table-id 100 --force"))
                 .with(
                         table(
-                                        Node.command(
+                                        CommandNode.command(
                                                 "update",
                                                 "Sets the leader and voter stores of a group.",
                                                 AffinityCommand::update))
@@ -53,12 +53,12 @@ final class AffinityCommand {
                                         "--leader",
                                         "STORE",
                                         "the store for all leaders",
-                                        Live.STORES)
+                                        CompletionSource.STORES)
                                 .option("--voters", "STORE,...", "the stores for all voters")
                                 .example(UPDATE));
     }
 
-    private static Node table(Node node) {
+    private static CommandNode table(CommandNode node) {
         return node.option("--table-id", "ID", "the table id")
                 .option("--partition-id", "ID", "the partition id, for a partitioned table");
     }
@@ -104,7 +104,7 @@ final class AffinityCommand {
                 call.option("--table-id"));
         call.client().delete("delete the affinity group", GROUPS + "/" + group + force);
         String done = "Affinity group " + group + " deleted";
-        call.show(Deeds.said(done, done + "\n"));
+        call.show(WriteResults.withMessage(done, done + "\n"));
     }
 
     private static void update(Invocation call) {

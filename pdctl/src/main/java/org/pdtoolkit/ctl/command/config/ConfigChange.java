@@ -3,13 +3,13 @@ package org.pdtoolkit.ctl.command.config;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.Arguments;
-import org.pdtoolkit.ctl.cli.Deeds;
+import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Live;
-import org.pdtoolkit.ctl.cli.Node;
-import org.pdtoolkit.ctl.cli.Pages;
 import org.pdtoolkit.ctl.cli.Values;
+import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 
@@ -25,9 +25,12 @@ final class ConfigChange {
 
     private ConfigChange() {}
 
-    static Node set() {
-        return Node.command("set", "Changes a cluster setting.", ConfigChange::setItem)
-                .optional("KEY", "the setting, with or without its section", Live.SETTINGS)
+    static CommandNode set() {
+        return CommandNode.command("set", "Changes a cluster setting.", ConfigChange::setItem)
+                .optional(
+                        "KEY",
+                        "the setting, with or without its section",
+                        CompletionSource.SETTINGS)
                 .optional("VALUE", "a number, true, false or a string", List.of())
                 .dashedArguments()
                 .example(
@@ -37,7 +40,7 @@ final class ConfigChange {
                         property("set", "Sets a label property, such as reject-leader.")
                                 .example("pdctl config set label-property reject-leader zone z1"))
                 .with(
-                        Node.command(
+                        CommandNode.command(
                                         "cluster-version",
                                         "Sets the cluster version (the minimum store version).",
                                         ConfigChange::setVersion)
@@ -52,13 +55,13 @@ final class ConfigChange {
         String key = call.argument(0);
         Object value = Values.numberOrText(call.argument(1));
         if (key.equals(REPLICAS) && value instanceof Json.Num wanted) {
-            warnOfFewer(call, wanted);
+            warnIfFewerReplicas(call, wanted);
         }
-        call.client().post(CHANGE, Pages.CONFIG, Json.compact(Map.of(key, value)));
+        call.client().post(CHANGE, ApiCommands.CONFIG, Json.compact(Map.of(key, value)));
         call.success(Map.of("key", key, "value", value));
     }
 
-    private static void warnOfFewer(Invocation call, Json.Num wanted) {
+    private static void warnIfFewerReplicas(Invocation call, Json.Num wanted) {
         String body =
                 call.client().get("get the configuration", "/pd/api/v1/config/replicate").body();
         if (Json.field(Json.parse(body), REPLICAS) instanceof Json.Num now
@@ -72,8 +75,8 @@ final class ConfigChange {
         }
     }
 
-    static Node delete() {
-        return Node.group("delete", "Removes a setting.")
+    static CommandNode delete() {
+        return CommandNode.group("delete", "Removes a setting.")
                 .with(
                         property("delete", "Removes a label property, such as reject-leader.")
                                 .example(
@@ -81,10 +84,10 @@ final class ConfigChange {
                                                 + " zone z1"));
     }
 
-    private static Node property(String action, String summary) {
-        return Node.command("label-property", summary, call -> changeProperty(call, action))
+    private static CommandNode property(String action, String summary) {
+        return CommandNode.command("label-property", summary, call -> changeProperty(call, action))
                 .argument("TYPE", "the property type", List.of("reject-leader"))
-                .argument("LABEL", "the store label key", Live.LABELS)
+                .argument("LABEL", "the store label key", CompletionSource.LABELS)
                 .argument("VALUE", "the store label value");
     }
 
@@ -94,16 +97,16 @@ final class ConfigChange {
         body.put("type", call.argument(0));
         body.put("label-key", call.argument(1));
         body.put("label-value", call.argument(2));
-        Deeds.post(call, CHANGE, Pages.CONFIG + "/label-property", body);
+        WriteResults.post(call, CHANGE, ApiCommands.CONFIG + "/label-property", body);
     }
 
     private static void setVersion(Invocation call) {
         Map<String, String> body = Map.of("cluster-version", call.argument(0));
-        Deeds.post(call, CHANGE, Pages.CONFIG + "/cluster-version", body);
+        WriteResults.post(call, CHANGE, ApiCommands.CONFIG + "/cluster-version", body);
     }
 
-    private static Node mode() {
-        return Node.command(
+    private static CommandNode mode() {
+        return CommandNode.command(
                         "replication-mode",
                         "Sets the replication mode: majority or dr-auto-sync.",
                         ConfigChange::setMode)
@@ -117,9 +120,9 @@ final class ConfigChange {
 
     private static void setMode(Invocation call) {
         List<String> words = call.arguments();
-        String path = Pages.CONFIG + "/replication-mode";
+        String path = ApiCommands.CONFIG + "/replication-mode";
         if (words.size() == 1) {
-            Deeds.post(call, CHANGE, path, Map.of("replication-mode", words.get(0)));
+            WriteResults.post(call, CHANGE, path, Map.of("replication-mode", words.get(0)));
             return;
         }
         String example = "pdctl config set replication-mode dr-auto-sync dr-replicas 1";
@@ -132,11 +135,11 @@ final class ConfigChange {
                 key.endsWith("-replicas")
                         ? Values.number(words.get(2), "number of replicas", example)
                         : words.get(2);
-        Deeds.post(call, CHANGE, path, Map.of(words.get(0), Map.of(key, value)));
+        WriteResults.post(call, CHANGE, path, Map.of(words.get(0), Map.of(key, value)));
     }
 
-    private static Node middleware() {
-        return Node.command(
+    private static CommandNode middleware() {
+        return CommandNode.command(
                         "service-middleware",
                         "Configures auditing and rate limits.",
                         ConfigChange::setMiddleware)
@@ -154,7 +157,7 @@ final class ConfigChange {
         String service = words.get(0);
         if (words.size() == 3) {
             Map<String, String> body = Map.of(service + "." + words.get(1), words.get(2));
-            Deeds.post(call, CHANGE, MIDDLEWARE, body);
+            WriteResults.post(call, CHANGE, MIDDLEWARE, body);
             return;
         }
         String example = "pdctl config set service-middleware rate-limit GetRegions qps 100";
@@ -172,6 +175,6 @@ final class ConfigChange {
         if (service.equals("rate-limit")) {
             body.put("type", "label");
         }
-        Deeds.post(call, CHANGE, MIDDLEWARE + "/" + service, body);
+        WriteResults.post(call, CHANGE, MIDDLEWARE + "/" + service, body);
     }
 }

@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Node;
-import org.pdtoolkit.ctl.cli.Pages;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.render.View;
@@ -37,8 +37,8 @@ public final class ConfigCommand {
 
     private ConfigCommand() {}
 
-    public static Node node() {
-        return Node.group("config", "Shows and changes the cluster configuration.")
+    public static CommandNode node() {
+        return CommandNode.group("config", "Shows and changes the cluster configuration.")
                 .with(show())
                 .with(ConfigChange.set())
                 .with(ConfigChange.delete())
@@ -46,9 +46,9 @@ public final class ConfigCommand {
                 .with(AffinityCommand.node());
     }
 
-    private static Node show() {
+    private static CommandNode show() {
         return fromPd(
-                        Node.command(
+                        CommandNode.command(
                                 "show",
                                 "Shows the schedule and replication settings.",
                                 ConfigCommand::main))
@@ -61,7 +61,7 @@ public final class ConfigCommand {
                 .with(part("replication-mode", "Shows the replication mode.", "/replication-mode"))
                 .with(part("server", "Shows the pd-server settings.", "/pd-server"))
                 .with(
-                        Pages.node(
+                        ApiCommands.node(
                                         "service-middleware",
                                         "Shows the audit and rate limit settings.",
                                         GET,
@@ -69,19 +69,20 @@ public final class ConfigCommand {
                                 .example("pdctl config show service-middleware"));
     }
 
-    private static Node part(String name, String summary, String page) {
-        return Node.command(name, summary, call -> Pages.show(call, request(call, page)))
+    private static CommandNode part(String name, String summary, String page) {
+        return CommandNode.command(
+                        name, summary, call -> ApiCommands.show(call, request(call, page)))
                 .example("pdctl config show " + name);
     }
 
-    static Node fromPd(Node node) {
+    static CommandNode fromPd(CommandNode node) {
         return node.flag(FROM_PD, "read from PD, not from the scheduling microservice");
     }
 
     static Request request(Invocation call, String page) {
-        Request request = new Request(GET, "GET", Pages.CONFIG + page, null);
+        Request request = new Request(GET, "GET", ApiCommands.CONFIG + page, null);
         return call.flag(FROM_PD)
-                ? request.with("X-Forbidden-Forward-To-Microservice", "true")
+                ? request.withHeader("X-Forbidden-Forward-To-Microservice", "true")
                 : request;
     }
 
@@ -89,7 +90,7 @@ public final class ConfigCommand {
         Object all = Json.parse(call.client().call(request(call, "")).body());
         Map<String, Object> shown = new TreeMap<>();
         for (String part : List.of("replication", "schedule")) {
-            shown.put(part, Pages.sorted(Json.field(all, part)));
+            shown.put(part, ApiCommands.sorted(Json.field(all, part)));
         }
         if (shown.get("schedule") instanceof Map<?, ?> schedule) {
             schedule.keySet().removeAll(HIDDEN);

@@ -5,11 +5,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Confirmation;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Node;
-import org.pdtoolkit.ctl.cli.Pages;
 import org.pdtoolkit.ctl.cli.UserFiles;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
@@ -20,23 +20,23 @@ final class PlacementRules {
 
     private PlacementRules() {}
 
-    static Node node() {
-        return Node.group("placement-rules", "Shows and changes the placement rules.")
+    static CommandNode node() {
+        return CommandNode.group("placement-rules", "Shows and changes the placement rules.")
                 .with(
-                        Node.command(
+                        CommandNode.command(
                                         "enable",
                                         "Enables placement rules.",
                                         call -> enable(call, true))
                                 .example("pdctl config placement-rules enable"))
                 .with(
-                        Node.command(
+                        CommandNode.command(
                                         "disable",
                                         "Disables placement rules; max-replicas applies instead.",
                                         call -> enable(call, false))
                                 .example("pdctl config placement-rules disable"))
                 .with(
-                        chosen(
-                                        Node.command(
+                        withFilterFlags(
+                                        CommandNode.command(
                                                 "show",
                                                 "Shows the placement rules.",
                                                 PlacementRules::show))
@@ -47,8 +47,8 @@ final class PlacementRules {
                                         "pdctl config placement-rules show",
                                         "pdctl config placement-rules show --region 2 --detail"))
                 .with(
-                        chosen(
-                                        Node.command(
+                        withFilterFlags(
+                                        CommandNode.command(
                                                 "load",
                                                 "Downloads the rules to a file.",
                                                 PlacementRules::load))
@@ -59,7 +59,7 @@ final class PlacementRules {
                                 .example("pdctl config placement-rules load --out rules.json"))
                 .with(
                         Confirmation.flag(
-                                        Node.command(
+                                        CommandNode.command(
                                                 "save",
                                                 "Uploads the rules in a file to PD.",
                                                 PlacementRules::save))
@@ -75,11 +75,11 @@ final class PlacementRules {
     private static void enable(Invocation call, boolean enabled) {
         // PD expects this setting as a string, not a JSON boolean.
         Map<String, String> body = Map.of("enable-placement-rules", Boolean.toString(enabled));
-        call.client().post(SWITCH, Pages.CONFIG, Json.compact(body));
+        call.client().post(SWITCH, ApiCommands.CONFIG, Json.compact(body));
         call.success(body);
     }
 
-    private static Node chosen(Node node) {
+    private static CommandNode withFilterFlags(CommandNode node) {
         return ConfigCommand.fromPd(
                 node.option("--group", "GROUP", "only the rules of this group")
                         .option("--id", "RULE", "with --group: only this rule")
@@ -87,7 +87,7 @@ final class PlacementRules {
     }
 
     /** Returns the endpoint for the rules that the flags select. */
-    private static String page(Invocation call) {
+    private static String rulesPath(Invocation call) {
         String group = call.option("--group");
         String rule = call.option("--id");
         String region = call.option("--region");
@@ -108,25 +108,27 @@ final class PlacementRules {
             }
             return "/rules";
         }
-        String segment = Pages.segment(group);
+        String segment = ApiCommands.segment(group);
         return rule == null
                 ? "/rules/group/" + segment
-                : "/rule/" + segment + "/" + Pages.segment(rule);
+                : "/rule/" + segment + "/" + ApiCommands.segment(rule);
     }
 
     private static void show(Invocation call) {
-        Pages.show(call, ConfigCommand.request(call, page(call)));
+        ApiCommands.show(call, ConfigCommand.request(call, rulesPath(call)));
     }
 
     private static void load(Invocation call) {
-        String body = call.client().call(ConfigCommand.request(call, page(call))).body();
+        String body = call.client().call(ConfigCommand.request(call, rulesPath(call))).body();
         // Wrap a single rule in a list, so that the save command can read the file.
         String list = call.option("--id") == null ? body : "[\n" + body + "]\n";
         UserFiles.write(call, "rules", fileOr(call, "--out", "rules.json"), list);
     }
 
     static String fileOr(Invocation call, String option, String usual) {
-        return call.option(option) == null ? usual : UserFiles.named(call, call.option(option));
+        return call.option(option) == null
+                ? usual
+                : UserFiles.expandHome(call, call.option(option));
     }
 
     private static void save(Invocation call) {
@@ -149,8 +151,9 @@ final class PlacementRules {
                 }
             }
         }
-        LostRules.ask(call, deleted);
-        call.client().post("save the rules", Pages.CONFIG + "/rules/batch", Json.compact(changes));
+        RuleDeletionPrompt.ask(call, deleted);
+        call.client()
+                .post("save the rules", ApiCommands.CONFIG + "/rules/batch", Json.compact(changes));
         call.success(Map.of("rules", changes.size()));
     }
 

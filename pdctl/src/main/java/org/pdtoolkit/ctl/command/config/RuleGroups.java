@@ -3,14 +3,14 @@ package org.pdtoolkit.ctl.command.config;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Confirmation;
-import org.pdtoolkit.ctl.cli.Deeds;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Live;
-import org.pdtoolkit.ctl.cli.Node;
-import org.pdtoolkit.ctl.cli.Pages;
 import org.pdtoolkit.ctl.cli.UserFiles;
 import org.pdtoolkit.ctl.cli.Values;
+import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 
@@ -20,26 +20,27 @@ import org.pdtoolkit.ctl.client.Json;
  */
 final class RuleGroups {
     static final String GET = "get the rule groups";
-    static final String BUNDLES = Pages.CONFIG + "/placement-rule";
+    static final String BUNDLES = ApiCommands.CONFIG + "/placement-rule";
     private static final String RULES = "pdctl config placement-rules ";
 
     private RuleGroups() {}
 
-    static Node groups() {
-        return Node.group("rule-group", "Shows and configures rule groups.")
+    static CommandNode groups() {
+        return CommandNode.group("rule-group", "Shows and configures rule groups.")
                 .with(
-                        Node.command("show", "Shows one rule group, or all.", RuleGroups::show)
+                        CommandNode.command(
+                                        "show", "Shows one rule group, or all.", RuleGroups::show)
                                 .optional(
                                         "GROUP",
                                         "the group id; default: all groups",
-                                        Live.RULE_GROUPS)
+                                        CompletionSource.RULE_GROUPS)
                                 .example(RULES + "rule-group show"))
                 .with(
-                        Node.command(
+                        CommandNode.command(
                                         "set",
                                         "Sets the index and override flag of a group.",
                                         RuleGroups::set)
-                                .argument("GROUP", "the group id", Live.RULE_GROUPS)
+                                .argument("GROUP", "the group id", CompletionSource.RULE_GROUPS)
                                 .argument(
                                         "INDEX", "groups are applied in order of increasing index")
                                 .argument(
@@ -53,8 +54,10 @@ final class RuleGroups {
     private static void show(Invocation call) {
         List<String> words = call.arguments();
         String page =
-                words.isEmpty() ? "/rule_groups" : "/rule_group/" + Pages.segment(words.get(0));
-        Pages.show(call, GET, Pages.CONFIG + page);
+                words.isEmpty()
+                        ? "/rule_groups"
+                        : "/rule_group/" + ApiCommands.segment(words.get(0));
+        ApiCommands.show(call, GET, ApiCommands.CONFIG + page);
     }
 
     private static void set(Invocation call) {
@@ -62,35 +65,35 @@ final class RuleGroups {
         Map<String, Object> body = new TreeMap<>();
         body.put("id", call.argument(0));
         body.put("index", Values.number(call.argument(1), "group index", example));
-        body.put("override", Values.truth(call.argument(2), example));
-        Deeds.post(call, "set the rule group", Pages.CONFIG + "/rule_group", body);
+        body.put("override", Values.parseBoolean(call.argument(2), example));
+        WriteResults.post(call, "set the rule group", ApiCommands.CONFIG + "/rule_group", body);
     }
 
-    private static Node delete(String parent) {
+    private static CommandNode delete(String parent) {
         return Confirmation.flag(
-                        Node.command(
+                        CommandNode.command(
                                 "delete", "Deletes a group with its rules.", RuleGroups::delete))
-                .argument("GROUP", "the group id", Live.RULE_GROUPS)
+                .argument("GROUP", "the group id", CompletionSource.RULE_GROUPS)
                 .flag("--regexp", "treat GROUP as a regular expression")
                 .example(RULES + parent + " delete pd");
     }
 
     private static void delete(Invocation call) {
-        String path = BUNDLES + "/" + Pages.segment(call.argument(0));
+        String path = BUNDLES + "/" + ApiCommands.segment(call.argument(0));
         String query = call.flag("--regexp") ? "?regexp" : "";
         String what = call.flag("--regexp") ? "every group that matches " : "the group ";
         Confirmation.ask(
                 call,
                 what + call.argument(0) + " will be deleted with all its rules",
                 call.argument(0));
-        Deeds.tell(call, call.client().delete("delete the rule group", path + query));
+        WriteResults.showRaw(call, call.client().delete("delete the rule group", path + query));
     }
 
-    static Node bundles() {
-        return Node.group("rule-bundle", "Shows and replaces rule groups with their rules.")
+    static CommandNode bundles() {
+        return CommandNode.group("rule-bundle", "Shows and replaces rule groups with their rules.")
                 .with(
-                        Node.command("get", "Shows a group with its rules.", RuleGroups::get)
-                                .argument("GROUP", "the group id", Live.RULE_GROUPS)
+                        CommandNode.command("get", "Shows a group with its rules.", RuleGroups::get)
+                                .argument("GROUP", "the group id", CompletionSource.RULE_GROUPS)
                                 .option(
                                         "--out",
                                         "FILE",
@@ -98,7 +101,7 @@ final class RuleGroups {
                                 .example(RULES + "rule-bundle get pd"))
                 .with(
                         Confirmation.flag(
-                                        Node.command(
+                                        CommandNode.command(
                                                 "set",
                                                 "Uploads one group from a file,"
                                                         + " replacing its rules.",
@@ -107,7 +110,8 @@ final class RuleGroups {
                                 .example(RULES + "rule-bundle set --in group.json"))
                 .with(delete("rule-bundle"))
                 .with(
-                        Node.command("load", "Downloads all groups to a file.", RuleGroups::load)
+                        CommandNode.command(
+                                        "load", "Downloads all groups to a file.", RuleGroups::load)
                                 .option(
                                         "--out",
                                         "FILE",
@@ -115,7 +119,7 @@ final class RuleGroups {
                                 .example(RULES + "rule-bundle load --out rules.json"))
                 .with(
                         Confirmation.flag(
-                                        Node.command(
+                                        CommandNode.command(
                                                 "save",
                                                 "Replaces all groups with those in a file.",
                                                 RuleGroups::save))
@@ -125,11 +129,11 @@ final class RuleGroups {
     }
 
     private static void get(Invocation call) {
-        String path = BUNDLES + "/" + Pages.segment(call.argument(0));
+        String path = BUNDLES + "/" + ApiCommands.segment(call.argument(0));
         if (call.option("--out") == null) {
-            Pages.show(call, GET, path);
+            ApiCommands.show(call, GET, path);
         } else {
-            write(call, UserFiles.named(call, call.option("--out")), path);
+            write(call, UserFiles.expandHome(call, call.option("--out")), path);
         }
     }
 
@@ -151,17 +155,17 @@ final class RuleGroups {
                     file + " is not a rule bundle: it has no group_id",
                     "'" + RULES + "rule-bundle get GROUP --out FILE' writes a valid file");
         }
-        String path = BUNDLES + "/" + Pages.segment(group);
-        LostRules.ask(call, List.of(bundle), true);
-        Deeds.tell(call, call.client().post("save the rule bundle", path, text));
+        String path = BUNDLES + "/" + ApiCommands.segment(group);
+        RuleDeletionPrompt.ask(call, List.of(bundle), true);
+        WriteResults.showRaw(call, call.client().post("save the rule bundle", path, text));
     }
 
     private static void save(Invocation call) {
         String text = UserFiles.json(PlacementRules.fileOr(call, "--in", "rules.json"));
         boolean partial = call.flag("--partial");
         String path = BUNDLES + (partial ? "?partial=true" : "");
-        LostRules.ask(
+        RuleDeletionPrompt.ask(
                 call, Json.parse(text) instanceof List<?> groups ? groups : List.of(), partial);
-        Deeds.tell(call, call.client().post("save the rule bundles", path, text));
+        WriteResults.showRaw(call, call.client().post("save the rule bundles", path, text));
     }
 }

@@ -7,7 +7,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.pdtoolkit.ctl.cli.MarkedText;
+import org.pdtoolkit.ctl.cli.BomText;
 
 /**
  * Removes a context from a configuration file, preserving comments and the order of other lines.
@@ -22,7 +22,7 @@ final class ConfigEdit {
         }
         // Resolve symbolic links, so that the link itself is not replaced.
         Path file = link.toRealPath();
-        List<String> lines = new ArrayList<>(MarkedText.read(file).lines().toList());
+        List<String> lines = new ArrayList<>(BomText.read(file).lines().toList());
         Pattern head =
                 Pattern.compile("\\s*\\[\\s*contexts\\s*\\.\\s*\"?" + context + "\"?\\s*].*");
         int from = 0;

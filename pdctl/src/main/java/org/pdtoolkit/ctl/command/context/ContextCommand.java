@@ -7,12 +7,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.ctl.cli.BomText;
+import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.ConfigFile;
 import org.pdtoolkit.ctl.cli.GlobalOptions;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Live;
-import org.pdtoolkit.ctl.cli.MarkedText;
-import org.pdtoolkit.ctl.cli.Node;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
@@ -26,8 +26,8 @@ public final class ContextCommand {
 
     private ContextCommand() {}
 
-    public static Node node() {
-        return Node.command(
+    public static CommandNode node() {
+        return CommandNode.command(
                         "context",
                         "Lists and manages contexts (named clusters).",
                         ContextCommand::list)
@@ -37,11 +37,11 @@ public final class ContextCommand {
                                 + " command.")
                 .example("pdctl context", "pdctl --context test member")
                 .with(
-                        Node.command("use", "Sets the default context.", ContextCommand::use)
-                                .argument("NAME", "the context name", Live.CONTEXTS)
+                        CommandNode.command("use", "Sets the default context.", ContextCommand::use)
+                                .argument("NAME", "the context name", CompletionSource.CONTEXTS)
                                 .example("pdctl context use test"))
                 .with(
-                        Node.command("add", "Adds a context.", ContextCommand::add)
+                        CommandNode.command("add", "Adds a context.", ContextCommand::add)
                                 .argument("NAME", "letters, digits, - and _")
                                 .flag(
                                         PRODUCTION,
@@ -53,8 +53,8 @@ public final class ContextCommand {
                                         "pdctl -u https://10.0.1.5:2379 --cacert ca.pem context add"
                                                 + " prod --production"))
                 .with(
-                        Node.command("remove", "Removes a context.", ContextCommand::remove)
-                                .argument("NAME", "the context name", Live.CONTEXTS)
+                        CommandNode.command("remove", "Removes a context.", ContextCommand::remove)
+                                .argument("NAME", "the context name", CompletionSource.CONTEXTS)
                                 .example("pdctl context remove test"));
     }
 
@@ -77,7 +77,7 @@ public final class ContextCommand {
         ConfigFile config = ConfigFile.read(call.session().console());
         String name = call.argument(0);
         config.require(name);
-        config.choose(name);
+        config.saveCurrent(name);
         call.session().use(GlobalOptions.inContext(config, name));
         call.success(Map.of("context", name));
     }
@@ -95,14 +95,14 @@ public final class ContextCommand {
                                     : "is not a valid context name"),
                     "use letters, digits, - and _; 'pdctl context' lists the existing names");
         }
-        Path file = ConfigFile.ofTheUser(call.session().console());
+        Path file = ConfigFile.userFile(call.session().console());
         try {
             if (file == null) {
                 throw new IOException("HOME is not set");
             }
             Files.createDirectories(file.getParent());
             // Append to the file, to preserve its comments and order.
-            MarkedText.append(
+            BomText.append(
                     file, section(name, call.settings().connection(), call.flag(PRODUCTION)));
         } catch (IOException e) {
             throw CtlException.usage(
@@ -116,7 +116,7 @@ public final class ContextCommand {
         String name = call.argument(0);
         ConfigFile config = ConfigFile.read(call.session().console());
         config.require(name);
-        Path file = ConfigFile.ofTheUser(call.session().console());
+        Path file = ConfigFile.userFile(call.session().console());
         boolean removed;
         try {
             removed = file != null && ConfigEdit.remove(file, name);
@@ -165,7 +165,7 @@ public final class ContextCommand {
         }
 
         @Override
-        public boolean humanOnTerminal() {
+        public boolean defaultsToTable() {
             return true;
         }
 

@@ -16,9 +16,9 @@ final class ClusterChecks {
 
     private final PdClient client;
     private final Members members;
-    private final Checkup checkup;
+    private final DoctorReport checkup;
 
-    ClusterChecks(PdClient client, Members members, Checkup checkup) {
+    ClusterChecks(PdClient client, Members members, DoctorReport checkup) {
         this.client = client;
         this.members = members;
         this.checkup = checkup;

@@ -1,7 +1,7 @@
 package org.pdtoolkit.ctl.command.doctor;
 
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Node;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
@@ -12,8 +12,8 @@ import org.pdtoolkit.ctl.client.PdClient;
 public final class DoctorCommand {
     private DoctorCommand() {}
 
-    public static Node node() {
-        return Node.command(
+    public static CommandNode node() {
+        return CommandNode.command(
                         "doctor",
                         "Checks the cluster for problems and suggests fixes.",
                         DoctorCommand::run)
@@ -28,7 +28,7 @@ public final class DoctorCommand {
     private static void run(Invocation call) {
         PdClient client = call.failFastClient();
         Members members = Members.parse(client.getLocal("get the members", Members.PATH).body());
-        Checkup checkup = new Checkup();
+        DoctorReport checkup = new DoctorReport();
         new MemberChecks(call.settings().connection(), members, checkup).run();
         new UrlChecks(call.settings().connection(), members, checkup).run();
         new ClusterChecks(client, members, checkup).run();
@@ -36,7 +36,7 @@ public final class DoctorCommand {
         // After Ctrl-C the checks see members as unreachable, so do not print their findings.
         Cancellation.check();
         call.show(checkup);
-        long failed = checkup.count(Checkup.Verdict.FAILED);
+        long failed = checkup.count(DoctorReport.Verdict.FAILED);
         if (failed > 0) {
             throw new CtlException(
                     ExitCode.PARTIAL,

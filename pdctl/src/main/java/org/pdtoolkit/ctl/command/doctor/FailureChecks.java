@@ -25,9 +25,9 @@ final class FailureChecks {
 
     private final Connection connection;
     private final Members members;
-    private final Checkup checkup;
+    private final DoctorReport checkup;
 
-    FailureChecks(Connection connection, Members members, Checkup checkup) {
+    FailureChecks(Connection connection, Members members, DoctorReport checkup) {
         this.connection = connection;
         this.members = members;
         this.checkup = checkup;
@@ -40,7 +40,7 @@ final class FailureChecks {
             Object failures;
             try {
                 List<Endpoint> urls = Endpoint.parseList(String.join(",", member.clientUrls()));
-                PdClient client = new PdClient(connection.to(urls));
+                PdClient client = new PdClient(connection.withEndpoints(urls));
                 failures = Json.parse(client.getLocal("get the failures", PATH).body());
             } catch (CtlException e) {
                 // pd-server lacks this endpoint, and the ports check reports unreachable members.

@@ -29,11 +29,11 @@ final class MemberChecks {
 
     private final Connection connection;
     private final Members members;
-    private final Checkup checkup;
+    private final DoctorReport checkup;
     private final Map<String, Probe> probes = new LinkedHashMap<>();
     private final Map<String, Metrics> metrics = new LinkedHashMap<>();
 
-    MemberChecks(Connection connection, Members members, Checkup checkup) {
+    MemberChecks(Connection connection, Members members, DoctorReport checkup) {
         this.connection = connection;
         this.members = members;
         this.checkup = checkup;
@@ -80,7 +80,7 @@ final class MemberChecks {
             }
             List<Endpoint> urls = Endpoint.parseList(String.join(",", member.clientUrls()));
             try {
-                PdClient there = new PdClient(connection.to(urls));
+                PdClient there = new PdClient(connection.withEndpoints(urls));
                 metrics.put(member.name(), Metrics.read(there));
             } catch (CtlException e) {
                 // A proxy may block /metrics. Skip only the checks that need them.
@@ -123,7 +123,7 @@ final class MemberChecks {
         Instant first = null;
         String whose = "";
         for (Map.Entry<String, Probe> probe : probes.entrySet()) {
-            Instant until = probe.getValue().certifiedUntil();
+            Instant until = probe.getValue().certificateExpiry();
             if (until != null && (first == null || until.isBefore(first))) {
                 first = until;
                 whose = probe.getKey();

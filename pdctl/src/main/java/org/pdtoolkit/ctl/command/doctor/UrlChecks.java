@@ -19,10 +19,10 @@ final class UrlChecks {
 
     private final Connection connection;
     private final Members members;
-    private final Checkup checkup;
+    private final DoctorReport checkup;
     private final List<String> wrong = new ArrayList<>();
 
-    UrlChecks(Connection connection, Members members, Checkup checkup) {
+    UrlChecks(Connection connection, Members members, DoctorReport checkup) {
         this.connection = connection;
         this.members = members;
         this.checkup = checkup;
@@ -33,7 +33,7 @@ final class UrlChecks {
         int asked = 0;
         for (Members.Member member : members.members()) {
             if (!member.clientUrls().isEmpty()) {
-                asked += look(member) ? 1 : 0;
+                asked += checkMember(member) ? 1 : 0;
                 if (member.clientUrls().stream().allMatch(UrlChecks::isLocal)) {
                     local.add(member.name());
                 }
@@ -60,11 +60,11 @@ final class UrlChecks {
      * Compares a member list entry with the configuration of the server at its URL. Returns false
      * if the server does not respond.
      */
-    private boolean look(Members.Member member) {
+    private boolean checkMember(Members.Member member) {
         Object config;
         try {
             List<Endpoint> urls = Endpoint.parseList(String.join(",", member.clientUrls()));
-            PdClient there = new PdClient(connection.to(urls));
+            PdClient there = new PdClient(connection.withEndpoints(urls));
             config =
                     Json.parse(there.getLocal("get the configuration", "/pd/api/v1/config").body());
         } catch (CtlException e) {

@@ -6,13 +6,13 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Confirmation;
-import org.pdtoolkit.ctl.cli.Deeds;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Node;
-import org.pdtoolkit.ctl.cli.Pages;
-import org.pdtoolkit.ctl.client.Answer;
+import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.Response;
 import org.pdtoolkit.ctl.render.View;
 
 /** The {@code min-resolved-ts} and {@code service-gc-safepoint} commands. */
@@ -22,8 +22,8 @@ public final class GcCommand {
 
     private GcCommand() {}
 
-    public static Node minResolvedTs() {
-        return Pages.node(
+    public static CommandNode minResolvedTs() {
+        return ApiCommands.node(
                         "min-resolved-ts",
                         "Shows the min resolved TS of all stores.",
                         "get the min resolved TS",
@@ -31,18 +31,18 @@ public final class GcCommand {
                 .example("pdctl min-resolved-ts");
     }
 
-    public static Node servicePoints() {
-        return Node.command(
+    public static CommandNode servicePoints() {
+        return CommandNode.command(
                         "service-gc-safepoint",
                         "Lists the service GC safe points, oldest first.",
                         GcCommand::show)
                 .example("pdctl service-gc-safepoint")
                 .with(
                         Confirmation.flag(
-                                        Node.command(
+                                        CommandNode.command(
                                                 "delete",
                                                 "Deletes the GC safe point of a service.",
-                                                GcCommand::forget))
+                                                GcCommand::deleteSafePoint))
                                 .argument("SERVICE", "the service_id from the list")
                                 .about(
                                         "Use this only if the service is permanently"
@@ -65,13 +65,13 @@ public final class GcCommand {
         call.show(View.body(Json.pretty(shown)));
     }
 
-    private static void forget(Invocation call) {
-        String path = SAFE_POINT + "/" + Pages.segment(call.argument(0));
+    private static void deleteSafePoint(Invocation call) {
+        String path = SAFE_POINT + "/" + ApiCommands.segment(call.argument(0));
         Confirmation.ask(
                 call,
                 "GC may permanently delete old versions that " + call.argument(0) + " still needs",
                 call.argument(0));
-        Answer answer = call.client().delete("delete the safe point", path);
-        call.show(Deeds.said(answer.message(), answer.body().strip() + "\n"));
+        Response answer = call.client().delete("delete the safe point", path);
+        call.show(WriteResults.withMessage(answer.message(), answer.body().strip() + "\n"));
     }
 }

@@ -5,10 +5,10 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Node;
-import org.pdtoolkit.ctl.cli.Tabled;
+import org.pdtoolkit.ctl.cli.TabularResponse;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
@@ -34,18 +34,18 @@ public final class GcStateCommand {
 
     private GcStateCommand() {}
 
-    public static Node node() {
-        return Node.group("gc-state", "Shows GC safe points and GC barriers.")
+    public static CommandNode node() {
+        return CommandNode.group("gc-state", "Shows GC safe points and GC barriers.")
                 .with(
                         barriers(
-                                        Node.command(
+                                        CommandNode.command(
                                                 "all",
                                                 "Shows the GC state of all keyspaces.",
                                                 GcStateCommand::all))
                                 .example("pdctl gc-state all"))
                 .with(
                         barriers(
-                                        Node.command(
+                                        CommandNode.command(
                                                 "keyspace",
                                                 "Shows the GC state of one keyspace.",
                                                 GcStateCommand::one))
@@ -57,12 +57,12 @@ public final class GcStateCommand {
                                 .example(EXAMPLE));
     }
 
-    private static Node barriers(Node node) {
+    private static CommandNode barriers(CommandNode node) {
         return node.flag("--include-expired", "include expired barriers")
                 .flag("--exclude-global-barriers", "omit the global barriers");
     }
 
-    private static ProtoMessage ask(Invocation call, String method, ProtoMessage request) {
+    private static ProtoMessage callLeader(Invocation call, String method, ProtoMessage request) {
         Members members = Members.parse(call.client().get("get the leader", Members.PATH).body());
         Endpoint leader =
                 members.members().stream()
@@ -96,14 +96,17 @@ public final class GcStateCommand {
     private static void all(Invocation call) {
         boolean global = !call.flag("--exclude-global-barriers");
         ProtoMessage answer =
-                ask(call, "GetAllKeyspacesGCStates", new ProtoMessage().with(3, global ? 0 : 1));
+                callLeader(
+                        call,
+                        "GetAllKeyspacesGCStates",
+                        new ProtoMessage().with(3, global ? 0 : 1));
         List<ProtoMessage> states = new ArrayList<>(answer.messages(2));
         states.sort(Comparator.comparing(state -> state.message(1).number(1)));
         List<Object> shown = new ArrayList<>();
         for (ProtoMessage state : states) {
             long id = state.message(1).number(1);
             // Skip keyspaces without keyspace-level GC, because they use the null keyspace's state.
-            if (id == NO_KEYSPACE || isOwn(state)) {
+            if (id == NO_KEYSPACE || isKeyspaceLevel(state)) {
                 Map<String, Object> one = new LinkedHashMap<>();
                 one.put("keyspace_id", id);
                 addState(call, one, state);
@@ -115,7 +118,9 @@ public final class GcStateCommand {
         if (global) {
             tree.put(GLOBAL, barriers(call, answer.messages(3)));
         }
-        call.show(new Tabled(Json.pretty(tree), page -> table(Json.list(page, "gc_states"))));
+        call.show(
+                new TabularResponse(
+                        Json.pretty(tree), page -> table(Json.list(page, "gc_states"))));
     }
 
     private static void one(Invocation call) {
@@ -130,7 +135,7 @@ public final class GcStateCommand {
         boolean global = !call.flag("--exclude-global-barriers");
         ProtoMessage request =
                 new ProtoMessage().with(2, new ProtoMessage().with(1, id)).with(4, global ? 1 : 0);
-        ProtoMessage answer = ask(call, "GetGCState", request);
+        ProtoMessage answer = callLeader(call, "GetGCState", request);
         ProtoMessage state = answer.message(2);
         Map<String, Object> tree = new LinkedHashMap<>();
         tree.put("requested_keyspace_id", id);
@@ -139,7 +144,7 @@ public final class GcStateCommand {
         if (global) {
             tree.put(GLOBAL, barriers(call, answer.message(3).messages(1)));
         }
-        call.show(new Tabled(Json.pretty(tree), page -> table(List.of(page))));
+        call.show(new TabularResponse(Json.pretty(tree), page -> table(List.of(page))));
     }
 
     private static Table table(List<?> states) {
@@ -161,12 +166,12 @@ public final class GcStateCommand {
         return new Table(List.of("KEYSPACE", "GC SAFE POINT", "TXN SAFE POINT", "BARRIERS"), rows);
     }
 
-    private static boolean isOwn(ProtoMessage state) {
+    private static boolean isKeyspaceLevel(ProtoMessage state) {
         return state.number(2) != 0;
     }
 
     private static void addState(Invocation call, Map<String, Object> tree, ProtoMessage state) {
-        tree.put("is_keyspace_level_gc", isOwn(state));
+        tree.put("is_keyspace_level_gc", isKeyspaceLevel(state));
         tree.put("txn_safe_point", unsigned(state.number(3)));
         tree.put("gc_safe_point", unsigned(state.number(4)));
         tree.put("gc_barriers", barriers(call, state.messages(5)));

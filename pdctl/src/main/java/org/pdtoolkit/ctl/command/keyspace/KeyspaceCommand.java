@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Confirmation;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Live;
-import org.pdtoolkit.ctl.cli.Node;
-import org.pdtoolkit.ctl.cli.Pages;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
@@ -34,11 +34,12 @@ public final class KeyspaceCommand {
 
     private KeyspaceCommand() {}
 
-    public static Node node() {
-        return Node.group("keyspace", "Shows and changes keyspaces.")
+    public static CommandNode node() {
+        return CommandNode.group("keyspace", "Shows and changes keyspaces.")
                 .with(byIdOrName("show", "Shows a keyspace.", KeyspaceCommand::show, node -> node))
                 .with(
-                        Node.command("create", "Creates a keyspace.", KeyspaceCommand::create)
+                        CommandNode.command(
+                                        "create", "Creates a keyspace.", KeyspaceCommand::create)
                                 .argument("NAME", "letters, digits, - and _")
                                 .option("--config", "KEY=VALUE,...", "the keyspace's configuration")
                                 .about(
@@ -49,17 +50,17 @@ public final class KeyspaceCommand {
                 .with(updateConfig())
                 .with(
                         Confirmation.flag(
-                                        Node.command(
+                                        CommandNode.command(
                                                 "update-state",
                                                 "Changes the state of a keyspace.",
                                                 KeyspaceCommand::state))
-                                .argument("NAME", "the keyspace name", Live.KEYSPACES)
+                                .argument("NAME", "the keyspace name", CompletionSource.KEYSPACES)
                                 .argument(
                                         "STATE", "enabled, disabled, archived or tombstone", STATES)
                                 .about("The archived and tombstone states cannot be undone.")
                                 .example("pdctl keyspace update-state ks1 disabled"))
                 .with(
-                        Node.command("list", "Lists the keyspaces.", KeyspaceCommand::list)
+                        CommandNode.command("list", "Lists the keyspaces.", KeyspaceCommand::list)
                                 .option("--limit", "N", "maximum number of keyspaces")
                                 .option(
                                         "--page_token",
@@ -80,39 +81,45 @@ public final class KeyspaceCommand {
      * A subcommand action. {@code named} is true if the argument is a keyspace name, and false if
      * it is an id.
      */
-    private interface Deed {
+    private interface KeyspaceAction {
         void run(Invocation call, boolean named);
     }
 
     private interface Flags {
-        Node on(Node node);
+        CommandNode on(CommandNode node);
     }
 
-    private static Node byIdOrName(String name, String summary, Deed deed, Flags flags) {
-        Node id =
-                Node.command("id", "Selects the keyspace by id.", call -> deed.run(call, false))
+    private static CommandNode byIdOrName(
+            String name, String summary, KeyspaceAction deed, Flags flags) {
+        CommandNode id =
+                CommandNode.command(
+                                "id", "Selects the keyspace by id.", call -> deed.run(call, false))
                         .argument("ID", "the keyspace id")
                         .example("pdctl keyspace " + name + " id 1");
-        Node named =
-                Node.command("name", "Selects the keyspace by name.", call -> deed.run(call, true))
-                        .argument("NAME", "the keyspace name", Live.KEYSPACES)
+        CommandNode named =
+                CommandNode.command(
+                                "name",
+                                "Selects the keyspace by name.",
+                                call -> deed.run(call, true))
+                        .argument("NAME", "the keyspace name", CompletionSource.KEYSPACES)
                         .option(REFRESH, "BOOL", "if true, refresh the keyspace group id")
                         .example("pdctl keyspace " + name + " name DEFAULT");
-        return Node.group(name, summary).with(flags.on(id)).with(flags.on(named));
+        return CommandNode.group(name, summary).with(flags.on(id)).with(flags.on(named));
     }
 
     private static String path(String name) {
-        return KEYSPACES + "/" + Pages.segment(name);
+        return KEYSPACES + "/" + ApiCommands.segment(name);
     }
 
     private static void show(Invocation call, boolean named) {
         String word = call.argument(0);
         if (named) {
             boolean refresh = "true".equals(call.option(REFRESH));
-            Pages.show(call, GET, path(word) + (refresh ? "?force_refresh_group_id=true" : ""));
+            ApiCommands.show(
+                    call, GET, path(word) + (refresh ? "?force_refresh_group_id=true" : ""));
         } else {
             int id = KeyspaceKeys.id(word, "pdctl keyspace show id 1");
-            Pages.show(call, GET, KEYSPACES + "/id/" + id);
+            ApiCommands.show(call, GET, KEYSPACES + "/id/" + id);
         }
     }
 
@@ -135,7 +142,7 @@ public final class KeyspaceCommand {
         body.put("name", call.argument(0));
         body.put("config", pairs(call, "--config"));
         PdClient client = call.client(SPLIT_WAIT);
-        Pages.show(call, client.post("create the keyspace", KEYSPACES, Json.compact(body)));
+        ApiCommands.show(call, client.post("create the keyspace", KEYSPACES, Json.compact(body)));
     }
 
     /** Returns the values of a flag that may be comma-separated or repeated. */
@@ -166,12 +173,12 @@ public final class KeyspaceCommand {
         pairs.put(key, value);
     }
 
-    private static Node updateConfig() {
-        return Node.command(
+    private static CommandNode updateConfig() {
+        return CommandNode.command(
                         "update-config",
                         "Changes the configuration of a keyspace.",
                         KeyspaceCommand::update)
-                .argument("NAME", "the keyspace name", Live.KEYSPACES)
+                .argument("NAME", "the keyspace name", CompletionSource.KEYSPACES)
                 .option("--update", "KEY=VALUE,...", "settings to set")
                 .option("--remove", "KEY,...", "settings to remove")
                 .option(
@@ -221,7 +228,7 @@ public final class KeyspaceCommand {
     private static void send(
             Invocation call, String what, String method, String part, Map<String, ?> body) {
         String path = path(call.argument(0)) + part;
-        Pages.show(call, new Request(what, method, path, Json.compact(body)));
+        ApiCommands.show(call, new Request(what, method, path, Json.compact(body)));
     }
 
     private static void list(Invocation call) {
@@ -231,10 +238,10 @@ public final class KeyspaceCommand {
             String value = call.option("--" + name);
             if (value != null) {
                 path.append(separator).append(name).append('=');
-                path.append(Pages.segment(value));
+                path.append(ApiCommands.segment(value));
                 separator = '&';
             }
         }
-        Pages.show(call, "list the keyspaces", path.toString());
+        ApiCommands.show(call, "list the keyspaces", path.toString());
     }
 }

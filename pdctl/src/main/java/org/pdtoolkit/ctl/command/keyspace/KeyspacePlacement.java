@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Confirmation;
-import org.pdtoolkit.ctl.cli.Deeds;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Node;
-import org.pdtoolkit.ctl.cli.Pages;
+import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.keys.KeyspaceKeys;
@@ -18,29 +18,29 @@ import org.pdtoolkit.ctl.keys.KeyspaceKeys;
  * given labels.
  */
 final class KeyspacePlacement {
-    private static final String BUNDLES = Pages.CONFIG + "/placement-rule";
+    private static final String BUNDLES = ApiCommands.CONFIG + "/placement-rule";
     private static final String EXAMPLE = "pdctl keyspace set-placement 1 zone=z1";
     private static final int RANK = 100;
     private static final int REPLICAS = 3;
 
     private KeyspacePlacement() {}
 
-    static Node set() {
-        return Node.command(
+    static CommandNode set() {
+        return CommandNode.command(
                         "set-placement",
                         "Places a keyspace on stores with given labels.",
                         KeyspacePlacement::set)
                 .argument("ID", "the keyspace id")
                 .argument("KEY=VALUE", "a label that the stores must have")
-                .words("KEY=VALUE...", "more labels; a store must have all of them")
+                .varargs("KEY=VALUE...", "more labels; a store must have all of them")
                 .flag("--raw", "use the raw KV key range")
                 .about("Creates a placement rule group named keyspace-ID.")
                 .example(EXAMPLE);
     }
 
-    static Node revert() {
+    static CommandNode revert() {
         return Confirmation.flag(
-                        Node.command(
+                        CommandNode.command(
                                 "revert-placement",
                                 "Removes the placement rules of a keyspace.",
                                 KeyspacePlacement::revert))
@@ -103,6 +103,6 @@ final class KeyspacePlacement {
     }
 
     private static void say(Invocation call, String text) {
-        call.show(Deeds.said(text, text + "\n"));
+        call.show(WriteResults.withMessage(text, text + "\n"));
     }
 }

@@ -3,10 +3,10 @@ package org.pdtoolkit.ctl.command.keyspace;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Confirmation;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Node;
-import org.pdtoolkit.ctl.cli.Pages;
 import org.pdtoolkit.ctl.cli.Values;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
@@ -20,19 +20,19 @@ public final class MetaGroupCommand {
 
     private MetaGroupCommand() {}
 
-    public static Node node() {
-        return Node.group(
+    public static CommandNode node() {
+        return CommandNode.group(
                         "meta-service-group",
                         "Manages external services that store keyspace metadata.")
                 .with(
-                        Pages.node(
+                        ApiCommands.node(
                                         "list",
                                         "Lists the groups.",
                                         "list the meta-service groups",
                                         GROUPS)
                                 .example("pdctl meta-service-group list"))
                 .with(
-                        Node.command(
+                        CommandNode.command(
                                         "upsert",
                                         "Adds groups, or changes their addresses.",
                                         MetaGroupCommand::upsert)
@@ -44,15 +44,15 @@ public final class MetaGroupCommand {
                                 .example(UPSERT))
                 .with(
                         Confirmation.flag(
-                                        Node.command(
+                                        CommandNode.command(
                                                 "delete",
                                                 "Deletes groups that have no keyspaces.",
                                                 MetaGroupCommand::delete))
                                 .argument("ID", "the group id")
-                                .words("ID...", "more group ids")
+                                .varargs("ID...", "more group ids")
                                 .example("pdctl meta-service-group delete g1"))
                 .with(
-                        Node.command(
+                        CommandNode.command(
                                         "set-enabled",
                                         "Sets whether a group accepts new keyspaces.",
                                         MetaGroupCommand::enable)
@@ -60,7 +60,7 @@ public final class MetaGroupCommand {
                                 .argument("BOOL", "true or false", List.of("true", "false"))
                                 .example("pdctl meta-service-group set-enabled g1 true"))
                 .with(
-                        Node.command(
+                        CommandNode.command(
                                         "set-assignment-count",
                                         "Sets the count of keyspaces assigned to a group.",
                                         MetaGroupCommand::count)
@@ -100,7 +100,8 @@ public final class MetaGroupCommand {
 
     private static void enable(Invocation call) {
         boolean enabled =
-                Values.truth(call.argument(1), "pdctl meta-service-group set-enabled g1 true");
+                Values.parseBoolean(
+                        call.argument(1), "pdctl meta-service-group set-enabled g1 true");
         status(call, "enabled", enabled);
     }
 
@@ -118,11 +119,11 @@ public final class MetaGroupCommand {
         patch(
                 call,
                 "update the meta-service group",
-                GROUPS + "/" + Pages.segment(call.argument(0)) + "/status",
+                GROUPS + "/" + ApiCommands.segment(call.argument(0)) + "/status",
                 Map.of(name, value));
     }
 
     private static void patch(Invocation call, String what, String path, Map<String, ?> body) {
-        Pages.show(call, new Request(what, "PATCH", path, Json.compact(body)));
+        ApiCommands.show(call, new Request(what, "PATCH", path, Json.compact(body)));
     }
 }

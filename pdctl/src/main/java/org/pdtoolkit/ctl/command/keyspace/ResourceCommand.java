@@ -1,9 +1,9 @@
 package org.pdtoolkit.ctl.command.keyspace;
 
 import java.util.Map;
+import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Node;
-import org.pdtoolkit.ctl.cli.Pages;
 import org.pdtoolkit.ctl.cli.Values;
 import org.pdtoolkit.ctl.client.Json;
 
@@ -15,19 +15,21 @@ public final class ResourceCommand {
 
     private ResourceCommand() {}
 
-    public static Node node() {
+    public static CommandNode node() {
         String words = "pdctl resource-manager config controller ";
-        Node controller =
-                Node.group("controller", "Shows and changes the client-side controller settings.")
+        CommandNode controller =
+                CommandNode.group(
+                                "controller",
+                                "Shows and changes the client-side controller settings.")
                         .with(
-                                Pages.node(
+                                ApiCommands.node(
                                                 "show",
                                                 "Shows the controller settings.",
                                                 "get the controller settings",
                                                 CONTROLLER)
                                         .example(words + "show"))
                         .with(
-                                Node.command(
+                                CommandNode.command(
                                                 "set",
                                                 "Changes a controller setting.",
                                                 ResourceCommand::set)
@@ -35,9 +37,11 @@ public final class ResourceCommand {
                                         .argument("VALUE", "a number or a string")
                                         .dashedArguments()
                                         .example(words + "set ltb-max-wait-duration 10s"));
-        return Node.group("resource-manager", "Configures the resource manager.")
+        return CommandNode.group("resource-manager", "Configures the resource manager.")
                 .with(
-                        Node.group("config", "Shows and changes the resource manager's settings.")
+                        CommandNode.group(
+                                        "config",
+                                        "Shows and changes the resource manager's settings.")
                                 .with(controller));
     }
 

@@ -3,7 +3,7 @@ package org.pdtoolkit.ctl.command.live;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import org.pdtoolkit.ctl.cli.OperatorWords;
+import org.pdtoolkit.ctl.cli.OperatorText;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
@@ -16,7 +16,7 @@ import org.pdtoolkit.ctl.client.PdClient;
 final class EndedOperators {
     private static final String PATH = "/pd/api/v1/operators/records";
 
-    private Set<String> told = Set.of();
+    private Set<String> reported = Set.of();
     private long latest;
 
     /**
@@ -27,12 +27,12 @@ final class EndedOperators {
         List<String> fresh = new ArrayList<>();
         List<String> all = read(client);
         for (String text : all) {
-            if (!told.contains(text)) {
+            if (!reported.contains(text)) {
                 fresh.add(text);
             }
-            latest = Math.max(latest, OperatorWords.endSecond(text));
+            latest = Math.max(latest, OperatorText.endSecond(text));
         }
-        told = Set.copyOf(all);
+        reported = Set.copyOf(all);
         return fresh;
     }
 

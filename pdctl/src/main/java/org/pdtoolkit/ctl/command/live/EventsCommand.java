@@ -6,9 +6,9 @@ import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Node;
-import org.pdtoolkit.ctl.cli.OperatorWords;
+import org.pdtoolkit.ctl.cli.OperatorText;
 import org.pdtoolkit.ctl.client.ClusterState;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
@@ -24,8 +24,8 @@ public final class EventsCommand {
 
     private EventsCommand() {}
 
-    public static Node node() {
-        return Node.command(
+    public static CommandNode node() {
+        return CommandNode.command(
                         "events",
                         "Prints changes in the cluster as they happen.",
                         EventsCommand::run)
@@ -43,7 +43,7 @@ public final class EventsCommand {
             // Print the leader after one request, because a full snapshot can be slow on a busy PD.
             String body = call.client().get("get the members", Members.PATH).body();
             String leader = Members.parse(body).leader();
-            tell(
+            printEvents(
                     call,
                     List.of(
                             leader.isEmpty()
@@ -52,7 +52,7 @@ public final class EventsCommand {
         }
         ClusterState before = ClusterState.read(call.client());
         if (call.flag(FOLLOW)) {
-            tell(call, Changes.opening(before));
+            printEvents(call, ClusterChanges.initialSummary(before));
         }
         if (!before.stores().isEmpty()) {
             ended.next(call.client());
@@ -65,11 +65,11 @@ public final class EventsCommand {
             List<String> changes;
             try {
                 ClusterState now = ClusterState.read(client);
-                changes = Changes.between(before, now);
+                changes = ClusterChanges.between(before, now);
                 if (!now.stores().isEmpty()) {
                     for (String text : ended.next(client)) {
-                        String how = OperatorWords.ending(text);
-                        changes.add(OperatorWords.of(text).sentence(how));
+                        String how = OperatorText.outcome(text);
+                        changes.add(OperatorText.of(text).sentence(how));
                     }
                 }
                 if (!answers) {
@@ -79,19 +79,19 @@ public final class EventsCommand {
                 before = now;
             } catch (CtlException e) {
                 if (e.exit() == ExitCode.INTERRUPTED) {
-                    throw CtlException.told(e.exit());
+                    throw CtlException.alreadyReported(e.exit());
                 }
                 changes = answers ? List.of("PD is not responding: " + e.getMessage()) : List.of();
                 answers = false;
             }
-            tell(call, changes);
+            printEvents(call, changes);
             if (!changes.isEmpty() && !call.flag(FOLLOW)) {
                 return;
             }
         }
     }
 
-    private static void tell(Invocation call, List<String> news) {
+    private static void printEvents(Invocation call, List<String> news) {
         news.forEach(text -> call.show(new Event(Instant.now(), text)));
     }
 
@@ -110,7 +110,7 @@ public final class EventsCommand {
         }
 
         @Override
-        public boolean humanOnTerminal() {
+        public boolean defaultsToTable() {
             return true;
         }
 

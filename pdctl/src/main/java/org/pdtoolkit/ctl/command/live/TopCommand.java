@@ -3,9 +3,9 @@ package org.pdtoolkit.ctl.command.live;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.time.temporal.ChronoUnit;
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Durations;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Node;
 import org.pdtoolkit.ctl.client.ClusterState;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -19,15 +19,15 @@ import org.pdtoolkit.ctl.render.Console;
 public final class TopCommand {
     private static final String INTERVAL = "--interval";
     private static final String ONCE = "--once";
-    private static final Duration USUAL_INTERVAL = Duration.ofSeconds(2);
-    private static final Duration PATIENCE_MAX = Duration.ofSeconds(3);
+    private static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT_MAX = Duration.ofSeconds(3);
     // The first sampling period of the TSO rate, which delays the first screen.
     private static final long FIRST_COUNT_MILLIS = 250;
 
     private TopCommand() {}
 
-    public static Node node() {
-        return Node.command(
+    public static CommandNode node() {
+        return CommandNode.command(
                         "top", "Shows a live view of members, stores and load.", TopCommand::run)
                 .option(INTERVAL, "TIME", "refresh interval, default 2s")
                 .flag(ONCE, "print once and exit (the default in a pipe)")
@@ -39,9 +39,9 @@ public final class TopCommand {
 
     private static void run(Invocation call) {
         String interval = call.option(INTERVAL);
-        Duration pause = interval == null ? USUAL_INTERVAL : Durations.parse(INTERVAL, interval);
+        Duration pause = interval == null ? DEFAULT_INTERVAL : Durations.parse(INTERVAL, interval);
         Console console = call.session().console();
-        Connection connection = quick(call.settings().connection());
+        Connection connection = withShortTimeout(call.settings().connection());
         // Use a client that does not wait for a leader, so that the screen shows when there is
         // none.
         PdClient client = new PdClient(connection);
@@ -54,15 +54,15 @@ public final class TopCommand {
         double rate = rate(meter, state);
         String trouble = "";
         for (boolean first = true; ; first = false) {
-            console.measure();
+            console.refreshSize();
             TopPage page = new TopPage(call.settings(), state, rate, trouble);
             String time = LocalTime.now().truncatedTo(ChronoUnit.SECONDS).toString();
             String text = page.drawn(console.screen(), console.paint(), time);
             if (!live) {
-                console.painted(text);
+                console.writeStyled(text);
                 return;
             }
-            console.page(text, first);
+            console.redraw(text, first);
             try {
                 client.pause(Math.max(1, pause.toMillis()));
                 state = ClusterState.read(client);
@@ -70,7 +70,7 @@ public final class TopCommand {
                 trouble = "";
             } catch (CtlException e) {
                 if (e.exit() == ExitCode.INTERRUPTED) {
-                    throw CtlException.told(e.exit());
+                    throw CtlException.alreadyReported(e.exit());
                 }
                 trouble = e.getMessage();
             }
@@ -78,8 +78,8 @@ public final class TopCommand {
     }
 
     /** Caps the request timeout, so that the screen does not freeze for long. */
-    private static Connection quick(Connection to) {
-        return to.timeout().compareTo(PATIENCE_MAX) > 0 ? to.within(PATIENCE_MAX) : to;
+    private static Connection withShortTimeout(Connection to) {
+        return to.timeout().compareTo(TIMEOUT_MAX) > 0 ? to.withTimeout(TIMEOUT_MAX) : to;
     }
 
     private static double rate(TsoMeter meter, ClusterState state) {

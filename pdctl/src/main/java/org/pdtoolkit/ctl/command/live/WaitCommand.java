@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.ctl.cli.Action;
+import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Durations;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Live;
-import org.pdtoolkit.ctl.cli.Node;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
@@ -18,7 +18,7 @@ import org.pdtoolkit.ctl.client.PdClient;
 /** {@code wait}: blocks a script until the cluster reaches a given state. */
 public final class WaitCommand {
     private static final String LIMIT = "--limit";
-    private static final Duration USUAL_LIMIT = Duration.ofMinutes(5);
+    private static final Duration DEFAULT_LIMIT = Duration.ofMinutes(5);
     private static final List<String> STATES = List.of("Up", "Offline", "Tombstone");
     private static final long PAUSE_MILLIS = 500;
 
@@ -32,8 +32,8 @@ public final class WaitCommand {
         String missing(PdClient client);
     }
 
-    public static Node node() {
-        return Node.group("wait", "Waits until the cluster reaches a given state.")
+    public static CommandNode node() {
+        return CommandNode.group("wait", "Waits until the cluster reaches a given state.")
                 .about("Intended for scripts. Exits with 5 on timeout.")
                 .with(
                         limited(
@@ -53,12 +53,12 @@ public final class WaitCommand {
                                         "Waits until a store reaches a state.",
                                         WaitCommand::store,
                                         "pdctl store delete 4 && pdctl wait store 4 Tombstone")
-                                .argument("ID", "the store id", Live.STORES)
+                                .argument("ID", "the store id", CompletionSource.STORES)
                                 .argument("STATE", "Up, Offline or Tombstone", STATES));
     }
 
-    private static Node limited(String name, String summary, Action action, String example) {
-        return Node.command(name, summary, action)
+    private static CommandNode limited(String name, String summary, Action action, String example) {
+        return CommandNode.command(name, summary, action)
                 .option(
                         LIMIT,
                         "TIME",
@@ -120,12 +120,12 @@ public final class WaitCommand {
 
     private static void await(Invocation call, Condition condition) {
         String limit = call.option(LIMIT);
-        Duration longest = limit == null ? USUAL_LIMIT : Durations.parse(LIMIT, limit);
+        Duration longest = limit == null ? DEFAULT_LIMIT : Durations.parse(LIMIT, limit);
         long start = System.nanoTime();
         PdClient client = call.failFastClient();
         String told = "";
         while (true) {
-            String missing = look(client, condition);
+            String missing = poll(client, condition);
             if (missing.isEmpty()) {
                 call.success(Map.of("waited_ms", (System.nanoTime() - start) / 1_000_000));
                 return;
@@ -148,7 +148,7 @@ public final class WaitCommand {
      * Polls the condition once. An unreachable or leaderless cluster counts as not ready, because
      * it may be restarting.
      */
-    private static String look(PdClient client, Condition condition) {
+    private static String poll(PdClient client, Condition condition) {
         try {
             return condition.missing(client);
         } catch (CtlException e) {

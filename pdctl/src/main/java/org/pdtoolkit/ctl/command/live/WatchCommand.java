@@ -2,9 +2,9 @@ package org.pdtoolkit.ctl.command.live;
 
 import java.time.Duration;
 import java.util.List;
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Durations;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Node;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.render.Console;
@@ -14,10 +14,10 @@ import org.pdtoolkit.ctl.render.Differences;
 public final class WatchCommand {
     private WatchCommand() {}
 
-    public static Node node() {
-        return Node.command("watch", "Repeats a command until Ctrl-C.", WatchCommand::run)
+    public static CommandNode node() {
+        return CommandNode.command("watch", "Repeats a command until Ctrl-C.", WatchCommand::run)
                 .argument("INTERVAL", "time between runs: seconds, or a duration such as 500ms")
-                .words("COMMAND", "the command with its flags")
+                .varargs("COMMAND", "the command with its flags")
                 .firstWordEndsFlags()
                 .about(
                         "On a terminal, each run replaces the previous output and"
@@ -41,20 +41,20 @@ public final class WatchCommand {
         Console console = call.session().console();
         String before = null;
         while (true) {
-            console.measure();
+            console.refreshSize();
             ExitCode[] result = new ExitCode[1];
             String now =
                     console.captured(
                             () -> result[0] = call.session().runWith(call.settings(), command));
             ExitCode exit = result[0];
             String marked = before == null ? now : Differences.marked(before, now, console.paint());
-            console.page(fitting(title + "\n\n" + marked, console), before == null);
+            console.redraw(fitting(title + "\n\n" + marked, console), before == null);
             before = now;
             // Keep watching through cluster errors, which may be temporary, but stop on a usage
             // error.
             boolean over = exit == ExitCode.INTERRUPTED || exit == ExitCode.BROKEN_PIPE;
             if (over || exit == ExitCode.USAGE) {
-                throw CtlException.told(exit);
+                throw CtlException.alreadyReported(exit);
             }
             if (call.session().ended()) {
                 return;

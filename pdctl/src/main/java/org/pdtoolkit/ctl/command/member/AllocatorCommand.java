@@ -6,11 +6,11 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Durations;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Live;
-import org.pdtoolkit.ctl.cli.Node;
-import org.pdtoolkit.ctl.cli.Pages;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
@@ -23,24 +23,24 @@ import org.pdtoolkit.ctl.render.View;
 final class AllocatorCommand {
     private static final String LEADERS = "tso_allocator_leaders";
     private static final Duration DEFAULT_WAIT = Duration.ofSeconds(10);
-    private static final long LOOK_AGAIN_MILLIS = 50;
+    private static final long POLL_MILLIS = 50;
 
     private AllocatorCommand() {}
 
-    static Node node() {
-        return Node.command(
+    static CommandNode node() {
+        return CommandNode.command(
                         "allocators",
                         "Shows the local TSO allocator of each datacentre.",
                         AllocatorCommand::show)
                 .about("Local allocators exist only if enable-local-tso is set on the members.")
                 .example("pdctl tso allocators", "pdctl tso allocators -o table")
                 .with(
-                        Node.command(
+                        CommandNode.command(
                                         "transfer",
                                         "Moves a datacentre's allocator to a member.",
                                         AllocatorCommand::transfer)
                                 .argument("DC", "the datacentre")
-                                .argument("NAME", "the target member", Live.MEMBERS)
+                                .argument("NAME", "the target member", CompletionSource.MEMBERS)
                                 .option(
                                         "--wait",
                                         "DURATION",
@@ -78,15 +78,15 @@ final class AllocatorCommand {
             client.post(
                     "transfer the allocator of " + datacentre + " to " + name,
                     "/pd/api/v1/tso/allocator/transfer/"
-                            + Pages.segment(name)
+                            + ApiCommands.segment(name)
                             + "?dcLocation="
-                            + Pages.segment(datacentre),
+                            + ApiCommands.segment(datacentre),
                     null);
         } catch (CtlException e) {
-            throw e.exit() == ExitCode.NOT_FOUND ? LeaderMove.unknownMember(call, name) : e;
+            throw e.exit() == ExitCode.NOT_FOUND ? LeaderTransfer.unknownMember(call, name) : e;
         }
         await(client, datacentre, name, wait);
-        if (!new AllocatorView(before).there(datacentre).contains(name)) {
+        if (!new AllocatorView(before).membersIn(datacentre).contains(name)) {
             call.note(
                     name
                             + " is not in "
@@ -108,7 +108,7 @@ final class AllocatorCommand {
             if (seen.equals(name)) {
                 return;
             }
-            client.pause(LOOK_AGAIN_MILLIS);
+            client.pause(POLL_MILLIS);
         } while (System.nanoTime() - end < 0);
         throw new CtlException(
                 ExitCode.UNKNOWN_OUTCOME,
@@ -146,7 +146,7 @@ final class AllocatorCommand {
         }
 
         @Override
-        public boolean humanOnTerminal() {
+        public boolean defaultsToTable() {
             return true;
         }
 
@@ -162,12 +162,12 @@ final class AllocatorCommand {
                                                 name.toString(),
                                                 served.isEmpty() ? "(none)" : served,
                                                 MemberView.urls(Json.list(leader, "client_urls")),
-                                                String.join(",", there(name.toString()))));
+                                                String.join(",", membersIn(name.toString()))));
                             });
             return new Table(List.of("DATACENTRE", "SERVED BY", "CLIENT URLS", "MEMBERS"), rows);
         }
 
-        private List<String> there(String datacentre) {
+        private List<String> membersIn(String datacentre) {
             List<String> names = new ArrayList<>();
             for (Object member : Json.list(members, "members")) {
                 if (Json.text(member, "dc_location").equals(datacentre)) {

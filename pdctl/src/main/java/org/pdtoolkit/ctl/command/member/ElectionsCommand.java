@@ -2,10 +2,10 @@ package org.pdtoolkit.ctl.command.member;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Node;
-import org.pdtoolkit.ctl.cli.Pages;
-import org.pdtoolkit.ctl.cli.Tabled;
+import org.pdtoolkit.ctl.cli.TabularResponse;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.Table;
 
@@ -25,8 +25,8 @@ final class ElectionsCommand {
 
     private ElectionsCommand() {}
 
-    static Node node() {
-        return Node.command(
+    static CommandNode node() {
+        return CommandNode.command(
                         "history",
                         "Shows the recent leader elections and their causes.",
                         ElectionsCommand::show)
@@ -39,7 +39,10 @@ final class ElectionsCommand {
     }
 
     private static void show(Invocation call) {
-        call.show(new Tabled(Pages.ofPdNode(call, "elections", PATH), ElectionsCommand::columns));
+        call.show(
+                new TabularResponse(
+                        ApiCommands.getPdNodeOnly(call, "elections", PATH),
+                        ElectionsCommand::columns));
     }
 
     /** Returns one row per election, newest first. */

@@ -3,13 +3,13 @@ package org.pdtoolkit.ctl.command.member;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Node;
-import org.pdtoolkit.ctl.cli.Tabled;
-import org.pdtoolkit.ctl.client.Answer;
+import org.pdtoolkit.ctl.cli.TabularResponse;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.Response;
 import org.pdtoolkit.ctl.render.Table;
 
 /** {@code health}: shows which members are healthy and whether they form a majority. */
@@ -18,8 +18,8 @@ public final class HealthCommand {
 
     private HealthCommand() {}
 
-    public static Node node() {
-        return Node.command("health", "Shows which members are healthy.", HealthCommand::run)
+    public static CommandNode node() {
+        return CommandNode.command("health", "Shows which members are healthy.", HealthCommand::run)
                 .flag(STRICT, "exit with 9 if a minority of members is unhealthy")
                 .about(
                         "A member is healthy if it responds to the member that pdctl"
@@ -29,15 +29,15 @@ public final class HealthCommand {
     }
 
     private static void run(Invocation call) {
-        Answer answer = call.client().get("get the member health", "/pd/api/v1/health");
-        call.show(new Tabled(answer.body().strip() + "\n", HealthCommand::columns));
+        Response answer = call.client().get("get the member health", "/pd/api/v1/health");
+        call.show(new TabularResponse(answer.body().strip() + "\n", HealthCommand::columns));
         // Avoid loading the JSON parser in the common case that all members are healthy.
         if (answer.body().contains("false")) {
-            judge(Json.parse(answer.body()), call.flag(STRICT));
+            failIfUnhealthy(Json.parse(answer.body()), call.flag(STRICT));
         }
     }
 
-    private static void judge(Object tree, boolean strict) {
+    private static void failIfUnhealthy(Object tree, boolean strict) {
         List<?> members = tree instanceof List<?> list ? list : List.of();
         List<String> ill = new ArrayList<>();
         for (Object member : members) {

@@ -2,9 +2,9 @@ package org.pdtoolkit.ctl.command.member;
 
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Node;
-import org.pdtoolkit.ctl.cli.OneMember;
+import org.pdtoolkit.ctl.cli.MemberClient;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
@@ -16,8 +16,8 @@ public final class LogCommand {
 
     private LogCommand() {}
 
-    public static Node node() {
-        return Node.command("log", "Sets the log level of a member.", LogCommand::run)
+    public static CommandNode node() {
+        return CommandNode.command("log", "Sets the log level of a member.", LogCommand::run)
                 .argument("LEVEL", "debug, info, warn, error or fatal", LEVELS)
                 .optional("ADDRESS", "the member's client URL; default: the leader", List.of())
                 .about("The level lasts until the member restarts.")
@@ -34,7 +34,7 @@ public final class LogCommand {
             call.client().call(request);
         } else {
             for (Endpoint member : Endpoint.parseList(words.get(1))) {
-                PdClient client = OneMember.client(call, member);
+                PdClient client = MemberClient.client(call, member);
                 client.call(request.local());
             }
         }

@@ -2,10 +2,10 @@ package org.pdtoolkit.ctl.command.member;
 
 import java.math.BigDecimal;
 import java.util.Map;
+import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Live;
-import org.pdtoolkit.ctl.cli.Node;
-import org.pdtoolkit.ctl.cli.Pages;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Members;
@@ -14,30 +14,31 @@ import org.pdtoolkit.ctl.client.Members;
 public final class MemberCommand {
     private MemberCommand() {}
 
-    public static Node node() {
-        return Node.command("member", "Shows the members and the leader.", MemberCommand::show)
+    public static CommandNode node() {
+        return CommandNode.command(
+                        "member", "Shows the members and the leader.", MemberCommand::show)
                 .example("pdctl member", "pdctl member -o table")
                 .with(
-                        Node.group("leader", "Shows or transfers the leadership.")
+                        CommandNode.group("leader", "Shows or transfers the leadership.")
                                 .with(showLeader())
-                                .with(LeaderMove.resignNode())
-                                .with(LeaderMove.transferNode()))
+                                .with(LeaderTransfer.resignNode())
+                                .with(LeaderTransfer.transferNode()))
                 .with(ElectionsCommand.node())
                 .with(MemberRemoval.node())
                 .with(priority());
     }
 
-    private static Node showLeader() {
-        return Node.command("show", "Shows the leader.", MemberCommand::leader)
+    private static CommandNode showLeader() {
+        return CommandNode.command("show", "Shows the leader.", MemberCommand::leader)
                 .example("pdctl member leader show");
     }
 
-    private static Node priority() {
-        return Node.command(
+    private static CommandNode priority() {
+        return CommandNode.command(
                         "leader_priority",
                         "Sets a member's leader priority.",
                         MemberCommand::setPriority)
-                .argument("NAME", "the member name", Live.MEMBERS)
+                .argument("NAME", "the member name", CompletionSource.MEMBERS)
                 .argument("N", "the priority; higher is preferred, default 0")
                 .dashedArguments()
                 .about(
@@ -51,7 +52,7 @@ public final class MemberCommand {
     }
 
     private static void leader(Invocation call) {
-        Pages.show(call, "get the leader", "/pd/api/v1/leader");
+        ApiCommands.show(call, "get the leader", "/pd/api/v1/leader");
     }
 
     private static void setPriority(Invocation call) {
@@ -61,10 +62,10 @@ public final class MemberCommand {
             call.client()
                     .post(
                             "set the leader priority",
-                            "/pd/api/v1/members/name/" + Pages.segment(name),
+                            "/pd/api/v1/members/name/" + ApiCommands.segment(name),
                             "{\"leader-priority\":" + priority.toPlainString() + "}");
         } catch (CtlException e) {
-            throw e.exit() == ExitCode.NOT_FOUND ? LeaderMove.unknownMember(call, name) : e;
+            throw e.exit() == ExitCode.NOT_FOUND ? LeaderTransfer.unknownMember(call, name) : e;
         }
         if (priority.stripTrailingZeros().scale() > 0) {
             call.note(

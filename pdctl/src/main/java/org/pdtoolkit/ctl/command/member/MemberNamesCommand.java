@@ -1,7 +1,7 @@
 package org.pdtoolkit.ctl.command.member;
 
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Node;
 import org.pdtoolkit.ctl.client.Members;
 
 /** {@code __members}: prints the member names, one per line, for the completion scripts. */
@@ -10,8 +10,8 @@ public final class MemberNamesCommand {
 
     private MemberNamesCommand() {}
 
-    public static Node node() {
-        return Node.command(NAME, "Lists the names of the members.", MemberNamesCommand::run)
+    public static CommandNode node() {
+        return CommandNode.command(NAME, "Lists the names of the members.", MemberNamesCommand::run)
                 .hidden();
     }
 

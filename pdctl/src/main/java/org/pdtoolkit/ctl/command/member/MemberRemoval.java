@@ -1,12 +1,12 @@
 package org.pdtoolkit.ctl.command.member;
 
 import java.util.Map;
+import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Confirmation;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Live;
-import org.pdtoolkit.ctl.cli.Node;
-import org.pdtoolkit.ctl.cli.Pages;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Members;
@@ -20,29 +20,30 @@ final class MemberRemoval {
 
     private MemberRemoval() {}
 
-    static Node node() {
-        return Node.group("delete", "Permanently removes a member from the cluster.")
+    static CommandNode node() {
+        return CommandNode.group("delete", "Permanently removes a member from the cluster.")
                 .with(
-                        asking(
-                                Node.command(
+                        withConfirmation(
+                                CommandNode.command(
                                                 "name",
                                                 "Removes a member by name.",
-                                                MemberRemoval::named)
-                                        .argument("NAME", "the member name", Live.MEMBERS)
+                                                MemberRemoval::byName)
+                                        .argument(
+                                                "NAME", "the member name", CompletionSource.MEMBERS)
                                         .example("pdctl member delete name pd3")))
                 .with(
-                        asking(
-                                Node.command(
+                        withConfirmation(
+                                CommandNode.command(
                                                 "id",
                                                 "Removes a member by id, even if it never started.",
-                                                MemberRemoval::numbered)
+                                                MemberRemoval::byId)
                                         .argument(
                                                 "ID",
                                                 "the member id, in decimal or as 0x and hex digits")
                                         .example(EXAMPLE)));
     }
 
-    private static Node asking(Node node) {
+    private static CommandNode withConfirmation(CommandNode node) {
         return Confirmation.flag(node)
                 .about(
                         "The member's process exits and its data becomes unusable. To"
@@ -51,32 +52,32 @@ final class MemberRemoval {
                         "PD rejects a removal that could leave the cluster without a quorum.");
     }
 
-    private static void named(Invocation call) {
+    private static void byName(Invocation call) {
         String name = call.argument(0);
-        if (Confirmation.asks(call)) {
+        if (Confirmation.isRequired(call)) {
             Members members = members(call);
             Members.Member member =
                     members.members().stream()
                             .filter(m -> m.name().equals(name))
                             .findFirst()
-                            .orElseThrow(() -> LeaderMove.unknownMember(call, name));
+                            .orElseThrow(() -> LeaderTransfer.unknownMember(call, name));
             confirm(call, members, member, name);
         }
         try {
             call.client()
                     .delete(
                             "delete member " + name,
-                            "/pd/api/v1/members/name/" + Pages.segment(name));
+                            "/pd/api/v1/members/name/" + ApiCommands.segment(name));
         } catch (CtlException e) {
-            throw e.exit() == ExitCode.NOT_FOUND ? LeaderMove.unknownMember(call, name) : e;
+            throw e.exit() == ExitCode.NOT_FOUND ? LeaderTransfer.unknownMember(call, name) : e;
         }
         call.success(Map.of("name", name));
     }
 
-    private static void numbered(Invocation call) {
+    private static void byId(Invocation call) {
         String typed = call.argument(0);
         String id = Ids.decimal(typed, "member id", EXAMPLE);
-        if (Confirmation.asks(call)) {
+        if (Confirmation.isRequired(call)) {
             Members members = members(call);
             Members.Member member =
                     members.members().stream()

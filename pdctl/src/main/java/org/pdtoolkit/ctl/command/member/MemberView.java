@@ -21,7 +21,7 @@ record MemberView(String body) implements View {
     }
 
     @Override
-    public boolean humanOnTerminal() {
+    public boolean defaultsToTable() {
         return true;
     }
 

@@ -2,12 +2,12 @@ package org.pdtoolkit.ctl.command.member;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Durations;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Node;
-import org.pdtoolkit.ctl.client.Answer;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.Response;
 import org.pdtoolkit.ctl.render.View;
 
 /** {@code ping}: measures the response time of a member. */
@@ -19,8 +19,9 @@ public final class PingCommand {
 
     private PingCommand() {}
 
-    public static Node node() {
-        return Node.command("ping", "Measures the response time of a PD member.", PingCommand::run)
+    public static CommandNode node() {
+        return CommandNode.command(
+                        "ping", "Measures the response time of a PD member.", PingCommand::run)
                 .option(COUNT, "N", "number of pings, one per second")
                 .about(
                         "Pings the first address that responds, which need not be the"
@@ -39,12 +40,12 @@ public final class PingCommand {
                 client.pause(PAUSE_MILLIS);
             }
             long from = System.nanoTime();
-            Answer answer = ping(client);
+            Response answer = ping(client);
             call.show(new PingView(answer.from().toString(), System.nanoTime() - from));
         }
     }
 
-    private static Answer ping(PdClient client) {
+    private static Response ping(PdClient client) {
         return client.getLocal("ping PD", "/pd/api/v1/ping");
     }
 

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TimeZone;
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Node;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.View;
@@ -27,8 +27,8 @@ public final class TsoCommand {
 
     private TsoCommand() {}
 
-    public static Node node() {
-        return Node.command(
+    public static CommandNode node() {
+        return CommandNode.command(
                         "tso",
                         "Decodes a TSO into its physical and logical parts.",
                         TsoCommand::run)

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.HotspotTables;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.LoadTables;
-import org.pdtoolkit.ctl.cli.Node;
-import org.pdtoolkit.ctl.cli.OneMember;
-import org.pdtoolkit.ctl.cli.Pages;
+import org.pdtoolkit.ctl.cli.MemberClient;
 import org.pdtoolkit.ctl.cli.Values;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
@@ -36,37 +36,37 @@ public final class HotCommand {
                             "is_leader", "is_leaders",
                             "is_learner", "is_learners"));
 
-    private static final Set<String> TRUTHS = Set.of("is_leaders", "is_learners");
+    private static final Set<String> BOOLEAN_FILTERS = Set.of("is_leaders", "is_learners");
 
     private HotCommand() {}
 
-    public static Node node() {
-        return Node.group("hot", "Shows hot regions and store load.")
+    public static CommandNode node() {
+        return CommandNode.group("hot", "Shows hot regions and store load.")
                 .with(
                         regions("write", "Shows the hot write regions.")
                                 .example("pdctl hot write", "pdctl hot write 1 2"))
                 .with(regions("read", "Shows the hot read regions.").example("pdctl hot read"))
                 .with(
-                        Node.command(
+                        CommandNode.command(
                                         "store",
                                         "Shows the read and write rates of each store.",
                                         HotCommand::stores)
                                 .example("pdctl hot store"))
                 .with(
-                        Node.command(
+                        CommandNode.command(
                                         "buckets",
                                         "Shows the hot buckets within regions.",
-                                        call -> Pages.show(call, GET, buckets(call)))
-                                .words("REGION...", "only these regions")
+                                        call -> ApiCommands.show(call, GET, buckets(call)))
+                                .varargs("REGION...", "only these regions")
                                 .example("pdctl hot buckets 2"))
                 .with(
-                        Node.command(
+                        CommandNode.command(
                                         "history",
                                         "Shows the hot region history.",
                                         HotCommand::history)
                                 .argument("START", "start time in milliseconds since 1970")
                                 .argument("END", "end time in milliseconds since 1970")
-                                .words("[KEY VALUE]...", "filters")
+                                .varargs("[KEY VALUE]...", "filters")
                                 .about(
                                         "KEY is hot_region_type (read or write),"
                                                 + " region_id, store_id, peer_id (ids may be"
@@ -77,28 +77,30 @@ public final class HotCommand {
     }
 
     private static void stores(Invocation call) {
-        Pages.show(call, "get the store load", HOT + "stores", LoadTables::storesInside);
+        ApiCommands.show(
+                call, "get the store load", HOT + "stores", HotspotTables::fromMetricToStore);
     }
 
-    private static Node regions(String name, String summary) {
-        return Node.command(
+    private static CommandNode regions(String name, String summary) {
+        return CommandNode.command(
                         name,
                         summary,
                         call ->
-                                Pages.show(
+                                ApiCommands.show(
                                         call,
                                         GET,
-                                        only(call, "regions/" + name, "store_id", "store id"),
-                                        LoadTables::hotRegions))
-                .words("STORE...", "only these stores");
+                                        filteredPath(
+                                                call, "regions/" + name, "store_id", "store id"),
+                                        HotspotTables::hotRegions))
+                .varargs("STORE...", "only these stores");
     }
 
     private static String buckets(Invocation call) {
-        return only(call, "buckets", "region_id", "region id");
+        return filteredPath(call, "buckets", "region_id", "region id");
     }
 
     /** Returns the endpoint path with the arguments as query filters. */
-    private static String only(Invocation call, String page, String field, String what) {
+    private static String filteredPath(Invocation call, String page, String field, String what) {
         StringBuilder path = new StringBuilder(HOT).append(page);
         char separator = '?';
         for (String word : call.arguments()) {
@@ -114,7 +116,7 @@ public final class HotCommand {
         Map<String, Object> query = new TreeMap<>();
         query.put("start_time", Values.number(words.get(0), "time", HISTORY));
         query.put("end_time", Values.number(words.get(1), "time", HISTORY));
-        for (String field : TRUTHS) {
+        for (String field : BOOLEAN_FILTERS) {
             query.put(field, List.of(true, false));
         }
         for (int i = 2; i < words.size(); i += 2) {
@@ -139,7 +141,7 @@ public final class HotCommand {
                         Json.compact(query));
         List<Object> all = new ArrayList<>();
         for (Endpoint endpoint : call.settings().endpoints()) {
-            String body = OneMember.client(call, endpoint).call(request).body();
+            String body = MemberClient.client(call, endpoint).call(request).body();
             all.addAll(Json.list(Json.parse(body), "history_hot_region"));
         }
         Comparator<Object> newest = Comparator.comparing(entry -> number(entry, "update_time"));
@@ -153,8 +155,8 @@ public final class HotCommand {
         if (field.equals("hot_region_type")) {
             return List.of(value);
         }
-        if (TRUTHS.contains(field)) {
-            return List.of(Values.truth(value, HISTORY + " is_leader true"));
+        if (BOOLEAN_FILTERS.contains(field)) {
+            return List.of(Values.parseBoolean(value, HISTORY + " is_leader true"));
         }
         List<Object> ids = new ArrayList<>();
         for (String id : value.split(",", -1)) {

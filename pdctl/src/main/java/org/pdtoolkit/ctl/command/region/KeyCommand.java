@@ -3,8 +3,8 @@ package org.pdtoolkit.ctl.command.region;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Node;
 import org.pdtoolkit.ctl.keys.KeyText;
 import org.pdtoolkit.ctl.keys.Keys;
 import org.pdtoolkit.ctl.render.View;
@@ -13,8 +13,8 @@ import org.pdtoolkit.ctl.render.View;
 public final class KeyCommand {
     private KeyCommand() {}
 
-    public static Node node() {
-        return Node.command(
+    public static CommandNode node() {
+        return CommandNode.command(
                         "key",
                         "Converts a key to hex, escaped and table notation.",
                         KeyCommand::run)

@@ -4,10 +4,10 @@ import java.util.Arrays;
 import java.util.List;
 import org.pdtoolkit.ctl.cli.Sizes;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.RegionFacts;
+import org.pdtoolkit.ctl.client.RegionSummary;
 import org.pdtoolkit.ctl.keys.KeyLabel;
-import org.pdtoolkit.ctl.render.Paint;
-import org.pdtoolkit.ctl.render.Ramp;
+import org.pdtoolkit.ctl.render.ColorScale;
+import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.View;
@@ -17,7 +17,7 @@ import org.pdtoolkit.ctl.render.View;
  *
  * @param by {@code size} or {@code heat}
  */
-record KeySpaceMap(List<RegionFacts> regions, String by) implements View {
+record KeySpaceMap(List<RegionSummary> regions, String by) implements View {
     static final int LABEL_COLUMNS = 14;
 
     private static final int AROUND_LINES = 4;
@@ -38,7 +38,7 @@ record KeySpaceMap(List<RegionFacts> regions, String by) implements View {
     }
 
     @Override
-    public boolean humanOnTerminal() {
+    public boolean defaultsToTable() {
         return true;
     }
 
@@ -47,16 +47,16 @@ record KeySpaceMap(List<RegionFacts> regions, String by) implements View {
     }
 
     @Override
-    public String drawn(Screen screen, Paint paint) {
+    public String render(Screen screen, Colors paint) {
         int room = Math.max(1, screen.width() - LABEL_COLUMNS);
         int lines = Math.max(1, screen.rows() - AROUND_LINES);
         int spacious = room * lines / Math.max(1, regions.size());
         int width = Math.max(1, Math.min(CELL_COLUMNS_MAX, spacious));
         int inLine = Math.max(1, room / width);
-        List<List<RegionFacts>> slices = Slices.of(regions, inLine * lines);
+        List<List<RegionSummary>> slices = Slices.of(regions, inLine * lines);
         double[] amounts = slices.stream().mapToDouble(this::amount).toArray();
         double most = Math.max(byHeat() ? WARM : FULL, Arrays.stream(amounts).max().orElse(0));
-        Ramp ramp = new Ramp(paint);
+        ColorScale ramp = new ColorScale(paint);
         StringBuilder text = new StringBuilder();
         String what = byHeat() ? "read and written by the hottest region" : "mean region size";
         long inCell = Math.round((double) regions.size() / Math.max(1, slices.size()));
@@ -79,10 +79,10 @@ record KeySpaceMap(List<RegionFacts> regions, String by) implements View {
      * Returns a cell's value: the maximum flow for heat, so that cold regions do not hide a hot
      * one, or the mean size.
      */
-    private double amount(List<RegionFacts> slice) {
+    private double amount(List<RegionSummary> slice) {
         return byHeat()
-                ? slice.stream().mapToLong(RegionFacts::flowBytes).max().orElse(0)
-                : slice.stream().mapToLong(RegionFacts::sizeMib).average().orElse(0) * (1 << 20);
+                ? slice.stream().mapToLong(RegionSummary::flowBytes).max().orElse(0)
+                : slice.stream().mapToLong(RegionSummary::sizeMib).average().orElse(0) * (1 << 20);
     }
 
     /**
@@ -94,8 +94,8 @@ record KeySpaceMap(List<RegionFacts> regions, String by) implements View {
         return byHeat() ? Math.sqrt(share) : share;
     }
 
-    static String label(RegionFacts region, Paint paint) {
+    static String label(RegionSummary region, Colors paint) {
         String key = region.startKey().isEmpty() ? "(start)" : KeyLabel.of(region.startKey());
-        return SafeText.cell(paint.plain(key), LABEL_COLUMNS);
+        return SafeText.cell(paint.sanitize(key), LABEL_COLUMNS);
     }
 }

@@ -2,14 +2,14 @@ package org.pdtoolkit.ctl.command.region;
 
 import java.util.List;
 import java.util.Set;
+import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Live;
-import org.pdtoolkit.ctl.cli.Node;
-import org.pdtoolkit.ctl.cli.Pages;
-import org.pdtoolkit.ctl.client.Answer;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.Response;
 import org.pdtoolkit.ctl.keys.Keys;
 
 /** {@code region}: looks up and lists regions. */
@@ -37,25 +37,29 @@ public final class RegionCommand {
 
     private RegionCommand() {}
 
-    public static Node node() {
-        Node node =
-                here(Node.command("region", "Shows one region, or all.", RegionCommand::show))
+    public static CommandNode node() {
+        CommandNode node =
+                withNoForward(
+                                CommandNode.command(
+                                        "region", "Shows one region, or all.", RegionCommand::show))
                         .optional("ID", "the region id; default: all regions", List.of())
                         .example(EXAMPLE, "pdctl region -o table")
                         .with(key())
                         .with(keys())
                         .with(
-                                here(Node.command(
-                                                "scan",
-                                                "Lists all regions, page by page.",
-                                                RegionCommand::scan))
+                                withNoForward(
+                                                CommandNode.command(
+                                                        "scan",
+                                                        "Lists all regions, page by page.",
+                                                        RegionCommand::scan))
                                         .example("pdctl region scan"))
                         .with(check())
                         .with(
-                                here(Node.command(
-                                                "sibling",
-                                                "Shows the regions adjacent to a region.",
-                                                RegionCommand::sibling))
+                                withNoForward(
+                                                CommandNode.command(
+                                                        "sibling",
+                                                        "Shows the regions adjacent to a region.",
+                                                        RegionCommand::sibling))
                                         .argument("ID", "the region id")
                                         .example("pdctl region sibling 2"))
                         .with(store())
@@ -63,10 +67,15 @@ public final class RegionCommand {
                         .with(TiflashKeys.node())
                         .with(RegionMapCommand.node())
                         .with(
-                                here(Node.command(
-                                                "range-holes",
-                                                "Lists the key ranges that no region covers.",
-                                                call -> plain(call, REGIONS + "/range-holes")))
+                                withNoForward(
+                                                CommandNode.command(
+                                                        "range-holes",
+                                                        "Lists the key ranges that no"
+                                                                + " region covers.",
+                                                        call ->
+                                                                plain(
+                                                                        call,
+                                                                        REGIONS + "/range-holes")))
                                         .example("pdctl region range-holes"));
         flowTop(node, "topread", "Lists the regions with the most reads.", "read");
         flowTop(node, "topwrite", "Lists the regions with the most writes.", "write");
@@ -78,12 +87,12 @@ public final class RegionCommand {
         return node;
     }
 
-    static Node here(Node node) {
+    static CommandNode withNoForward(CommandNode node) {
         return node.flag(
                 "--no-forward", "let a follower respond instead of forwarding to the leader");
     }
 
-    static Answer get(Invocation call, String path) {
+    static Response get(Invocation call, String path) {
         return call.flag("--no-forward")
                 ? call.client().getLocal("get the regions", path)
                 : call.client().get("get the regions", path);
@@ -94,7 +103,7 @@ public final class RegionCommand {
     }
 
     private static void plain(Invocation call, String path) {
-        Pages.show(call, get(call, path));
+        ApiCommands.show(call, get(call, path));
     }
 
     private static String id(String text) {
@@ -106,14 +115,14 @@ public final class RegionCommand {
         regions(call, arguments.isEmpty() ? REGIONS : REGION + "id/" + id(arguments.get(0)));
     }
 
-    private static Node format(Node node) {
+    private static CommandNode format(CommandNode node) {
         return node.option("--format", "FORMAT", "key format: hex (default), raw, encode or table");
     }
 
-    private static Node key() {
+    private static CommandNode key() {
         return format(
-                        here(
-                                Node.command(
+                        withNoForward(
+                                CommandNode.command(
                                         "key",
                                         "Shows the region that contains a key.",
                                         RegionCommand::byKey)))
@@ -125,13 +134,13 @@ public final class RegionCommand {
 
     private static void byKey(Invocation call) {
         byte[] key = Keys.parse(call.argument(0), call.option("--format"));
-        regions(call, REGION + "key/" + Keys.segment(key));
+        regions(call, REGION + "key/" + Keys.urlEncode(key));
     }
 
-    private static Node keys() {
+    private static CommandNode keys() {
         return format(
-                        here(
-                                Node.command(
+                        withNoForward(
+                                CommandNode.command(
                                         "keys",
                                         "Lists the regions in a key range.",
                                         RegionCommand::byKeys)))
@@ -147,10 +156,10 @@ public final class RegionCommand {
         StringBuilder path = new StringBuilder(REGIONS).append("/key?");
         if (words.size() > 1) {
             path.append("end_key=")
-                    .append(Keys.segment(Keys.parse(words.get(1), format)))
+                    .append(Keys.urlEncode(Keys.parse(words.get(1), format)))
                     .append('&');
         }
-        path.append("key=").append(Keys.segment(Keys.parse(words.get(0), format)));
+        path.append("key=").append(Keys.urlEncode(Keys.parse(words.get(0), format)));
         if (words.size() > 2) {
             path.append("&limit=").append(limit(words.get(2)));
         }
@@ -173,7 +182,7 @@ public final class RegionCommand {
         String from = "";
         do {
             byte[] key = Keys.parse(from, "hex");
-            String path = REGIONS + "/key?key=" + Keys.segment(key) + "&limit=" + SCAN;
+            String path = REGIONS + "/key?key=" + Keys.urlEncode(key) + "&limit=" + SCAN;
             String body = get(call, path).body();
             List<?> regions = Json.list(Json.parse(body), "regions");
             if (regions.isEmpty()) {
@@ -184,9 +193,12 @@ public final class RegionCommand {
         } while (!from.isEmpty());
     }
 
-    private static Node check() {
-        return here(Node.command(
-                        "check", "Lists the regions with a problem.", RegionCommand::checked))
+    private static CommandNode check() {
+        return withNoForward(
+                        CommandNode.command(
+                                "check",
+                                "Lists the regions with a problem.",
+                                RegionCommand::checked))
                 .argument("PROBLEM", "a check such as miss-peer, or hist-size or hist-keys", CHECKS)
                 .optional("BOUND", "the histogram's bucket width, in MiB or keys", List.of())
                 .example("pdctl region check miss-peer", "pdctl region check hist-size 10");
@@ -213,12 +225,13 @@ public final class RegionCommand {
         regions(call, REGIONS + "/sibling/" + id(call.argument(0)));
     }
 
-    private static Node store() {
-        return here(Node.command(
-                        "store",
-                        "Lists the regions with a peer on a store.",
-                        RegionCommand::onStore))
-                .argument("ID", "the store id", Live.STORES)
+    private static CommandNode store() {
+        return withNoForward(
+                        CommandNode.command(
+                                "store",
+                                "Lists the regions with a peer on a store.",
+                                RegionCommand::onStore))
+                .argument("ID", "the store id", CompletionSource.STORES)
                 .option("--type", "TYPE", "peer type: all, leader, learner or pending")
                 .example("pdctl region store 1 --type leader");
     }
@@ -234,15 +247,18 @@ public final class RegionCommand {
         regions(call, REGIONS + "/store/" + id + "?type=" + type);
     }
 
-    private static void top(Node parent, String name, String summary, String route) {
+    private static void top(CommandNode parent, String name, String summary, String route) {
         parent.with(
-                here(Node.command(
-                                name,
-                                summary,
-                                call ->
-                                        regions(
-                                                call,
-                                                limited(REGIONS + "/" + route, call.arguments()))))
+                withNoForward(
+                                CommandNode.command(
+                                        name,
+                                        summary,
+                                        call ->
+                                                regions(
+                                                        call,
+                                                        limited(
+                                                                REGIONS + "/" + route,
+                                                                call.arguments()))))
                         .optional("LIMIT", "number of regions, default 16", List.of())
                         .example("pdctl region " + name + " 10"));
     }
@@ -251,23 +267,27 @@ public final class RegionCommand {
         return words.isEmpty() ? path : path + "?limit=" + limit(words.get(0));
     }
 
-    private static void flowTop(Node parent, String name, String summary, String route) {
+    private static void flowTop(CommandNode parent, String name, String summary, String route) {
         parent.with(
-                here(Node.command(
-                                name,
-                                summary,
-                                call -> {
-                                    List<String> words = call.arguments();
-                                    boolean named =
-                                            !words.isEmpty() && FLOWS.contains(words.get(0));
-                                    String by =
-                                            named && words.get(0).equals("query")
-                                                    ? "query"
-                                                    : "flow";
-                                    List<String> rest =
-                                            named ? words.subList(1, words.size()) : words;
-                                    regions(call, limited(REGIONS + "/" + route + by, rest));
-                                }))
+                withNoForward(
+                                CommandNode.command(
+                                        name,
+                                        summary,
+                                        call -> {
+                                            List<String> words = call.arguments();
+                                            boolean named =
+                                                    !words.isEmpty()
+                                                            && FLOWS.contains(words.get(0));
+                                            String by =
+                                                    named && words.get(0).equals("query")
+                                                            ? "query"
+                                                            : "flow";
+                                            List<String> rest =
+                                                    named ? words.subList(1, words.size()) : words;
+                                            regions(
+                                                    call,
+                                                    limited(REGIONS + "/" + route + by, rest));
+                                        }))
                         .optional("BY", "byte (default) or query", FLOWS)
                         .optional("LIMIT", "number of regions, default 16", List.of())
                         .example("pdctl region " + name + " query 10"));

@@ -1,10 +1,10 @@
 package org.pdtoolkit.ctl.command.region;
 
 import java.util.List;
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Node;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.RegionFacts;
+import org.pdtoolkit.ctl.client.RegionSummary;
 
 /** {@code region map}: draws a heat map of the key space. */
 final class RegionMapCommand {
@@ -13,8 +13,9 @@ final class RegionMapCommand {
 
     private RegionMapCommand() {}
 
-    static Node node() {
-        return Node.command("map", "Draws a heat map of the key space.", RegionMapCommand::run)
+    static CommandNode node() {
+        return CommandNode.command(
+                        "map", "Draws a heat map of the key space.", RegionMapCommand::run)
                 .option(BY, "WHAT", "store (default), size or heat", SUBJECTS)
                 .about(
                         "By store: each row is a store and each column a slice of the"
@@ -31,7 +32,7 @@ final class RegionMapCommand {
                     "'" + by + "' is not a valid --by; expected store, size or heat",
                     "for example: pdctl region map --by heat");
         }
-        List<RegionFacts> regions = RegionFacts.readAll(call.client());
+        List<RegionSummary> regions = RegionSummary.readAll(call.client());
         call.show(by.equals("store") ? new StoreMap(regions) : new KeySpaceMap(regions, by));
     }
 }

@@ -2,7 +2,7 @@ package org.pdtoolkit.ctl.command.region;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.pdtoolkit.ctl.cli.Tabled;
+import org.pdtoolkit.ctl.cli.TabularResponse;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.keys.KeyLabel;
 import org.pdtoolkit.ctl.render.Table;
@@ -18,7 +18,7 @@ final class RegionView {
      * @param body PD's response, which is one region or a list of regions
      */
     static View of(String body) {
-        return new Tabled(body + "\n", RegionView::columns);
+        return new TabularResponse(body + "\n", RegionView::columns);
     }
 
     private static Table columns(Object tree) {

@@ -2,9 +2,9 @@ package org.pdtoolkit.ctl.command.region;
 
 import java.util.HexFormat;
 import java.util.List;
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Node;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.keys.Keys;
 import org.pdtoolkit.ctl.keys.KeyspaceKeys;
@@ -15,19 +15,19 @@ final class RegionsOfKeyspace {
 
     private RegionsOfKeyspace() {}
 
-    static Node node() {
-        Node id =
-                RegionCommand.here(
-                                Node.command(
+    static CommandNode node() {
+        CommandNode id =
+                RegionCommand.withNoForward(
+                                CommandNode.command(
                                         "id",
                                         "Lists the regions of a keyspace.",
                                         RegionsOfKeyspace::run))
                         .argument("ID", "the keyspace id")
-                        .words(
+                        .varargs(
                                 "[table-id TABLE] [LIMIT]",
                                 "only this table; maximum number of regions")
                         .example("pdctl region keyspace id 1 100", EXAMPLE);
-        return Node.group("keyspace", "Lists the regions of a keyspace.").with(id);
+        return CommandNode.group("keyspace", "Lists the regions of a keyspace.").with(id);
     }
 
     private static void run(Invocation call) {
@@ -58,6 +58,6 @@ final class RegionsOfKeyspace {
     }
 
     private static String segment(String hex) {
-        return Keys.segment(HexFormat.of().parseHex(hex));
+        return Keys.urlEncode(HexFormat.of().parseHex(hex));
     }
 }

@@ -6,18 +6,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.pdtoolkit.ctl.cli.Sizes;
-import org.pdtoolkit.ctl.client.RegionFacts;
+import org.pdtoolkit.ctl.client.RegionSummary;
 
 /** Divides the key space into slices that hold about equal numbers of adjacent regions. */
 final class Slices {
-    static final int UNSEEN_COUNT = 100;
+    static final int JSON_SLICE_COUNT = 100;
 
     private Slices() {}
 
     /** Divides the regions into at most {@code count} slices. */
-    static List<List<RegionFacts>> of(List<RegionFacts> regions, int count) {
+    static List<List<RegionSummary>> of(List<RegionSummary> regions, int count) {
         int slices = Math.min(count, regions.size());
-        List<List<RegionFacts>> cut = new ArrayList<>();
+        List<List<RegionSummary>> cut = new ArrayList<>();
         for (int i = 0; i < slices; i++) {
             int from = (int) ((long) regions.size() * i / slices);
             int until = (int) ((long) regions.size() * (i + 1) / slices);
@@ -27,14 +27,14 @@ final class Slices {
     }
 
     /** Returns the map's data for JSON output, in up to 100 slices. */
-    static List<Map<String, Object>> tree(List<RegionFacts> regions) {
+    static List<Map<String, Object>> tree(List<RegionSummary> regions) {
         List<Map<String, Object>> tree = new ArrayList<>();
-        for (List<RegionFacts> slice : of(regions, UNSEEN_COUNT)) {
+        for (List<RegionSummary> slice : of(regions, JSON_SLICE_COUNT)) {
             Map<String, Object> item = new LinkedHashMap<>();
             item.put("start_key", slice.get(0).startKey());
             item.put("regions", slice.size());
-            item.put("size_mib", slice.stream().mapToLong(RegionFacts::sizeMib).sum());
-            item.put("flow_bytes", slice.stream().mapToLong(RegionFacts::flowBytes).sum());
+            item.put("size_mib", slice.stream().mapToLong(RegionSummary::sizeMib).sum());
+            item.put("flow_bytes", slice.stream().mapToLong(RegionSummary::flowBytes).sum());
             Map<Long, Integer> leaders = new TreeMap<>();
             slice.forEach(region -> leaders.merge(region.leaderStore(), 1, Integer::sum));
             Map<String, Object> named = new LinkedHashMap<>();
@@ -46,8 +46,8 @@ final class Slices {
     }
 
     /** Returns the region count and total size, such as "302 regions, 19.0 GiB". */
-    static String total(List<RegionFacts> regions) {
-        long mib = regions.stream().mapToLong(RegionFacts::sizeMib).sum();
+    static String total(List<RegionSummary> regions) {
+        long mib = regions.stream().mapToLong(RegionSummary::sizeMib).sum();
         return String.format(java.util.Locale.ROOT, "%,d", regions.size())
                 + (regions.size() == 1 ? " region, " : " regions, ")
                 + Sizes.text(mib << 20);

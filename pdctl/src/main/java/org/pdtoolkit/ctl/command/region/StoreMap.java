@@ -6,9 +6,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.RegionFacts;
-import org.pdtoolkit.ctl.render.Paint;
-import org.pdtoolkit.ctl.render.Ramp;
+import org.pdtoolkit.ctl.client.RegionSummary;
+import org.pdtoolkit.ctl.render.ColorScale;
+import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.View;
@@ -16,7 +16,7 @@ import org.pdtoolkit.ctl.render.View;
 /**
  * Draws one row per store, showing the store's share of the leaders in each slice of the key space.
  */
-record StoreMap(List<RegionFacts> regions) implements View {
+record StoreMap(List<RegionSummary> regions) implements View {
     private static final int AROUND_LINES = 5;
     private static final int LINES_MAX = 3;
     private static final int COUNT_COLUMNS = 9;
@@ -32,14 +32,14 @@ record StoreMap(List<RegionFacts> regions) implements View {
     }
 
     @Override
-    public boolean humanOnTerminal() {
+    public boolean defaultsToTable() {
         return true;
     }
 
     @Override
-    public String drawn(Screen screen, Paint paint) {
+    public String render(Screen screen, Colors paint) {
         Map<Long, Integer> led = new HashMap<>();
-        for (RegionFacts region : regions) {
+        for (RegionSummary region : regions) {
             region.stores().forEach(store -> led.merge(store, 0, Integer::sum));
             if (region.leaderStore() > 0) {
                 led.merge(region.leaderStore(), 1, Integer::sum);
@@ -55,8 +55,8 @@ record StoreMap(List<RegionFacts> regions) implements View {
         List<Long> shown = stores.subList(0, Math.min(lines, stores.size()));
         int room = Math.max(1, screen.width() - KeySpaceMap.LABEL_COLUMNS - COUNT_COLUMNS);
         int width = Math.max(1, room / Math.max(1, regions.size()));
-        List<List<RegionFacts>> slices = Slices.of(regions, room);
-        Ramp ramp = new Ramp(paint);
+        List<List<RegionSummary>> slices = Slices.of(regions, room);
+        ColorScale ramp = new ColorScale(paint);
         List<Map<Long, Double>> shares = slices.stream().map(StoreMap::shares).toList();
         // Scale to at least twice the fair share, so that a balanced cluster does not look hot.
         double most = Math.min(1, 2.0 / Math.max(1, stores.size()));
@@ -89,9 +89,9 @@ record StoreMap(List<RegionFacts> regions) implements View {
      * Returns each store's share of the slice's leaders. Stores without a peer in the slice are
      * absent.
      */
-    private static Map<Long, Double> shares(List<RegionFacts> slice) {
+    private static Map<Long, Double> shares(List<RegionSummary> slice) {
         Map<Long, Double> shares = new HashMap<>();
-        for (RegionFacts region : slice) {
+        for (RegionSummary region : slice) {
             region.stores().forEach(store -> shares.merge(store, 0.0, Double::sum));
             shares.computeIfPresent(region.leaderStore(), (s, n) -> n + 1.0 / slice.size());
         }
@@ -99,7 +99,7 @@ record StoreMap(List<RegionFacts> regions) implements View {
     }
 
     /** Returns the axis labels: the start keys of as many slices as fit. */
-    private static String keys(List<List<RegionFacts>> slices, int width, Paint paint) {
+    private static String keys(List<List<RegionSummary>> slices, int width, Colors paint) {
         StringBuilder line = new StringBuilder(" ".repeat(KeySpaceMap.LABEL_COLUMNS));
         int every = Math.max(1, (KeySpaceMap.LABEL_COLUMNS + width) / width);
         for (int i = 0; i + every / 2 < slices.size(); i += every) {

@@ -7,13 +7,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Durations;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Node;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.keys.Keys;
-import org.pdtoolkit.ctl.keys.OrderedBytes;
+import org.pdtoolkit.ctl.keys.Memcomparable;
 import org.pdtoolkit.ctl.render.View;
 
 /**
@@ -31,9 +31,9 @@ final class TiflashKeys {
 
     private TiflashKeys() {}
 
-    static Node node() {
-        return RegionCommand.here(
-                        Node.command(
+    static CommandNode node() {
+        return RegionCommand.withNoForward(
+                        CommandNode.command(
                                 "invalid-tiflash-key",
                                 "Finds regions whose end key TiFlash cannot read.",
                                 TiflashKeys::run))
@@ -55,7 +55,7 @@ final class TiflashKeys {
         do {
             byte[] key = HexFormat.of().parseHex(from);
             String path =
-                    RegionCommand.REGIONS + "/key?key=" + Keys.segment(key) + "&limit=" + limit;
+                    RegionCommand.REGIONS + "/key?key=" + Keys.urlEncode(key) + "&limit=" + limit;
             List<?> regions =
                     Json.list(Json.parse(RegionCommand.get(call, path).body()), "regions");
             for (Object region : regions) {
@@ -82,7 +82,7 @@ final class TiflashKeys {
      * Returns the table id if the region's end key is invalid for TiFlash, otherwise {@code null}.
      */
     private static Long table(Object region) {
-        byte[] key = OrderedBytes.decode(HexFormat.of().parseHex(Json.text(region, "end_key")));
+        byte[] key = Memcomparable.decode(HexFormat.of().parseHex(Json.text(region, "end_key")));
         boolean cut =
                 key != null
                         && key.length == ROW_LENGTH

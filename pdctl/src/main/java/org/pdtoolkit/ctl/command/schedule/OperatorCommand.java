@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import org.pdtoolkit.ctl.cli.Deeds;
+import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Live;
-import org.pdtoolkit.ctl.cli.Node;
-import org.pdtoolkit.ctl.cli.OperatorWords;
-import org.pdtoolkit.ctl.cli.Pages;
+import org.pdtoolkit.ctl.cli.OperatorText;
+import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 
@@ -24,14 +24,17 @@ public final class OperatorCommand {
 
     private OperatorCommand() {}
 
-    public static Node node() {
-        return Node.group("operator", "Lists, adds and cancels operators.")
+    public static CommandNode node() {
+        return CommandNode.group("operator", "Lists, adds and cancels operators.")
                 .with(
-                        Node.command("show", "Lists the running operators.", OperatorCommand::show)
+                        CommandNode.command(
+                                        "show",
+                                        "Lists the running operators.",
+                                        OperatorCommand::show)
                                 .optional("KIND", "only operators of this kind", KINDS)
                                 .example("pdctl operator show"))
                 .with(
-                        Node.command(
+                        CommandNode.command(
                                         "check",
                                         "Shows the latest operator of a region.",
                                         OperatorCommand::check)
@@ -41,14 +44,14 @@ public final class OperatorCommand {
                                         List.of())
                                 .example("pdctl operator check 2"))
                 .with(
-                        Node.command(
+                        CommandNode.command(
                                         "remove",
                                         "Cancels the operator of a region.",
                                         OperatorCommand::remove)
                                 .argument("REGION", "the region id")
                                 .example("pdctl operator remove 2"))
                 .with(
-                        Node.command(
+                        CommandNode.command(
                                         "history",
                                         "Lists the operators that ended in the last ten minutes.",
                                         OperatorCommand::history)
@@ -79,12 +82,12 @@ public final class OperatorCommand {
 
     private static void history(Invocation call) {
         List<String> words = call.arguments();
-        String since = words.isEmpty() ? "" : "?from=" + Pages.segment(words.get(0));
+        String since = words.isEmpty() ? "" : "?from=" + ApiCommands.segment(words.get(0));
         get(call, "/records" + since);
     }
 
     private static void get(Invocation call, String rest) {
-        Pages.show(call, "get the operators", OPERATORS + rest, OperatorWords::table);
+        ApiCommands.show(call, "get the operators", OPERATORS + rest, OperatorText::table);
     }
 
     private static void remove(Invocation call) {
@@ -97,17 +100,17 @@ public final class OperatorCommand {
         return Ids.decimal(text, "region id", "pdctl operator check 2");
     }
 
-    private static Node add() {
-        return Node.group("add", "Adds an operator for a region.")
+    private static CommandNode add() {
+        return CommandNode.group("add", "Adds an operator for a region.")
                 .with(
-                        order(
+                        regionStoreCommand(
                                         "transfer-leader",
                                         "Transfers a region's leader to a store.",
                                         "to_store_id")
                                 .example("pdctl operator add transfer-leader 2 3"))
                 .with(transferRegion())
                 .with(
-                        Node.command(
+                        CommandNode.command(
                                         "transfer-peer",
                                         "Moves a peer from one store to another.",
                                         call ->
@@ -121,23 +124,24 @@ public final class OperatorCommand {
                                 .argument(
                                         "FROM",
                                         "the source store, which has a peer of the region",
-                                        Live.STORES)
+                                        CompletionSource.STORES)
                                 .argument(
                                         "TO",
                                         "the target store, which has no peer of the region",
-                                        Live.STORES)
+                                        CompletionSource.STORES)
                                 .example("pdctl operator add transfer-peer 2 1 4"))
                 .with(
-                        order("add-peer", "Adds a peer on a store.", "store_id")
+                        regionStoreCommand("add-peer", "Adds a peer on a store.", "store_id")
                                 .example("pdctl operator add add-peer 2 4"))
                 .with(
-                        order("add-learner", "Adds a learner on a store.", "store_id")
+                        regionStoreCommand("add-learner", "Adds a learner on a store.", "store_id")
                                 .example("pdctl operator add add-learner 2 4"))
                 .with(
-                        order("remove-peer", "Removes the peer on a store.", "store_id")
+                        regionStoreCommand(
+                                        "remove-peer", "Removes the peer on a store.", "store_id")
                                 .example("pdctl operator add remove-peer 2 4"))
                 .with(
-                        Node.command(
+                        CommandNode.command(
                                         "merge-region",
                                         "Merges a region into its neighbour.",
                                         call ->
@@ -151,7 +155,7 @@ public final class OperatorCommand {
                                 .example("pdctl operator add merge-region 2 4"))
                 .with(split())
                 .with(
-                        Node.command(
+                        CommandNode.command(
                                         "scatter-region",
                                         "Scatters a region's peers across the stores.",
                                         call -> post(call, "scatter-region", "region_id"))
@@ -159,10 +163,10 @@ public final class OperatorCommand {
                                 .example("pdctl operator add scatter-region 2"));
     }
 
-    private static Node order(String name, String summary, String storeField) {
-        return Node.command(name, summary, call -> post(call, name, "region_id", storeField))
+    private static CommandNode regionStoreCommand(String name, String summary, String storeField) {
+        return CommandNode.command(name, summary, call -> post(call, name, "region_id", storeField))
                 .argument("REGION", "the region id")
-                .argument("STORE", "the store id", Live.STORES);
+                .argument("STORE", "the store id", CompletionSource.STORES);
     }
 
     /** Adds an operator, sending each argument as an id under the matching field name. */
@@ -176,7 +180,7 @@ public final class OperatorCommand {
     }
 
     private static void add(Invocation call, Map<String, Object> body) {
-        Deeds.post(call, "add the operator", OPERATORS, body);
+        WriteResults.post(call, "add the operator", OPERATORS, body);
     }
 
     private static Json.Num id(String text, String field) {
@@ -184,13 +188,13 @@ public final class OperatorCommand {
         return new Json.Num(Ids.decimal(text, what, "pdctl operator add transfer-leader 2 3"));
     }
 
-    private static Node transferRegion() {
-        return Node.command(
+    private static CommandNode transferRegion() {
+        return CommandNode.command(
                         "transfer-region",
                         "Moves a region's peers to the given stores.",
                         OperatorCommand::moveRegion)
                 .argument("REGION", "the region id")
-                .words("STORE [ROLE]...", "the target stores, each with an optional peer role")
+                .varargs("STORE [ROLE]...", "the target stores, each with an optional peer role")
                 .about(
                         "ROLE is leader, voter, follower or learner. Give a role for"
                                 + " every store or for none.")
@@ -225,8 +229,8 @@ public final class OperatorCommand {
         add(call, body);
     }
 
-    private static Node split() {
-        return Node.command("split-region", "Splits a region.", OperatorCommand::splitRegion)
+    private static CommandNode split() {
+        return CommandNode.command("split-region", "Splits a region.", OperatorCommand::splitRegion)
                 .argument("REGION", "the region id")
                 .option("--policy", "POLICY", "scan (default), approximate or usekey")
                 .option("--keys", "KEY", "the split key in hex, for --policy usekey")

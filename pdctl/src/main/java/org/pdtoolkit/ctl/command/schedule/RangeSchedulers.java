@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.pdtoolkit.ctl.cli.Action;
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Node;
 import org.pdtoolkit.ctl.keys.Keys;
 
 /** The {@code scheduler add} subcommands for schedulers that work on one key range. */
@@ -15,7 +15,7 @@ final class RangeSchedulers {
 
     private RangeSchedulers() {}
 
-    static void addTo(Node add) {
+    static void addTo(CommandNode add) {
         add.with(scatter(SCATTER, RangeSchedulers::addScatter))
                 .with(
                         scatter(
@@ -31,16 +31,19 @@ final class RangeSchedulers {
                 .with(balance());
     }
 
-    private static Node range(Node node) {
+    private static CommandNode range(CommandNode node) {
         return node.argument("START", "the start key").argument("END", "the end key (exclusive)");
     }
 
-    private static Node format(Node node) {
+    private static CommandNode format(CommandNode node) {
         return node.option("--format", "FORMAT", "key format: hex (default), raw, encode or table");
     }
 
-    private static Node scatter(String name, Action action) {
-        return format(range(Node.command(name, "Scatters the regions of a key range.", action)))
+    private static CommandNode scatter(String name, Action action) {
+        return format(
+                        range(
+                                CommandNode.command(
+                                        name, "Scatters the regions of a key range.", action)))
                 .argument("NAME", "a name for the range")
                 .example("pdctl scheduler add " + name + " --format raw a m first");
     }
@@ -53,10 +56,10 @@ final class RangeSchedulers {
         SchedulerCommand.create(call, body);
     }
 
-    private static Node balance() {
+    private static CommandNode balance() {
         return format(
                         range(
-                                Node.command(
+                                CommandNode.command(
                                                 BALANCE,
                                                 "Balances a key range across the stores.",
                                                 RangeSchedulers::addBalance)
@@ -95,8 +98,8 @@ final class RangeSchedulers {
         String format = call.option("--format");
         Map<String, Object> body = new TreeMap<>();
         body.put("name", name);
-        body.put("start-key", Keys.segment(Keys.parse(call.argument(first), format)));
-        body.put("end-key", Keys.segment(Keys.parse(call.argument(first + 1), format)));
+        body.put("start-key", Keys.urlEncode(Keys.parse(call.argument(first), format)));
+        body.put("end-key", Keys.urlEncode(Keys.parse(call.argument(first + 1), format)));
         return body;
     }
 }

@@ -7,19 +7,19 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import org.pdtoolkit.ctl.cli.Deeds;
+import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.ctl.cli.ClosestMatch;
+import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Live;
-import org.pdtoolkit.ctl.cli.Nearest;
-import org.pdtoolkit.ctl.cli.Node;
-import org.pdtoolkit.ctl.cli.Pages;
 import org.pdtoolkit.ctl.cli.Values;
-import org.pdtoolkit.ctl.client.Answer;
+import org.pdtoolkit.ctl.cli.WriteResults;
+import org.pdtoolkit.ctl.client.ClusterNames;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.LiveNames;
+import org.pdtoolkit.ctl.client.Response;
 import org.pdtoolkit.ctl.render.View;
 
 /** {@code scheduler}: lists, adds, removes, pauses and configures schedulers. */
@@ -69,10 +69,10 @@ public final class SchedulerCommand {
 
     private SchedulerCommand() {}
 
-    public static Node node() {
-        return Node.group("scheduler", "Lists, adds, removes and configures schedulers.")
+    public static CommandNode node() {
+        return CommandNode.group("scheduler", "Lists, adds, removes and configures schedulers.")
                 .with(
-                        Node.command("show", "Lists the schedulers.", SchedulerCommand::show)
+                        CommandNode.command("show", "Lists the schedulers.", SchedulerCommand::show)
                                 .option(
                                         "--status",
                                         "STATUS",
@@ -86,54 +86,55 @@ public final class SchedulerCommand {
                                         "pdctl scheduler show --status paused"))
                 .with(add())
                 .with(
-                        Node.command("remove", "Removes a scheduler.", SchedulerCommand::remove)
-                                .argument("NAME", "the scheduler name", Live.SCHEDULERS)
+                        CommandNode.command(
+                                        "remove", "Removes a scheduler.", SchedulerCommand::remove)
+                                .argument("NAME", "the scheduler name", CompletionSource.SCHEDULERS)
                                 .example("pdctl scheduler remove " + EVICT))
                 .with(
-                        Node.command("pause", "Pauses a scheduler.", SchedulerCommand::pause)
-                                .argument("NAME", "the scheduler name", Live.SCHEDULERS)
+                        CommandNode.command("pause", "Pauses a scheduler.", SchedulerCommand::pause)
+                                .argument("NAME", "the scheduler name", CompletionSource.SCHEDULERS)
                                 .argument("SECONDS", "the length of the pause")
                                 .example("pdctl scheduler pause balance-leader-scheduler 600"))
                 .with(
-                        Node.command(
+                        CommandNode.command(
                                         "resume",
                                         "Resumes a paused scheduler.",
                                         call -> delay(call, "0"))
-                                .argument("NAME", "the scheduler name", Live.SCHEDULERS)
+                                .argument("NAME", "the scheduler name", CompletionSource.SCHEDULERS)
                                 .example("pdctl scheduler resume balance-leader-scheduler"))
                 .with(config())
                 .with(
-                        Node.command(
+                        CommandNode.command(
                                         "describe",
                                         "Shows a scheduler's status, including why it is idle.",
                                         SchedulerCommand::describe)
-                                .argument("NAME", "the scheduler name", Live.SCHEDULERS)
+                                .argument("NAME", "the scheduler name", CompletionSource.SCHEDULERS)
                                 .example("pdctl scheduler describe balance-region-scheduler"));
     }
 
     private static void show(Invocation call) {
         String query = "";
         if (call.option("--status") != null) {
-            query = "?status=" + Pages.segment(call.option("--status"));
+            query = "?status=" + ApiCommands.segment(call.option("--status"));
             query += call.flag("--timestamp") ? "&timestamp=true" : "";
         }
         plain(call, SCHEDULERS + query);
     }
 
     private static void plain(Invocation call, String path) {
-        Pages.show(call, "get the schedulers", path);
+        ApiCommands.show(call, "get the schedulers", path);
     }
 
     private static void describe(Invocation call) {
-        plain(call, SCHEDULERS + "/diagnostic/" + Pages.segment(call.argument(0)));
+        plain(call, SCHEDULERS + "/diagnostic/" + ApiCommands.segment(call.argument(0)));
     }
 
-    private static Node add() {
-        Node add = Node.group("add", "Adds a scheduler.");
+    private static CommandNode add() {
+        CommandNode add = CommandNode.group("add", "Adds a scheduler.");
         PLAIN.forEach(
                 (name, summary) ->
                         add.with(
-                                Node.command(
+                                CommandNode.command(
                                                 name,
                                                 summary,
                                                 call -> create(call, Map.of("name", name)))
@@ -142,7 +143,7 @@ public final class SchedulerCommand {
         return add.with(forStore(EVICT, "Evicts all leaders from a store."))
                 .with(forStore(GRANT, "Transfers leaders to a store."))
                 .with(
-                        Node.command(
+                        CommandNode.command(
                                         "shuffle-hot-region-scheduler",
                                         "Moves hot regions at random, for testing.",
                                         SchedulerCommand::addShuffleHot)
@@ -152,22 +153,25 @@ public final class SchedulerCommand {
                                         List.of())
                                 .example("pdctl scheduler add shuffle-hot-region-scheduler 2"))
                 .with(
-                        Node.command(
+                        CommandNode.command(
                                         "grant-hot-region-scheduler",
                                         "Keeps hot regions on the given stores.",
                                         SchedulerCommand::addGrantHot)
-                                .argument("LEADER", "the store for the leaders", Live.STORES)
+                                .argument(
+                                        "LEADER",
+                                        "the store for the leaders",
+                                        CompletionSource.STORES)
                                 .argument("PEERS", "the stores for the peers, comma-separated")
                                 .example("pdctl scheduler add grant-hot-region-scheduler 1 2,3"));
     }
 
     static void create(Invocation call, Map<String, ?> body) {
-        Deeds.post(call, "add the scheduler", SCHEDULERS, body);
+        WriteResults.post(call, "add the scheduler", SCHEDULERS, body);
     }
 
-    private static Node forStore(String name, String summary) {
-        return Node.command(name, summary, call -> addStore(call, name, call.argument(0)))
-                .argument("STORE", "the store id", Live.STORES)
+    private static CommandNode forStore(String name, String summary) {
+        return CommandNode.command(name, summary, call -> addStore(call, name, call.argument(0)))
+                .argument("STORE", "the store id", CompletionSource.STORES)
                 .example("pdctl scheduler add " + name + " 1");
     }
 
@@ -179,8 +183,9 @@ public final class SchedulerCommand {
         Map<String, Object> body = new TreeMap<>();
         body.put("name", name);
         body.put("store_id", storeId(store));
-        if (LiveNames.schedulers(call.client()).contains(name)) {
-            Deeds.post(call, "add the store to the scheduler", CONFIG + name + "/config", body);
+        if (ClusterNames.schedulers(call.client()).contains(name)) {
+            WriteResults.post(
+                    call, "add the store to the scheduler", CONFIG + name + "/config", body);
         } else {
             create(call, body);
         }
@@ -214,7 +219,7 @@ public final class SchedulerCommand {
                 return;
             }
         }
-        call.client().delete("remove the scheduler", SCHEDULERS + "/" + Pages.segment(name));
+        call.client().delete("remove the scheduler", SCHEDULERS + "/" + ApiCommands.segment(name));
         call.success(Map.of("name", name));
     }
 
@@ -241,17 +246,18 @@ public final class SchedulerCommand {
     }
 
     private static void delay(Invocation call, String seconds) {
-        String path = SCHEDULERS + "/" + Pages.segment(call.argument(0));
-        Deeds.post(call, "pause the scheduler", path, Map.of("delay", new Json.Num(seconds)));
+        String path = SCHEDULERS + "/" + ApiCommands.segment(call.argument(0));
+        WriteResults.post(
+                call, "pause the scheduler", path, Map.of("delay", new Json.Num(seconds)));
     }
 
-    private static Node config() {
-        return Node.command(
+    private static CommandNode config() {
+        return CommandNode.command(
                         "config",
                         "Shows or changes a scheduler's settings.",
                         SchedulerCommand::configure)
-                .argument("NAME", "the scheduler name", Live.SCHEDULERS)
-                .words("show | set KEY VALUE | ...", "the action; default: show")
+                .argument("NAME", "the scheduler name", CompletionSource.SCHEDULERS)
+                .varargs("show | set KEY VALUE | ...", "the action; default: show")
                 .dashedArguments()
                 .about(
                         "evict-leader-scheduler and grant-leader-scheduler also accept"
@@ -266,7 +272,7 @@ public final class SchedulerCommand {
         String name = call.argument(0);
         List<String> words = call.arguments().subList(1, call.arguments().size());
         String deed = words.isEmpty() ? "show" : words.get(0);
-        String path = CONFIG + Pages.segment(name);
+        String path = CONFIG + ApiCommands.segment(name);
         boolean complete =
                 switch (deed) {
                     case "set" -> words.size() == 3;
@@ -286,14 +292,14 @@ public final class SchedulerCommand {
             case "set" -> {
                 Map<String, Object> body = new TreeMap<>();
                 body.put(words.get(1), value(words.get(1), words.get(2)));
-                Deeds.post(call, "change the scheduler settings", path + "/config", body);
+                WriteResults.post(call, "change the scheduler settings", path + "/config", body);
             }
             case "add-store" -> {
                 Map<String, Object> body = new TreeMap<>();
                 body.put("name", name);
                 body.put("store_id", storeId(words.get(1)));
                 requireRunning(call, name);
-                Deeds.post(call, "add the store to the scheduler", path + "/config", body);
+                WriteResults.post(call, "add the store to the scheduler", path + "/config", body);
             }
             case "delete-store" -> {
                 String store = storeId(words.get(1)).text();
@@ -310,7 +316,7 @@ public final class SchedulerCommand {
     }
 
     private static void showSettings(Invocation call, String name, String path) {
-        Answer settings;
+        Response settings;
         try {
             settings = call.client().get("get the scheduler settings", path + "/list");
         } catch (CtlException e) {
@@ -327,16 +333,16 @@ public final class SchedulerCommand {
             shown.keySet().removeAll(HOT_REGION_INTERNALS);
             call.show(View.body(Json.pretty(shown)));
         } else {
-            Pages.show(call, settings);
+            ApiCommands.show(call, settings);
         }
     }
 
     private static void requireRunning(Invocation call, String name) {
-        List<String> running = LiveNames.schedulers(call.client());
+        List<String> running = ClusterNames.schedulers(call.client());
         if (running.contains(name)) {
             return;
         }
-        String meant = Nearest.to(name, running);
+        String meant = ClosestMatch.to(name, running);
         String hint = "'pdctl scheduler show' lists the running schedulers";
         if (name.equals(EVICT) || name.equals(GRANT)) {
             hint = "'pdctl scheduler add " + name + " STORE' adds it";
@@ -356,6 +362,6 @@ public final class SchedulerCommand {
         if (key.endsWith("-priorities")) {
             return new ArrayList<>(List.of(text.split(",", -1)));
         }
-        return Values.truthOrOther(text);
+        return Values.booleanOrOther(text);
     }
 }

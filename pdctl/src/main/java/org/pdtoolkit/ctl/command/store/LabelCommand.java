@@ -5,10 +5,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Live;
-import org.pdtoolkit.ctl.cli.Node;
-import org.pdtoolkit.ctl.cli.Pages;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.View;
 
@@ -18,30 +18,34 @@ public final class LabelCommand {
 
     private LabelCommand() {}
 
-    public static Node node() {
-        return Pages.node("label", "Lists the labels of all stores.", "get the labels", LABELS)
+    public static CommandNode node() {
+        return ApiCommands.node(
+                        "label", "Lists the labels of all stores.", "get the labels", LABELS)
                 .example("pdctl label")
                 .with(
-                        Node.command(
+                        CommandNode.command(
                                         "store",
                                         "Lists the stores with a label.",
                                         LabelCommand::stores)
                                 .optional(
                                         "KEY",
                                         "a regular expression for the label key",
-                                        Live.LABELS)
+                                        CompletionSource.LABELS)
                                 .optional(
                                         "VALUE",
                                         "a regular expression for the label value",
                                         List.of())
                                 .example("pdctl label store zone z1"))
                 .with(
-                        Node.command(
+                        CommandNode.command(
                                         "isolation",
                                         "Shows the label level that isolates each"
                                                 + " region's replicas.",
                                         LabelCommand::isolation)
-                                .optional("KEY", "only regions isolated at this label", Live.LABELS)
+                                .optional(
+                                        "KEY",
+                                        "only regions isolated at this label",
+                                        CompletionSource.LABELS)
                                 .about(
                                         "The levels are the keys in location-labels,"
                                                 + " highest level first.")
@@ -50,8 +54,8 @@ public final class LabelCommand {
 
     private static void stores(Invocation call) {
         List<String> words = call.arguments();
-        String name = words.isEmpty() ? "" : Pages.segment(words.get(0));
-        String value = words.size() < 2 ? "" : Pages.segment(words.get(1));
+        String name = words.isEmpty() ? "" : ApiCommands.segment(words.get(0));
+        String value = words.size() < 2 ? "" : ApiCommands.segment(words.get(1));
         String path = LABELS + "/stores?name=" + name + "&value=" + value;
         call.show(StoreCommand.listed(call.client().get("get the stores", path).body()));
     }
@@ -60,7 +64,8 @@ public final class LabelCommand {
         Object stores = page(call, "get the stores", "/pd/api/v1/stores");
         Object regions = page(call, "get the regions", "/pd/api/v1/regions");
         Object settings = page(call, "get the configuration", "/pd/api/v1/config/replicate");
-        Isolation isolation = new Isolation(Json.text(settings, "location-labels"), stores);
+        IsolationLevels isolation =
+                new IsolationLevels(Json.text(settings, "location-labels"), stores);
         String only = call.arguments().isEmpty() ? "" : call.argument(0);
         Map<String, Object> counts = new TreeMap<>();
         List<Object[]> byRegion = new ArrayList<>();

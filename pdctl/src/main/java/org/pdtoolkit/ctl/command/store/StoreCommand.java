@@ -7,16 +7,16 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.Arguments;
+import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Confirmation;
-import org.pdtoolkit.ctl.cli.Deeds;
+import org.pdtoolkit.ctl.cli.HotspotTables;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Live;
-import org.pdtoolkit.ctl.cli.LoadTables;
-import org.pdtoolkit.ctl.cli.Node;
-import org.pdtoolkit.ctl.cli.Pages;
-import org.pdtoolkit.ctl.cli.Tabled;
+import org.pdtoolkit.ctl.cli.TabularResponse;
+import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
@@ -34,13 +34,16 @@ public final class StoreCommand {
 
     private StoreCommand() {}
 
-    public static Node node() {
-        return Node.command("store", "Shows one store, or all.", StoreCommand::show)
-                .optional("ID", "the store id; default: all except tombstones", Live.STORES)
+    public static CommandNode node() {
+        return CommandNode.command("store", "Shows one store, or all.", StoreCommand::show)
+                .optional(
+                        "ID",
+                        "the store id; default: all except tombstones",
+                        CompletionSource.STORES)
                 .option("--state", "STATE", "only stores that are up, offline or tombstone")
                 .example(EXAMPLE, "pdctl store --state offline")
                 .with(
-                        Node.command(
+                        CommandNode.command(
                                         "check",
                                         "Lists the stores in a given state.",
                                         StoreCommand::check)
@@ -56,7 +59,7 @@ public final class StoreCommand {
                 .with(limit())
                 .with(
                         Confirmation.flag(
-                                        Node.command(
+                                        CommandNode.command(
                                                 "remove-tombstone",
                                                 "Removes the records of tombstone stores.",
                                                 StoreCommand::removeTombstones))
@@ -105,7 +108,7 @@ public final class StoreCommand {
 
     private static void check(Invocation call) {
         String state = capitalized(call.argument(0));
-        String path = STORES + "/check?state=" + Pages.segment(state);
+        String path = STORES + "/check?state=" + ApiCommands.segment(state);
         call.show(listed(call.client().get("get the stores", path).body()));
     }
 
@@ -114,16 +117,16 @@ public final class StoreCommand {
      * JSON.
      */
     static View listed(String body) {
-        return new Tabled(body + "\n", tree -> new StoreView(body, Set.of()).table());
+        return new TabularResponse(body + "\n", tree -> new StoreView(body, Set.of()).table());
     }
 
-    private static Node delete() {
+    private static CommandNode delete() {
         return Confirmation.flag(
-                        Node.command(
+                        CommandNode.command(
                                 "delete",
                                 "Takes a store offline and drains it.",
                                 StoreCommand::deleteById))
-                .optional("ID", "the store id", Live.STORES)
+                .optional("ID", "the store id", CompletionSource.STORES)
                 .about(
                         "The store's regions move to other stores, and it becomes a"
                                 + " tombstone when it is empty. Until then, 'pdctl store"
@@ -131,7 +134,7 @@ public final class StoreCommand {
                 .example("pdctl store delete 4")
                 .with(
                         Confirmation.flag(
-                                        Node.command(
+                                        CommandNode.command(
                                                 "addr",
                                                 "Deletes a store by address.",
                                                 StoreCommand::deleteByAddress))
@@ -191,15 +194,15 @@ public final class StoreCommand {
                 "'pdctl store --state offline' lists the stores that are being drained");
     }
 
-    private static Node cancelDelete() {
-        return Node.command(
+    private static CommandNode cancelDelete() {
+        return CommandNode.command(
                         "cancel-delete",
                         "Cancels the deletion of an offline store.",
                         StoreCommand::cancelById)
-                .optional("ID", "the id of an offline store", Live.STORES)
+                .optional("ID", "the id of an offline store", CompletionSource.STORES)
                 .example("pdctl store cancel-delete 4")
                 .with(
-                        Node.command(
+                        CommandNode.command(
                                         "addr",
                                         "Cancels a store's deletion by address.",
                                         StoreCommand::cancelByAddress)
@@ -227,10 +230,11 @@ public final class StoreCommand {
         call.success(Map.of("store_id", id));
     }
 
-    private static Node label() {
-        return Node.command("label", "Sets or deletes labels of a store.", StoreCommand::setLabel)
-                .argument("ID", "the store id", Live.STORES)
-                .words("KEY=VALUE", "the labels; with --delete, one key")
+    private static CommandNode label() {
+        return CommandNode.command(
+                        "label", "Sets or deletes labels of a store.", StoreCommand::setLabel)
+                .argument("ID", "the store id", CompletionSource.STORES)
+                .varargs("KEY=VALUE", "the labels; with --delete, one key")
                 .flag("-r", "--rewrite", "replace all existing labels")
                 .flag("-f", "--force", "same as --rewrite")
                 .flag("-d", "--delete", "delete the label with the given key")
@@ -249,11 +253,11 @@ public final class StoreCommand {
             }
             String key = Json.compact(words.get(0));
             String said = call.client().delete("delete the label", path, key).body();
-            call.show(new Deeds.Done(said));
+            call.show(new WriteResults.Done(said));
             return;
         }
         boolean rewrite = call.flag("--rewrite") || call.flag("--force");
-        Deeds.post(call, "set labels", path + (rewrite ? "?force=true" : ""), labels(words));
+        WriteResults.post(call, "set labels", path + (rewrite ? "?force=true" : ""), labels(words));
     }
 
     /**
@@ -280,12 +284,12 @@ public final class StoreCommand {
         return labels;
     }
 
-    private static Node weight() {
-        return Node.command(
+    private static CommandNode weight() {
+        return CommandNode.command(
                         "weight",
                         "Sets a store's leader and region weights.",
                         StoreCommand::setWeight)
-                .argument("ID", "the store id", Live.STORES)
+                .argument("ID", "the store id", CompletionSource.STORES)
                 .argument("LEADER", "the leader weight; stores start with 1")
                 .argument("REGION", "the region weight; stores start with 1")
                 .dashedArguments()
@@ -296,7 +300,7 @@ public final class StoreCommand {
         Map<String, Object> body = new LinkedHashMap<>();
         body.put("leader", number(call.argument(1), 0, "weight", "pdctl store weight 1 2 1"));
         body.put("region", number(call.argument(2), 0, "weight", "pdctl store weight 1 2 1"));
-        Deeds.post(call, "set the weight", STORE + id(call.argument(0)) + "/weight", body);
+        WriteResults.post(call, "set the weight", STORE + id(call.argument(0)) + "/weight", body);
     }
 
     private static Json.Num number(String text, double above, String what, String example) {
@@ -319,12 +323,12 @@ public final class StoreCommand {
                 "for example: " + example);
     }
 
-    private static Node limit() {
-        return Node.command(
+    private static CommandNode limit() {
+        return CommandNode.command(
                         "limit",
                         "Shows or sets store limits, in peers per minute.",
                         StoreCommand::limits)
-                .words(
+                .varargs(
                         "[ID|all] [KEY VALUE...] [RATE] [TYPE]",
                         "without arguments, shows the limits")
                 .about(
@@ -354,7 +358,7 @@ public final class StoreCommand {
         if (words.isEmpty()) {
             String query = type.isEmpty() ? "" : "?type=" + type;
             String path = STORES + "/limit" + query;
-            Pages.show(call, "get the store limits", path, LoadTables::storesOutside);
+            ApiCommands.show(call, "get the store limits", path, HotspotTables::fromStoreToMetric);
             return;
         }
         String example = "pdctl store limit 1 30";
@@ -376,7 +380,7 @@ public final class StoreCommand {
             body.put("labels", labels(words));
         }
         String path = whom.equals("all") ? STORES + "/limit" : STORE + id(whom) + "/limit";
-        Deeds.post(call, "set the store limit", path, body);
+        WriteResults.post(call, "set the store limit", path, body);
     }
 
     static void removeTombstones(Invocation call) {

@@ -48,7 +48,7 @@ record StoreView(String body, Set<String> hidden) implements View {
     }
 
     @Override
-    public boolean humanOnTerminal() {
+    public boolean defaultsToTable() {
         return true;
     }
 

@@ -11,9 +11,9 @@ import org.pdtoolkit.cluster.gc.GcScope;
 import org.pdtoolkit.cluster.gc.GcState;
 import org.pdtoolkit.cluster.gc.SafePoints;
 import org.pdtoolkit.pdapi.grpc.Access;
+import org.pdtoolkit.pdapi.grpc.ErrorStyle;
 import org.pdtoolkit.pdapi.grpc.PdCallTable;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
-import org.pdtoolkit.pdapi.grpc.RefusalForm;
 import org.pdtoolkit.wire.pdpb.AdvanceGCSafePointRequest;
 import org.pdtoolkit.wire.pdpb.AdvanceGCSafePointResponse;
 import org.pdtoolkit.wire.pdpb.AdvanceTxnSafePointRequest;
@@ -53,21 +53,21 @@ public final class GcCalls implements PdCalls {
 
     @Override
     public void addTo(PdCallTable table) {
-        RefusalForm form = RefusalForm.header(ErrorType.UNKNOWN);
+        ErrorStyle form = ErrorStyle.header(ErrorType.UNKNOWN);
         Access access = Access.BOOTSTRAPPED;
-        table.unaryLater(PDGrpc.getGetGCStateMethod(), access, form.of(this::state))
-                .unaryLater(
+        table.unaryAsync(PDGrpc.getGetGCStateMethod(), access, form.of(this::state))
+                .unaryAsync(
                         PDGrpc.getGetAllKeyspacesGCStatesMethod(), access, form.of(this::states))
-                .unaryLater(
+                .unaryAsync(
                         PDGrpc.getAdvanceTxnSafePointMethod(), access, form.of(this::advanceTxn))
-                .unaryLater(PDGrpc.getAdvanceGCSafePointMethod(), access, form.of(this::advanceGc))
-                .unaryLater(PDGrpc.getSetGCBarrierMethod(), access, form.of(this::setBarrier))
-                .unaryLater(PDGrpc.getDeleteGCBarrierMethod(), access, form.of(this::deleteBarrier))
-                .unaryLater(
+                .unaryAsync(PDGrpc.getAdvanceGCSafePointMethod(), access, form.of(this::advanceGc))
+                .unaryAsync(PDGrpc.getSetGCBarrierMethod(), access, form.of(this::setBarrier))
+                .unaryAsync(PDGrpc.getDeleteGCBarrierMethod(), access, form.of(this::deleteBarrier))
+                .unaryAsync(
                         PDGrpc.getSetGlobalGCBarrierMethod(),
                         access,
                         form.of(this::setGlobalBarrier))
-                .unaryLater(
+                .unaryAsync(
                         PDGrpc.getDeleteGlobalGCBarrierMethod(),
                         access,
                         form.of(this::deleteGlobalBarrier));
@@ -117,7 +117,7 @@ public final class GcCalls implements PdCalls {
                         });
     }
 
-    private GCState message(SafePoints.Scoped scoped, boolean barriers) {
+    private GCState message(SafePoints.KeyspaceGcState scoped, boolean barriers) {
         GCState.Builder message =
                 GCState.newBuilder()
                         .setKeyspaceScope(
@@ -127,7 +127,7 @@ public final class GcCalls implements PdCalls {
                         .setGcSafePoint(scoped.state().gcSafePoint());
         if (barriers) {
             for (Barrier barrier : scoped.state().barriers().values()) {
-                if (!barrier.id().equals(GcRules.COLLECTOR)) {
+                if (!barrier.id().equals(GcRules.GC_WORKER)) {
                     message.addGcBarriers(message(barrier));
                 }
             }
@@ -187,7 +187,7 @@ public final class GcCalls implements PdCalls {
     /**
      * Returns the TTL to report for a new barrier: the requested TTL, however long the write took.
      */
-    private static long whole(Barrier barrier, long asked) {
+    private static long reportedTtl(Barrier barrier, long asked) {
         return barrier.expirySeconds() == Barrier.NEVER ? Barrier.NEVER : asked;
     }
 
@@ -204,7 +204,7 @@ public final class GcCalls implements PdCalls {
                                         .setNewBarrierInfo(
                                                 message(set).toBuilder()
                                                         .setTtlSeconds(
-                                                                whole(
+                                                                reportedTtl(
                                                                         set,
                                                                         request.getTtlSeconds())))
                                         .build());
@@ -237,7 +237,7 @@ public final class GcCalls implements PdCalls {
                                         .setNewBarrierInfo(
                                                 globalMessage(set).toBuilder()
                                                         .setTtlSeconds(
-                                                                whole(
+                                                                reportedTtl(
                                                                         set,
                                                                         request.getTtlSeconds())))
                                         .build());

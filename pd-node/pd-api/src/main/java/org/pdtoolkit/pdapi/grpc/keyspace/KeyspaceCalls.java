@@ -22,8 +22,8 @@ import org.pdtoolkit.pdapi.grpc.PdCalls;
 import org.pdtoolkit.pdapi.grpc.PdChecks;
 import org.pdtoolkit.placement.PdKv;
 import org.pdtoolkit.placement.keys.KeyPath;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.DataErrors;
-import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.keyspacepb.GetAllKeyspacesRequest;
 import org.pdtoolkit.wire.keyspacepb.GetAllKeyspacesResponse;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceGrpc;
@@ -63,7 +63,7 @@ public final class KeyspaceCalls implements PdCalls {
                 .unary(KeyspaceGrpc.getLoadKeyspaceMethod(), Access.LEADER, this::named)
                 .unary(KeyspaceGrpc.getLoadKeyspaceByIDMethod(), Access.LEADER, this::byId)
                 .unary(KeyspaceGrpc.getGetAllKeyspacesMethod(), Access.LEADER, this::all)
-                .unaryLater(KeyspaceGrpc.getUpdateKeyspaceStateMethod(), Access.LEADER, this::move)
+                .unaryAsync(KeyspaceGrpc.getUpdateKeyspaceStateMethod(), Access.LEADER, this::move)
                 .stream(
                         KeyspaceGrpc.getWatchKeyspacesMethod(),
                         ServerCalls.asyncServerStreamingCall(this::watch));
@@ -71,13 +71,14 @@ public final class KeyspaceCalls implements PdCalls {
 
     private static LoadKeyspaceResponse found(Optional<KeyspaceMeta> keyspace) {
         return LoadKeyspaceResponse.newBuilder()
-                .setKeyspace(keyspace.orElseThrow(() -> new Refusal(DataErrors.KEYSPACE_NOT_FOUND)))
+                .setKeyspace(
+                        keyspace.orElseThrow(() -> new ApiException(DataErrors.KEYSPACE_NOT_FOUND)))
                 .build();
     }
 
     /** Looks up a keyspace by name. It is not found until regions are split at its boundaries. */
     private LoadKeyspaceResponse named(LoadKeyspaceRequest request) {
-        return found(keyspaces.directory().named(request.getName()).filter(keyspaces::split));
+        return found(keyspaces.directory().named(request.getName()).filter(keyspaces::isSplit));
     }
 
     private LoadKeyspaceResponse byId(LoadKeyspaceByIDRequest request) {
@@ -94,7 +95,7 @@ public final class KeyspaceCalls implements PdCalls {
 
     private CompletionStage<UpdateKeyspaceStateResponse> move(UpdateKeyspaceStateRequest request) {
         return keyspaces
-                .move(Integer.toUnsignedLong(request.getId()), request.getStateValue())
+                .updateState(Integer.toUnsignedLong(request.getId()), request.getStateValue())
                 .thenApply(
                         moved ->
                                 UpdateKeyspaceStateResponse.newBuilder()
@@ -138,7 +139,7 @@ public final class KeyspaceCalls implements PdCalls {
         return Optional.of(message.build());
     }
 
-    private final class Form implements KeyWatch.Form<WatchKeyspacesResponse> {
+    private final class Form implements KeyWatch.Encoder<WatchKeyspacesResponse> {
         @Override
         public Optional<WatchKeyspacesResponse> changes(
                 long revision, List<WatchListener.Event> events) {

@@ -1,7 +1,7 @@
 package org.pdtoolkit.pdapi.grpc.maintenance;
 
 import java.util.concurrent.CompletionStage;
-import org.pdtoolkit.cluster.maintenance.Markers;
+import org.pdtoolkit.cluster.maintenance.RestoreMarkers;
 import org.pdtoolkit.pdapi.grpc.Access;
 import org.pdtoolkit.pdapi.grpc.PdCallTable;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
@@ -15,21 +15,21 @@ import org.pdtoolkit.wire.pdpb.PDGrpc;
  * <p>Thread: any; never blocks.
  */
 public final class MarkerCalls implements PdCalls {
-    private final Markers markers;
+    private final RestoreMarkers markers;
 
-    public MarkerCalls(Markers markers) {
+    public MarkerCalls(RestoreMarkers markers) {
         this.markers = markers;
     }
 
     @Override
     public void addTo(PdCallTable table) {
-        table.unaryLater(
+        table.unaryAsync(
                 PDGrpc.getIsSnapshotRecoveringMethod(), Access.ANY_MEMBER, this::recovering);
     }
 
     private CompletionStage<IsSnapshotRecoveringResponse> recovering(
             IsSnapshotRecoveringRequest request) {
-        return markers.marked(Markers.Marker.SNAPSHOT_RECOVERING)
+        return markers.marked(RestoreMarkers.Marker.SNAPSHOT_RECOVERING)
                 .thenApply(
                         marked ->
                                 IsSnapshotRecoveringResponse.newBuilder()

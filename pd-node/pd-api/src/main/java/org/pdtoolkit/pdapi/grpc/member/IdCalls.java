@@ -23,7 +23,7 @@ public final class IdCalls implements PdCalls {
 
     @Override
     public void addTo(PdCallTable table) {
-        table.unaryLater(PDGrpc.getAllocIDMethod(), Access.LEADER, this::allocate);
+        table.unaryAsync(PDGrpc.getAllocIDMethod(), Access.LEADER, this::allocate);
     }
 
     private CompletionStage<AllocIDResponse> allocate(AllocIDRequest request) {

@@ -21,7 +21,7 @@ import org.pdtoolkit.wire.pdpb.ServiceMode;
  * blocks.
  */
 public final class MemberCalls implements PdCalls {
-    private static final org.pdtoolkit.wire.pdpb.Member NOBODY =
+    private static final org.pdtoolkit.wire.pdpb.Member NO_MEMBER =
             org.pdtoolkit.wire.pdpb.Member.getDefaultInstance();
 
     private final PdLeadership leadership;
@@ -39,10 +39,10 @@ public final class MemberCalls implements PdCalls {
 
     @Override
     public void addTo(PdCallTable table) {
-        table.unaryLater(
+        table.unaryAsync(
                         PDGrpc.getGetMembersMethod(),
                         Access.ANY_MEMBER,
-                        request -> change.over().thenApply(over -> members()))
+                        request -> change.awaitLeader().thenApply(over -> members()))
                 .unary(PDGrpc.getGetClusterInfoMethod(), Access.ANY_MEMBER, MemberCalls::modes);
     }
 
@@ -71,7 +71,7 @@ public final class MemberCalls implements PdCalls {
     private org.pdtoolkit.wire.pdpb.Member allocator(String datacentre, Optional<Member> now) {
         now.ifPresent(leader -> servedBy.put(datacentre, leader));
         Member leader = servedBy.get(datacentre);
-        return leader == null ? NOBODY : message(leader);
+        return leader == null ? NO_MEMBER : message(leader);
     }
 
     private static GetClusterInfoResponse modes(GetClusterInfoRequest request) {

@@ -27,8 +27,8 @@ import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.kv.WatchListener;
 import org.pdtoolkit.kv.WatchRequest;
-import org.pdtoolkit.net.errors.ErrorRows;
-import org.pdtoolkit.net.grpc.UnaryEnd;
+import org.pdtoolkit.net.errors.KvErrorMapping;
+import org.pdtoolkit.net.grpc.UnaryResponses;
 import org.pdtoolkit.pdapi.grpc.Headers;
 import org.pdtoolkit.pdapi.grpc.KeyWatch;
 import org.pdtoolkit.pdapi.grpc.PdCallTable;
@@ -66,11 +66,11 @@ public final class GlobalConfigCalls implements PdCalls {
     private static final int NAMES_MAX = 4_096;
     private static final long NAMED_BYTES_MAX = 16 << 20;
 
-    private final GuardedKv guard;
+    private final AuthenticatedKv guard;
     private final ReplicatedKv kv;
     private final LongSupplier clusterId;
 
-    public GlobalConfigCalls(GuardedKv guard, LongSupplier clusterId) {
+    public GlobalConfigCalls(AuthenticatedKv guard, LongSupplier clusterId) {
         this.guard = guard;
         this.kv = guard.kv();
         this.clusterId = clusterId;
@@ -92,7 +92,7 @@ public final class GlobalConfigCalls implements PdCalls {
     private static <Q, A> ServerCallHandler<Q, A> unary(Function<Q, CompletionStage<A>> call) {
         return ServerCalls.asyncUnaryCall(
                 (request, client) ->
-                        UnaryEnd.send(
+                        UnaryResponses.send(
                                 client,
                                 () -> call.apply(request),
                                 failure ->
@@ -106,7 +106,7 @@ public final class GlobalConfigCalls implements PdCalls {
 
     private static String text(Throwable failure) {
         return KvException.unwrapped(failure) instanceof KvException refused
-                ? ErrorRows.of(refused.error()).text()
+                ? KvErrorMapping.of(refused.error()).text()
                 : String.valueOf(failure.getMessage());
     }
 
@@ -190,7 +190,7 @@ public final class GlobalConfigCalls implements PdCalls {
      */
     private static LoadGlobalConfigResponse response(List<GlobalConfigItem> items) {
         if (items.stream().mapToLong(item -> item.getPayload().size()).sum() > NAMED_BYTES_MAX) {
-            throw ErrorRows.of(KvError.ANSWER_TOO_LARGE).status().asRuntimeException();
+            throw KvErrorMapping.of(KvError.ANSWER_TOO_LARGE).status().asRuntimeException();
         }
         return LoadGlobalConfigResponse.newBuilder().addAllItems(items).build();
     }
@@ -239,7 +239,7 @@ public final class GlobalConfigCalls implements PdCalls {
                 new Form(request.getRevision()));
     }
 
-    private final class Form implements KeyWatch.Form<WatchGlobalConfigResponse> {
+    private final class Form implements KeyWatch.Encoder<WatchGlobalConfigResponse> {
         private final long startRevision;
 
         Form(long startRevision) {

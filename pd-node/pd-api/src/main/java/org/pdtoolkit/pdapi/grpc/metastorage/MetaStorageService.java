@@ -15,8 +15,8 @@ import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.kv.WatchListener;
-import org.pdtoolkit.net.errors.ErrorRows;
-import org.pdtoolkit.net.grpc.UnaryEnd;
+import org.pdtoolkit.net.errors.KvErrorMapping;
+import org.pdtoolkit.net.grpc.UnaryResponses;
 import org.pdtoolkit.pdapi.grpc.KeyWatch;
 import org.pdtoolkit.pdapi.grpc.UnaryCall;
 import org.pdtoolkit.placement.PdCluster;
@@ -42,8 +42,8 @@ import org.pdtoolkit.wire.meta_storagepb.WatchResponse;
  * Implements {@code meta_storagepb.MetaStorage}: access to the KV store through the PD leader.
  *
  * <p>Every Go client calls Get at startup to discover router services, and retries for seconds if
- * the call is UNIMPLEMENTED. The store must be a {@link GuardedKv}, because clients choose the
- * keys.
+ * the call is UNIMPLEMENTED. The store must be a {@link AuthenticatedKv}, because clients choose
+ * the keys.
  *
  * <p>Thread: event loops; responses are sent by the thread that completes the call.
  */
@@ -65,8 +65,9 @@ public final class MetaStorageService extends MetaStorageGrpc.MetaStorageImplBas
             return;
         }
         if (request.getKey().isEmpty()) {
-            UnaryEnd.reply(
-                    client, GetResponse.newBuilder().setHeader(refused(KvError.KEY_EMPTY)).build());
+            UnaryResponses.reply(
+                    client,
+                    GetResponse.newBuilder().setHeader(errorHeader(KvError.KEY_EMPTY)).build());
             return;
         }
         KeyRange keys = new KeyRange(bytes(request.getKey()), bytes(request.getRangeEnd()));
@@ -92,7 +93,7 @@ public final class MetaStorageService extends MetaStorageGrpc.MetaStorageImplBas
                                         () -> response(found),
                                         error ->
                                                 GetResponse.newBuilder()
-                                                        .setHeader(refused(error))
+                                                        .setHeader(errorHeader(error))
                                                         .build()));
     }
 
@@ -113,7 +114,7 @@ public final class MetaStorageService extends MetaStorageGrpc.MetaStorageImplBas
                                         () -> response(put),
                                         error ->
                                                 PutResponse.newBuilder()
-                                                        .setHeader(refused(error))
+                                                        .setHeader(errorHeader(error))
                                                         .build()));
     }
 
@@ -132,7 +133,7 @@ public final class MetaStorageService extends MetaStorageGrpc.MetaStorageImplBas
                                         () -> response(deleted),
                                         error ->
                                                 DeleteResponse.newBuilder()
-                                                        .setHeader(refused(error))
+                                                        .setHeader(errorHeader(error))
                                                         .build()));
     }
 
@@ -160,11 +161,11 @@ public final class MetaStorageService extends MetaStorageGrpc.MetaStorageImplBas
 
     private WatchResponse watchEnded(String reason) {
         return WatchResponse.newBuilder()
-                .setHeader(refused(ErrorType.UNKNOWN, DataErrors.WATCH_ENDED.text(reason)))
+                .setHeader(errorHeader(ErrorType.UNKNOWN, DataErrors.WATCH_ENDED.text(reason)))
                 .build();
     }
 
-    private final class WatchForm implements KeyWatch.Form<WatchResponse> {
+    private final class WatchForm implements KeyWatch.Encoder<WatchResponse> {
         private final long startRevision;
 
         WatchForm(long startRevision) {
@@ -182,7 +183,7 @@ public final class MetaStorageService extends MetaStorageGrpc.MetaStorageImplBas
         public WatchResponse compacted(long compactRevision) {
             String text = DataErrors.WATCH_COMPACTED.text(startRevision, compactRevision);
             return WatchResponse.newBuilder()
-                    .setHeader(refused(ErrorType.DATA_COMPACTED, text))
+                    .setHeader(errorHeader(ErrorType.DATA_COMPACTED, text))
                     .setCompactRevision(compactRevision)
                     .build();
         }
@@ -214,9 +215,9 @@ public final class MetaStorageService extends MetaStorageGrpc.MetaStorageImplBas
             Supplier<T> success,
             Function<KvError, T> refusal) {
         if (failure == null) {
-            UnaryEnd.reply(client, success.get());
+            UnaryResponses.reply(client, success.get());
         } else if (KvException.unwrapped(failure) instanceof KvException refused) {
-            UnaryEnd.reply(client, refusal.apply(refused.error()));
+            UnaryResponses.reply(client, refusal.apply(refused.error()));
         } else {
             client.onError(UnaryCall.internal(failure).asRuntimeException());
         }
@@ -263,13 +264,13 @@ public final class MetaStorageService extends MetaStorageGrpc.MetaStorageImplBas
         return response.build();
     }
 
-    private ResponseHeader refused(KvError error) {
-        return refused(
+    private ResponseHeader errorHeader(KvError error) {
+        return errorHeader(
                 error == KvError.COMPACTED ? ErrorType.DATA_COMPACTED : ErrorType.UNKNOWN,
-                ErrorRows.of(error).text());
+                KvErrorMapping.of(error).text());
     }
 
-    private ResponseHeader refused(ErrorType type, String text) {
+    private ResponseHeader errorHeader(ErrorType type, String text) {
         return ResponseHeader.newBuilder()
                 .setClusterId(cluster.clusterId())
                 .setError(Error.newBuilder().setType(type).setMessage(text))

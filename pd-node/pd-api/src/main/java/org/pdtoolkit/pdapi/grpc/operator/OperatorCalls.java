@@ -11,14 +11,14 @@ import org.pdtoolkit.cluster.region.RegionMessages;
 import org.pdtoolkit.pdapi.grpc.Access;
 import org.pdtoolkit.pdapi.grpc.PdCallTable;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
-import org.pdtoolkit.schedule.operator.Kind;
 import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.scheduler.ScatterRequest;
 import org.pdtoolkit.schedule.scheduler.SplitRequest;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.ClusterErrors;
-import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.pdpb.GetOperatorRequest;
 import org.pdtoolkit.wire.pdpb.GetOperatorResponse;
 import org.pdtoolkit.wire.pdpb.OperatorStatus;
@@ -47,10 +47,10 @@ public final class OperatorCalls implements PdCalls {
     @Override
     public void addTo(PdCallTable table) {
         Access access = Access.BOOTSTRAPPED_FIRST;
-        table.unaryLater(PDGrpc.getGetOperatorMethod(), access, this::operator)
-                .unaryLater(PDGrpc.getScatterRegionMethod(), access, this::scatter)
-                .unaryLater(PDGrpc.getSplitRegionsMethod(), access, this::split)
-                .unaryLater(
+        table.unaryAsync(PDGrpc.getGetOperatorMethod(), access, this::operator)
+                .unaryAsync(PDGrpc.getScatterRegionMethod(), access, this::scatter)
+                .unaryAsync(PDGrpc.getSplitRegionsMethod(), access, this::split)
+                .unaryAsync(
                         PDGrpc.getSplitAndScatterRegionsMethod(),
                         Access.BOOTSTRAPPED,
                         this::splitAndScatter);
@@ -62,12 +62,14 @@ public final class OperatorCalls implements PdCalls {
                 .thenApply(
                         operator -> {
                             if (operator == null) {
-                                throw new Refusal(ClusterErrors.OPERATOR_NOT_FOUND);
+                                throw new ApiException(ClusterErrors.OPERATOR_NOT_FOUND);
                             }
                             return GetOperatorResponse.newBuilder()
                                     .setRegionId(id)
                                     .setDesc(ByteString.copyFromUtf8(operator.description()))
-                                    .setKind(ByteString.copyFromUtf8(Kind.text(operator.kinds())))
+                                    .setKind(
+                                            ByteString.copyFromUtf8(
+                                                    OperatorKind.text(operator.kinds())))
                                     .setStatus(status(operator.status()))
                                     .build();
                         });
@@ -85,7 +87,7 @@ public final class OperatorCalls implements PdCalls {
 
     private CompletionStage<ScatterRegionResponse> scatter(ScatterRegionRequest request) {
         if (request.getRegionsIdCount() == 0) {
-            return requests.operator(legacyScatter(request))
+            return requests.startOperator(legacyScatter(request))
                     .thenApply(
                             done ->
                                     ScatterRegionResponse.newBuilder()
@@ -112,10 +114,10 @@ public final class OperatorCalls implements PdCalls {
                         exists -> {
                             if (!exists) {
                                 throw ids.size() == 1
-                                        ? new Refusal(
+                                        ? new ApiException(
                                                 ClusterErrors.SCATTER_REGION_UNKNOWN,
                                                 Long.toUnsignedString(ids.iterator().next()))
-                                        : new Refusal(ClusterErrors.SCATTER_NOTHING);
+                                        : new ApiException(ClusterErrors.SCATTER_NOTHING);
                             }
                             return requests.scatter(ids, group, bounded(retries), skipStoreLimit);
                         });

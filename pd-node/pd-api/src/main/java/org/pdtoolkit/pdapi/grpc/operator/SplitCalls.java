@@ -6,8 +6,8 @@ import org.pdtoolkit.cluster.operator.RegionSplits;
 import org.pdtoolkit.pdapi.grpc.Access;
 import org.pdtoolkit.pdapi.grpc.PdCallTable;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.ClusterErrors;
-import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.metapb.Region;
 import org.pdtoolkit.wire.pdpb.AskBatchSplitRequest;
 import org.pdtoolkit.wire.pdpb.AskBatchSplitResponse;
@@ -34,13 +34,13 @@ public final class SplitCalls implements PdCalls {
 
     @Override
     public void addTo(PdCallTable table) {
-        table.unaryLater(PDGrpc.getAskSplitMethod(), Access.BOOTSTRAPPED, this::askSplit)
-                .unaryLater(
+        table.unaryAsync(PDGrpc.getAskSplitMethod(), Access.BOOTSTRAPPED, this::askSplit)
+                .unaryAsync(
                         PDGrpc.getAskBatchSplitMethod(),
                         Access.BOOTSTRAPPED_FIRST,
                         this::askBatchSplit)
-                .unaryLater(PDGrpc.getReportSplitMethod(), Access.BOOTSTRAPPED, this::reportSplit)
-                .unaryLater(
+                .unaryAsync(PDGrpc.getReportSplitMethod(), Access.BOOTSTRAPPED, this::reportSplit)
+                .unaryAsync(
                         PDGrpc.getReportBatchSplitMethod(),
                         Access.BOOTSTRAPPED,
                         this::reportBatchSplit);
@@ -70,14 +70,14 @@ public final class SplitCalls implements PdCalls {
 
     private static Region present(boolean there, Region region) {
         if (!there) {
-            throw new Refusal(ClusterErrors.SPLIT_WITHOUT_REGION);
+            throw new ApiException(ClusterErrors.SPLIT_WITHOUT_REGION);
         }
         return region;
     }
 
     private CompletionStage<ReportSplitResponse> reportSplit(ReportSplitRequest request) {
         if (!request.hasLeft() || !request.hasRight()) {
-            throw new Refusal(ClusterErrors.SPLIT_REPORT_INVALID);
+            throw new ApiException(ClusterErrors.SPLIT_REPORT_INVALID);
         }
         return reported(
                 List.of(request.getLeft(), request.getRight()),

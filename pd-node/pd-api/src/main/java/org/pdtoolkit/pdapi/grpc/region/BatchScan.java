@@ -6,9 +6,9 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.region.RegionMessages;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
-import org.pdtoolkit.schedule.region.RegionReads;
+import org.pdtoolkit.schedule.region.RegionReader;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.ClusterErrors;
-import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.pdpb.BatchScanRegionsRequest;
 import org.pdtoolkit.wire.pdpb.KeyRange;
 
@@ -21,16 +21,16 @@ final class BatchScan {
     private BatchScan() {}
 
     /**
-     * @throws Refusal if the ranges overlap or are out of order, or if {@code
+     * @throws ApiException if the ranges overlap or are out of order, or if {@code
      *     contain_all_key_range} is set and the regions have a hole
      */
-    static List<Region> run(RegionReads regions, BatchScanRegionsRequest request) {
+    static List<Region> run(RegionReader regions, BatchScanRegionsRequest request) {
         int limit = request.getLimit();
         List<Region> found = new ArrayList<>();
-        for (KeySpan span : joined(request.getRangesList())) {
+        for (KeySpan span : mergeRanges(request.getRangesList())) {
             List<Region> some = regions.scan(span, limit);
             if (request.getContainAllKeyRange()) {
-                requireAll(span, some, limit);
+                requireNoHoles(span, some, limit);
             }
             for (Region region : some) {
                 boolean again = !found.isEmpty() && found.get(found.size() - 1).id() == region.id();
@@ -46,17 +46,17 @@ final class BatchScan {
     }
 
     /** Validates the ranges and merges adjacent ones. */
-    private static List<KeySpan> joined(List<KeyRange> ranges) {
+    private static List<KeySpan> mergeRanges(List<KeyRange> ranges) {
         List<KeySpan> spans = new ArrayList<>();
         KeySpan before = null;
         for (KeyRange range : ranges) {
             Bytes start = RegionMessages.bytes(range.getStartKey());
             Bytes end = RegionMessages.bytes(range.getEndKey());
             if (before != null && start.compareTo(before.end()) < 0) {
-                throw new Refusal(ClusterErrors.RANGES_OVERLAP);
+                throw new ApiException(ClusterErrors.RANGES_OVERLAP);
             }
             if (!end.isEmpty() && start.compareTo(end) > 0) {
-                throw new Refusal(ClusterErrors.RANGE_BACKWARDS);
+                throw new ApiException(ClusterErrors.RANGE_BACKWARDS);
             }
             before = new KeySpan(start, end);
             int last = spans.size() - 1;
@@ -69,12 +69,12 @@ final class BatchScan {
         return spans;
     }
 
-    private static void requireAll(KeySpan span, List<Region> found, int limit) {
+    private static void requireNoHoles(KeySpan span, List<Region> found, int limit) {
         Bytes lastStart = Bytes.EMPTY;
         Bytes lastEnd = span.start();
         for (Region region : found) {
             if (!lastEnd.isEmpty() && region.startKey().compareTo(lastEnd) > 0) {
-                throw new Refusal(
+                throw new ApiException(
                         ClusterErrors.HOLE_BETWEEN_REGIONS,
                         span.start().toHex(),
                         span.end().toHex(),
@@ -91,7 +91,7 @@ final class BatchScan {
                 && !span.end().isEmpty()
                 && !lastEnd.isEmpty()
                 && lastEnd.compareTo(span.end()) < 0) {
-            throw new Refusal(
+            throw new ApiException(
                     ClusterErrors.HOLE_AFTER_REGIONS,
                     span.start().toHex(),
                     span.end().toHex(),

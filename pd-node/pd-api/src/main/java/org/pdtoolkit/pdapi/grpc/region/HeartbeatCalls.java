@@ -6,10 +6,10 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.util.Optional;
 import org.pdtoolkit.cluster.region.BucketReports;
-import org.pdtoolkit.cluster.region.RegionReport;
+import org.pdtoolkit.cluster.region.RegionHeartbeatDecoder;
 import org.pdtoolkit.cluster.replication.ReplicationMode;
 import org.pdtoolkit.cluster.store.StoreDirectory;
-import org.pdtoolkit.net.port.PlainBytes;
+import org.pdtoolkit.net.port.RawBytesMarshaller;
 import org.pdtoolkit.net.port.WireStream;
 import org.pdtoolkit.pdapi.grpc.PdCallTable;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
@@ -23,19 +23,19 @@ import org.pdtoolkit.wire.pdpb.ReportBucketsResponse;
 /** Registers the long-lived {@code RegionHeartbeat} and {@code ReportBuckets} streams. */
 public final class HeartbeatCalls implements PdCalls {
     /**
-     * The method descriptor that delivers heartbeats as raw bytes, for {@link RegionReport} to
-     * decode.
+     * The method descriptor that delivers heartbeats as raw bytes, for {@link
+     * RegionHeartbeatDecoder} to decode.
      */
     private static final MethodDescriptor<byte[], RegionHeartbeatResponse> REGIONS =
             PDGrpc.getRegionHeartbeatMethod().toBuilder(
-                            PlainBytes.INSTANCE,
+                            RawBytesMarshaller.INSTANCE,
                             PDGrpc.getRegionHeartbeatMethod().getResponseMarshaller())
                     .build();
 
     private final PdChecks checks;
     private final PdScheduling cluster;
     private final StoreDirectory stores;
-    private final StoreStreams streams;
+    private final HeartbeatStreams streams;
     private final BucketReports buckets;
     private final ReplicationMode replication;
 
@@ -43,7 +43,7 @@ public final class HeartbeatCalls implements PdCalls {
             PdChecks checks,
             PdScheduling cluster,
             StoreDirectory stores,
-            StoreStreams streams,
+            HeartbeatStreams streams,
             BucketReports buckets,
             ReplicationMode replication) {
         this.checks = checks;

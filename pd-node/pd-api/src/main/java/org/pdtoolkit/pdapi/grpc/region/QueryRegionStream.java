@@ -11,7 +11,7 @@ import org.pdtoolkit.pdapi.grpc.Headers;
 import org.pdtoolkit.pdapi.grpc.PdChecks;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.region.Region;
-import org.pdtoolkit.schedule.region.RegionReads;
+import org.pdtoolkit.schedule.region.RegionReader;
 import org.pdtoolkit.wire.ClusterErrors;
 import org.pdtoolkit.wire.ErrorCatalogue;
 import org.pdtoolkit.wire.ErrorRow;
@@ -30,7 +30,7 @@ final class QueryRegionStream implements StreamObserver<QueryRegionRequest> {
     private final PdChecks checks;
     private final PdScheduling cluster;
     private final BooleanSupplier inSync;
-    private final QueryCounters counters;
+    private final RegionQueryMetrics counters;
     private final ServerCallStreamObserver<QueryRegionResponse> client;
     private boolean stalled;
     private boolean ended;
@@ -39,7 +39,7 @@ final class QueryRegionStream implements StreamObserver<QueryRegionRequest> {
             PdChecks checks,
             PdScheduling cluster,
             BooleanSupplier inSync,
-            QueryCounters counters,
+            RegionQueryMetrics counters,
             ServerCallStreamObserver<QueryRegionResponse> client) {
         this.checks = checks;
         this.cluster = cluster;
@@ -71,8 +71,8 @@ final class QueryRegionStream implements StreamObserver<QueryRegionRequest> {
             return;
         }
         long begin = System.nanoTime();
-        QueryRegionResponse answer = answer(request);
-        counters.queried(request.getHeader(), answer.getHeader().hasError(), begin);
+        QueryRegionResponse answer = lookUp(request);
+        counters.recordQuery(request.getHeader(), answer.getHeader().hasError(), begin);
         client.onNext(answer);
         stalled = !client.isReady();
         if (!stalled) {
@@ -80,14 +80,14 @@ final class QueryRegionStream implements StreamObserver<QueryRegionRequest> {
         }
     }
 
-    private QueryRegionResponse answer(QueryRegionRequest request) {
-        RegionReads regions = cluster.regions();
+    private QueryRegionResponse lookUp(QueryRegionRequest request) {
+        RegionReader regions = cluster.regions();
         if (checks.serving()) {
             if (!checks.bootstrapped()) {
-                return refused(ErrorCatalogue.NOT_BOOTSTRAPPED);
+                return errorResponse(ErrorCatalogue.NOT_BOOTSTRAPPED);
             }
         } else if (!inSync.getAsBoolean()) {
-            return refused(ClusterErrors.REGION_NOT_FOUND);
+            return errorResponse(ClusterErrors.REGION_NOT_FOUND);
         }
         QueryRegionResponse.Builder response =
                 QueryRegionResponse.newBuilder().setHeader(checks.header());
@@ -95,23 +95,24 @@ final class QueryRegionStream implements StreamObserver<QueryRegionRequest> {
         // Clients match results to keys by position, so a miss adds id 0.
         long begin = System.nanoTime();
         for (ByteString key : request.getKeysList()) {
-            response.addKeyIdMap(found(response, regions.at(RegionMessages.bytes(key)), buckets));
+            response.addKeyIdMap(
+                    addRegion(response, regions.at(RegionMessages.bytes(key)), buckets));
         }
-        counters.byKeys().done(request.getKeysCount(), begin);
+        counters.byKeys().observe(request.getKeysCount(), begin);
         begin = System.nanoTime();
         for (ByteString key : request.getPrevKeysList()) {
             Region at = regions.at(RegionMessages.bytes(key));
             response.addPrevKeyIdMap(
-                    found(response, at == null ? null : regions.previous(at), buckets));
+                    addRegion(response, at == null ? null : regions.previous(at), buckets));
         }
-        counters.byPrevKeys().done(request.getPrevKeysCount(), begin);
+        counters.byPrevKeys().observe(request.getPrevKeysCount(), begin);
         begin = System.nanoTime();
         for (long id : request.getIdsList()) {
-            if (id != 0 && found(response, regions.get(id), buckets) == 0) {
+            if (id != 0 && addRegion(response, regions.get(id), buckets) == 0) {
                 response.putRegionsById(id, RegionResponse.getDefaultInstance());
             }
         }
-        counters.byIds().done(request.getIdsCount(), begin);
+        counters.byIds().observe(request.getIdsCount(), begin);
         return response.build();
     }
 
@@ -119,7 +120,7 @@ final class QueryRegionStream implements StreamObserver<QueryRegionRequest> {
      * Adds the region to the response unless it is already there. Returns its id, or 0 if the
      * region is null.
      */
-    private static long found(
+    private static long addRegion(
             QueryRegionResponse.Builder response, Region region, boolean buckets) {
         if (region == null) {
             return 0;
@@ -130,7 +131,7 @@ final class QueryRegionStream implements StreamObserver<QueryRegionRequest> {
         return region.id();
     }
 
-    private QueryRegionResponse refused(ErrorRow row) {
+    private QueryRegionResponse errorResponse(ErrorRow row) {
         return QueryRegionResponse.newBuilder()
                 .setHeader(Headers.failure(checks.clusterId(), row.header(), row.text()))
                 .build();

@@ -15,9 +15,9 @@ import org.pdtoolkit.pdapi.grpc.PdChecks;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
-import org.pdtoolkit.schedule.region.RegionReads;
+import org.pdtoolkit.schedule.region.RegionReader;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.ClusterErrors;
-import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.metapb.Buckets;
 import org.pdtoolkit.wire.pdpb.BatchScanRegionsRequest;
 import org.pdtoolkit.wire.pdpb.BatchScanRegionsResponse;
@@ -44,13 +44,16 @@ public final class RegionCalls implements PdCalls {
     private final PdChecks checks;
     private final PdScheduling cluster;
     private final BooleanSupplier inSync;
-    private final QueryCounters counters;
+    private final RegionQueryMetrics counters;
 
     /**
      * @param inSync returns whether this member is a follower that has caught up with the leader
      */
     public RegionCalls(
-            PdChecks checks, PdScheduling cluster, BooleanSupplier inSync, QueryCounters counters) {
+            PdChecks checks,
+            PdScheduling cluster,
+            BooleanSupplier inSync,
+            RegionQueryMetrics counters) {
         this.checks = checks;
         this.cluster = cluster;
         this.inSync = inSync;
@@ -95,7 +98,7 @@ public final class RegionCalls implements PdCalls {
                 counters.counted(name, header.apply(request), () -> handler.apply(request));
     }
 
-    private RegionReads regions() {
+    private RegionReader regions() {
         if (!inSync.getAsBoolean()) {
             requireLeader();
         }
@@ -112,7 +115,7 @@ public final class RegionCalls implements PdCalls {
         return response(before(regions(), request), request.getNeedBuckets());
     }
 
-    private static Region before(RegionReads regions, GetRegionRequest request) {
+    private static Region before(RegionReader regions, GetRegionRequest request) {
         Region at = regions.at(RegionMessages.bytes(request.getRegionKey()));
         return at == null ? null : regions.previous(at);
     }
@@ -151,7 +154,7 @@ public final class RegionCalls implements PdCalls {
 
     private void requireLeader() {
         if (!checks.serving()) {
-            throw new Refusal(ClusterErrors.REGION_NOT_FOUND);
+            throw new ApiException(ClusterErrors.REGION_NOT_FOUND);
         }
     }
 

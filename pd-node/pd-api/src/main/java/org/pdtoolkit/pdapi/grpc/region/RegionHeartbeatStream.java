@@ -8,8 +8,8 @@ import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
+import org.pdtoolkit.cluster.region.RegionHeartbeatDecoder;
 import org.pdtoolkit.cluster.region.RegionMessages;
-import org.pdtoolkit.cluster.region.RegionReport;
 import org.pdtoolkit.cluster.replication.ReplicationMode;
 import org.pdtoolkit.cluster.store.StoreDirectory;
 import org.pdtoolkit.net.port.WireStream;
@@ -51,13 +51,13 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
      * Heartbeats per event loop turn. TSO requests share the event loops and must not wait for long
      * batches.
      */
-    private static final int AT_ONCE = 32;
+    private static final int BATCH_SIZE = 32;
 
     private final PdChecks checks;
     private final PeerIds ids;
     private final PdScheduling cluster;
     private final StoreDirectory stores;
-    private final StoreStreams streams;
+    private final HeartbeatStreams streams;
     private final ReplicationMode replication;
     private final ServerCallStreamObserver<RegionHeartbeatResponse> client;
 
@@ -67,7 +67,7 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
     private final Queue<byte[]> waiting = new ArrayDeque<>();
 
     /** The reusable decoder, which holds the most recent heartbeat. */
-    private final RegionReport report = new RegionReport();
+    private final RegionHeartbeatDecoder report = new RegionHeartbeatDecoder();
 
     private boolean bound;
     private long boundNanos;
@@ -79,7 +79,7 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
             PdChecks checks,
             PdScheduling cluster,
             StoreDirectory stores,
-            StoreStreams streams,
+            HeartbeatStreams streams,
             ReplicationMode replication,
             ServerCallStreamObserver<RegionHeartbeatResponse> client,
             Optional<WireStream> wire) {
@@ -92,15 +92,14 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
         this.client = client;
         client.setOnCancelHandler(
                 () -> {
-                    catchUp(AT_ONCE);
+                    drain(BATCH_SIZE);
                     canceled();
                 });
         client.disableAutoRequest();
         client.request(1);
         wire.ifPresent(
                 stream ->
-                        stream.readAll(
-                                (data, from, until) -> takeFromWire(stream, data, from, until)));
+                        stream.readAll((data, from, until) -> enqueue(stream, data, from, until)));
     }
 
     /**
@@ -116,47 +115,47 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
 
     @Override
     public void onNext(byte[] message) {
-        catchUp(Integer.MAX_VALUE);
-        take(message);
-        cluster.whenRoom(() -> client.request(1));
+        drain(Integer.MAX_VALUE);
+        process(message);
+        cluster.whenQueueHasCapacity(() -> client.request(1));
     }
 
-    private boolean takeFromWire(WireStream stream, ByteBuf data, int from, int until) {
+    private boolean enqueue(WireStream stream, ByteBuf data, int from, int until) {
         byte[] message = new byte[until - from];
         data.getBytes(from, message);
 
         waiting.add(message);
-        stream.keep(message.length);
+        stream.retain(message.length);
         if (waiting.size() == 1) {
-            goOnWhenRoom(stream);
+            scheduleDrain(stream);
         }
         return true;
     }
 
-    private void goOnWhenRoom(WireStream stream) {
-        cluster.whenRoom(
+    private void scheduleDrain(WireStream stream) {
+        cluster.whenQueueHasCapacity(
                 () ->
                         stream.nextTurn(
                                 () -> {
-                                    stream.release(catchUp(AT_ONCE));
+                                    stream.release(drain(BATCH_SIZE));
                                     if (!waiting.isEmpty()) {
-                                        goOnWhenRoom(stream);
+                                        scheduleDrain(stream);
                                     }
                                 }));
     }
 
     /** Processes up to {@code count} queued heartbeats and returns their total size in bytes. */
-    private int catchUp(int count) {
+    private int drain(int count) {
         int size = 0;
         for (int i = 0; i < count && !waiting.isEmpty(); i++) {
             byte[] message = waiting.poll();
             size += message.length;
-            take(message);
+            process(message);
         }
         return size;
     }
 
-    private void take(byte[] message) {
+    private void process(byte[] message) {
         if (hasEnded() || bound && checks.leaderless()) {
             return;
         }
@@ -166,14 +165,14 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
         }
         try {
             report.read(message);
-            handleReport();
+            handleHeartbeat();
         } catch (InvalidProtocolBufferException e) {
             end(Status.INTERNAL.withDescription("invalid region heartbeat: " + e.getMessage()));
         }
     }
 
-    private void handleReport() throws InvalidProtocolBufferException {
-        Optional<Status> refusal = checks.reportRefusal(report.clusterId());
+    private void handleHeartbeat() throws InvalidProtocolBufferException {
+        Optional<Status> refusal = checks.heartbeatRefusal(report.clusterId());
         if (refusal.isPresent()) {
             end(refusal.get());
             return;
@@ -183,7 +182,7 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
         // too.
         boolean idsAccepted = ids.observe(region);
         long storeId = report.storeId();
-        if (!stores.knows(storeId)) {
+        if (!stores.contains(storeId)) {
             end(ClusterErrors.REPORT_STORE_NOT_FOUND.status(Long.toUnsignedString(storeId)));
             return;
         }
@@ -193,10 +192,11 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
         bind(storeId);
         if (report.regionId() == 0) {
             RegionHeartbeatRequest whole = report.message();
-            streams.refused(whole.getLeader(), ClusterErrors.REPORT_INVALID.text(GoText.of(whole)));
+            streams.sendError(
+                    whole.getLeader(), ClusterErrors.REPORT_INVALID.text(GoText.of(whole)));
         } else if (!report.hasPeers()) {
             RegionHeartbeatRequest whole = report.message();
-            streams.refused(
+            streams.sendError(
                     whole.getLeader(),
                     ClusterErrors.REPORT_WITHOUT_PEERS.text(GoText.trimmed(whole.getRegion())));
         } else {
@@ -212,7 +212,7 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
     private void submit(Region region, String problem) {
         if (problem != null) {
             String text = "id:" + Long.toUnsignedString(region.id()) + ": " + problem;
-            streams.refused(
+            streams.sendError(
                     RegionMessages.peer(region.leader()), ClusterErrors.REPORT_INVALID.text(text));
             return;
         }
@@ -220,7 +220,7 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
             ids.observe(report.replicationStatus().getStateId());
             replication.regionReported(region.id(), report.replicationStatus());
         }
-        cluster.report(region);
+        cluster.submitHeartbeat(region);
     }
 
     private void bind(long storeId) {
@@ -250,7 +250,7 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
                             .build());
             client.onCompleted();
         }
-        streams.ended(this);
+        streams.unbind(this);
     }
 
     private synchronized void end(Status status) {
@@ -258,18 +258,18 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
             ended = true;
             client.onError(status.asRuntimeException());
         }
-        streams.ended(this);
+        streams.unbind(this);
     }
 
     private synchronized void canceled() {
         ended = true;
-        streams.ended(this);
+        streams.unbind(this);
     }
 
     /** Closes the stream with the same error as PD. Stores ignore the status. */
     @Override
     public void onCompleted() {
-        catchUp(Integer.MAX_VALUE);
+        drain(Integer.MAX_VALUE);
         end(ClusterErrors.STREAM_HALF_CLOSED.status());
     }
 

@@ -53,7 +53,7 @@ final class ReportBucketsStream implements StreamObserver<ReportBucketsRequest> 
         if (refusal.isPresent()) {
             end(refusal.get());
         } else {
-            reports.heard(report.getBuckets());
+            reports.onReport(report.getBuckets());
         }
     }
 

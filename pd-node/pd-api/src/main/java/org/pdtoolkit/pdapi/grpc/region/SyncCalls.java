@@ -77,13 +77,13 @@ public final class SyncCalls implements PdCalls {
         }
     }
 
-    void ended(SyncRegionsStream stream) {
+    void unbind(SyncRegionsStream stream) {
         followers.values().remove(stream);
     }
 
     /** Notifies all streams that regions have changed. Thread: any; never blocks. */
-    public void changed() {
-        followers.values().forEach(SyncRegionsStream::goOn);
+    public void onRegionsChanged() {
+        followers.values().forEach(SyncRegionsStream::scheduleSend);
     }
 
     /** Sends a keepalive to each follower. Call this every {@link #KEEP_ALIVE_MILLIS}. */

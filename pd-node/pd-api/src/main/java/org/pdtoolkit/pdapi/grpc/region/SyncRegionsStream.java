@@ -13,7 +13,7 @@ import org.pdtoolkit.cluster.region.SyncMessages;
 import org.pdtoolkit.pdapi.grpc.PdChecks;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
-import org.pdtoolkit.schedule.region.RegionReads;
+import org.pdtoolkit.schedule.region.RegionReader;
 import org.pdtoolkit.wire.ErrorCatalogue;
 import org.pdtoolkit.wire.pdpb.SyncRegionRequest;
 import org.pdtoolkit.wire.pdpb.SyncRegionResponse;
@@ -34,7 +34,7 @@ final class SyncRegionsStream implements StreamObserver<SyncRegionRequest> {
     private boolean ended;
 
     /** The snapshot that is being sent during a full sync; otherwise null. */
-    private RegionReads all;
+    private RegionReader all;
 
     /**
      * The number of regions sent from {@link #all}. {@link #reached} is the end key of the last
@@ -52,7 +52,7 @@ final class SyncRegionsStream implements StreamObserver<SyncRegionRequest> {
         this.calls = calls;
         this.checks = checks;
         this.client = client;
-        client.setOnReadyHandler(this::goOn);
+        client.setOnReadyHandler(this::scheduleSend);
         client.setOnCancelHandler(this::canceled);
     }
 
@@ -83,36 +83,36 @@ final class SyncRegionsStream implements StreamObserver<SyncRegionRequest> {
         if (start.upToDate()) {
             client.onNext(message(next, List.of()));
         }
-        goOn();
+        scheduleSend();
     }
 
     /** Schedules a send task unless one is already pending. */
-    void goOn() {
+    void scheduleSend() {
         if (woken.compareAndSet(false, true)) {
-            calls.sender().execute(this::sendSome);
+            calls.sender().execute(this::sendBatch);
         }
     }
 
-    private void sendSome() {
+    private void sendBatch() {
         woken.set(false);
         synchronized (this) {
             if (ended || next < 0 || !client.isReady()) {
                 return;
             }
             if (all != null) {
-                sendAll();
+                sendSnapshotBatch();
             } else if (!sendChanges()) {
                 return;
             }
         }
-        goOn();
+        scheduleSend();
     }
 
     /**
      * Sends the next batch of a full sync. After the last batch, an empty message carries the index
      * of the next change.
      */
-    private void sendAll() {
+    private void sendSnapshotBatch() {
         List<Region> some = all.scan(new KeySpan(reached, Bytes.EMPTY), BATCH);
         if (some.isEmpty()) {
             all = null;
@@ -163,14 +163,14 @@ final class SyncRegionsStream implements StreamObserver<SyncRegionRequest> {
                 client.onError(status.asRuntimeException());
             }
         }
-        calls.ended(this);
+        calls.unbind(this);
     }
 
     private void canceled() {
         synchronized (this) {
             ended = true;
         }
-        calls.ended(this);
+        calls.unbind(this);
     }
 
     @Override
@@ -181,7 +181,7 @@ final class SyncRegionsStream implements StreamObserver<SyncRegionRequest> {
                 client.onCompleted();
             }
         }
-        calls.ended(this);
+        calls.unbind(this);
     }
 
     @Override

@@ -9,13 +9,13 @@ import java.util.function.Supplier;
 import org.pdtoolkit.cluster.resource.GroupId;
 import org.pdtoolkit.cluster.resource.ResourceGroups;
 import org.pdtoolkit.cluster.resource.TokenService;
-import org.pdtoolkit.net.grpc.UnaryEnd;
+import org.pdtoolkit.net.grpc.UnaryResponses;
 import org.pdtoolkit.pdapi.errors.PlacementErrorRows;
 import org.pdtoolkit.pdapi.grpc.UnaryCall;
 import org.pdtoolkit.placement.PdLeadership;
 import org.pdtoolkit.placement.PlacementException;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.ErrorCatalogue;
-import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.resource_manager.DeleteResourceGroupRequest;
 import org.pdtoolkit.wire.resource_manager.DeleteResourceGroupResponse;
 import org.pdtoolkit.wire.resource_manager.GetResourceGroupRequest;
@@ -138,7 +138,7 @@ public final class ResourceManagerService extends ResourceManagerGrpc.ResourceMa
                 }
                 try {
                     requireLeader();
-                    client.onNext(tokens.answer(request));
+                    client.onNext(tokens.acquire(request));
                 } catch (RuntimeException refused) {
                     ended = true;
                     client.onError(status(refused));
@@ -166,7 +166,7 @@ public final class ResourceManagerService extends ResourceManagerGrpc.ResourceMa
     }
 
     private <T> void answer(StreamObserver<T> client, Supplier<CompletionStage<T>> call) {
-        UnaryEnd.send(
+        UnaryResponses.send(
                 client,
                 () -> {
                     requireLeader();
@@ -179,7 +179,7 @@ public final class ResourceManagerService extends ResourceManagerGrpc.ResourceMa
         if (failure instanceof StatusRuntimeException refused) {
             return refused;
         }
-        if (failure instanceof Refusal refused) {
+        if (failure instanceof ApiException refused) {
             return Status.UNKNOWN.withDescription(refused.getMessage()).asRuntimeException();
         }
         if (failure instanceof PlacementException refused) {

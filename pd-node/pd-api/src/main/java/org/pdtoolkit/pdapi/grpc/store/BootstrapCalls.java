@@ -44,7 +44,7 @@ public final class BootstrapCalls implements PdCalls {
     @Override
     public void addTo(PdCallTable table) {
         table.unary(PDGrpc.getIsBootstrappedMethod(), Access.LEADER, this::isBootstrapped)
-                .unaryLater(PDGrpc.getBootstrapMethod(), Access.LEADER, this::bootstrap);
+                .unaryAsync(PDGrpc.getBootstrapMethod(), Access.LEADER, this::bootstrap);
     }
 
     private IsBootstrappedResponse isBootstrapped(IsBootstrappedRequest request) {

@@ -13,9 +13,9 @@ import org.pdtoolkit.pdapi.grpc.PdCalls;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.region.RegionValidator;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.ClusterErrors;
 import org.pdtoolkit.wire.GoText;
-import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.metapb.Cluster;
 import org.pdtoolkit.wire.metapb.Store;
 import org.pdtoolkit.wire.pdpb.GetAllStoresRequest;
@@ -65,10 +65,10 @@ public final class StoreCalls implements PdCalls {
     public void addTo(PdCallTable table) {
         table.unary(PDGrpc.getGetStoreMethod(), Access.BOOTSTRAPPED, this::store)
                 .unary(PDGrpc.getGetAllStoresMethod(), Access.BOOTSTRAPPED, this::allStores)
-                .unaryLater(PDGrpc.getPutStoreMethod(), Access.BOOTSTRAPPED, this::putStore)
-                .unaryLater(PDGrpc.getStoreHeartbeatMethod(), Access.BOOTSTRAPPED, this::heartbeat)
+                .unaryAsync(PDGrpc.getPutStoreMethod(), Access.BOOTSTRAPPED, this::putStore)
+                .unaryAsync(PDGrpc.getStoreHeartbeatMethod(), Access.BOOTSTRAPPED, this::heartbeat)
                 .unary(PDGrpc.getGetClusterConfigMethod(), Access.BOOTSTRAPPED, this::config)
-                .unaryLater(
+                .unaryAsync(
                         PDGrpc.getPutClusterConfigMethod(), Access.BOOTSTRAPPED, this::putConfig);
     }
 
@@ -76,7 +76,7 @@ public final class StoreCalls implements PdCalls {
         long id = request.getStoreId();
         Store store = stores.get(id);
         if (store == null) {
-            throw new Refusal(ClusterErrors.STORE_NOT_FOUND, Long.toUnsignedString(id));
+            throw new ApiException(ClusterErrors.STORE_NOT_FOUND, Long.toUnsignedString(id));
         }
         return GetStoreResponse.newBuilder().setStore(store).setStats(stores.stats(id)).build();
     }
@@ -94,8 +94,8 @@ public final class StoreCalls implements PdCalls {
     private CompletionStage<PutStoreResponse> putStore(PutStoreRequest request) {
         Store store = request.hasStore() ? request.getStore() : null;
         long id = request.getStore().getId();
-        if (!identity.idPool().observe(id) && !stores.knows(id)) {
-            throw new Refusal(ClusterErrors.STORE_INVALID, RegionValidator.ID_TOO_LARGE);
+        if (!identity.idPool().observe(id) && !stores.contains(id)) {
+            throw new ApiException(ClusterErrors.STORE_INVALID, RegionValidator.ID_TOO_LARGE);
         }
         return registration
                 .register(store)
@@ -107,7 +107,7 @@ public final class StoreCalls implements PdCalls {
 
     private CompletionStage<StoreHeartbeatResponse> heartbeat(StoreHeartbeatRequest request) {
         if (!request.hasStats()) {
-            throw new Refusal(ClusterErrors.HEARTBEAT_WITHOUT_STATS, GoText.of(request));
+            throw new ApiException(ClusterErrors.HEARTBEAT_WITHOUT_STATS, GoText.of(request));
         }
         long id = request.getStats().getStoreId();
         // Observe the ids before the checks: a restored cluster does not know a store that joined
@@ -115,16 +115,17 @@ public final class StoreCalls implements PdCalls {
         identity.idPool().observe(id);
         identity.idPool().observe(request.getDrAutosyncStatus().getStateId());
         if (stores.removed(id)) {
-            throw new Refusal(ClusterErrors.STORE_REMOVED);
+            throw new ApiException(ClusterErrors.STORE_REMOVED);
         }
-        if (!stores.knows(id)) {
-            throw new Refusal(ClusterErrors.HEARTBEAT_STORE_NOT_FOUND, Long.toUnsignedString(id));
+        if (!stores.contains(id)) {
+            throw new ApiException(
+                    ClusterErrors.HEARTBEAT_STORE_NOT_FOUND, Long.toUnsignedString(id));
         }
         if (request.hasDrAutosyncStatus()) {
             replication.storeReported(id, request.getDrAutosyncStatus());
         }
         return heartbeats
-                .heard(request)
+                .handle(request)
                 .thenCombine(
                         replication.status(),
                         (answer, status) -> answer.setReplicationStatus(status).build());
@@ -138,7 +139,7 @@ public final class StoreCalls implements PdCalls {
         Cluster wanted = request.getCluster();
         long own = identity.clusterId();
         if (wanted.getId() != own) {
-            throw new Refusal(
+            throw new ApiException(
                     ClusterErrors.CLUSTER_META_MISMATCH,
                     request.hasCluster() ? GoText.of(wanted) : "<nil>",
                     Long.toUnsignedString(own));

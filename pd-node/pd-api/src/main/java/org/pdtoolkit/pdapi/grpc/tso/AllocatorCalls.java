@@ -9,8 +9,8 @@ import org.pdtoolkit.pdapi.grpc.HeaderError;
 import org.pdtoolkit.pdapi.grpc.PdCallTable;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
 import org.pdtoolkit.placement.PdDatacentres;
-import org.pdtoolkit.placement.PdDatacentres.Introduction;
-import org.pdtoolkit.placement.PdDatacentres.Passed;
+import org.pdtoolkit.placement.PdDatacentres.Registration;
+import org.pdtoolkit.placement.PdDatacentres.SyncResult;
 import org.pdtoolkit.placement.PdLeadership;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
@@ -37,13 +37,15 @@ public final class AllocatorCalls implements PdCalls {
 
     @Override
     public void addTo(PdCallTable table) {
-        table.unaryLater(PDGrpc.getSyncMaxTSMethod(), Access.ANY_MEMBER, this::pass)
-                .unaryLater(
-                        PDGrpc.getGetDCLocationInfoMethod(), Access.ANY_MEMBER, this::introduce);
+        table.unaryAsync(PDGrpc.getSyncMaxTSMethod(), Access.ANY_MEMBER, this::syncMaxTs)
+                .unaryAsync(
+                        PDGrpc.getGetDCLocationInfoMethod(),
+                        Access.ANY_MEMBER,
+                        this::dcLocationInfo);
     }
 
-    private CompletionStage<SyncMaxTSResponse> pass(SyncMaxTSRequest request) {
-        if (!datacentres.localTimestamps()) {
+    private CompletionStage<SyncMaxTSResponse> syncMaxTs(SyncMaxTSRequest request) {
+        if (!datacentres.localTsoEnabled()) {
             return CompletableFuture.completedFuture(SyncMaxTSResponse.getDefaultInstance());
         }
         long leader = leadership.leader().map(Member::id).orElse(0L);
@@ -54,12 +56,12 @@ public final class AllocatorCalls implements PdCalls {
                     .asRuntimeException();
         }
         return datacentres
-                .passTimestamp(TimestampMessages.of(request.getMaxTs()))
+                .syncMaxTimestamp(TimestampMessages.of(request.getMaxTs()))
                 .thenApply(passed -> response(passed, request.getSkipCheck()));
     }
 
     /** Omits the largest local timestamp if the caller asked to skip the check. */
-    private static SyncMaxTSResponse response(Passed passed, boolean skipCheck) {
+    private static SyncMaxTSResponse response(SyncResult passed, boolean skipCheck) {
         SyncMaxTSResponse.Builder response =
                 SyncMaxTSResponse.newBuilder().addAllSyncedDcs(passed.datacentres());
         if (!skipCheck && passed.largest().isPresent()) {
@@ -68,15 +70,16 @@ public final class AllocatorCalls implements PdCalls {
         return response.build();
     }
 
-    private CompletionStage<GetDCLocationInfoResponse> introduce(GetDCLocationInfoRequest request) {
+    private CompletionStage<GetDCLocationInfoResponse> dcLocationInfo(
+            GetDCLocationInfoRequest request) {
         return datacentres
-                .introduceAllocator(request.getDcLocation())
+                .registerAllocator(request.getDcLocation())
                 .handle(
                         (introduction, failure) ->
                                 failure == null ? response(introduction) : refusal(failure));
     }
 
-    private static GetDCLocationInfoResponse response(Introduction introduction) {
+    private static GetDCLocationInfoResponse response(Registration introduction) {
         return GetDCLocationInfoResponse.newBuilder()
                 .setSuffix(introduction.suffix())
                 .setMaxTs(TimestampMessages.builder(introduction.timestamp()))
@@ -84,7 +87,7 @@ public final class AllocatorCalls implements PdCalls {
     }
 
     private GetDCLocationInfoResponse refusal(Throwable failure) {
-        if (!datacentres.localTimestamps()) {
+        if (!datacentres.localTsoEnabled()) {
             return GetDCLocationInfoResponse.getDefaultInstance();
         }
         if (KvException.unwrapped(failure) instanceof PlacementException refused) {

@@ -9,8 +9,8 @@ import java.util.function.Function;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.net.grpc.MemberChannels;
 import org.pdtoolkit.placement.AllocatorPeers;
-import org.pdtoolkit.placement.PdDatacentres.Introduction;
-import org.pdtoolkit.placement.PdDatacentres.Passed;
+import org.pdtoolkit.placement.PdDatacentres.Registration;
+import org.pdtoolkit.placement.PdDatacentres.SyncResult;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.wire.pdpb.GetDCLocationInfoRequest;
@@ -24,7 +24,7 @@ import org.pdtoolkit.wire.pdpb.SyncMaxTSResponse;
 /** The client of {@link AllocatorCalls} on other members. Thread: any; never blocks. */
 public final class AllocatorClient implements AllocatorPeers, AutoCloseable {
     /** Short, because clients are waiting and a healthy member responds within one round trip. */
-    private static final long ANSWER_MILLIS_MAX = 1_000;
+    private static final long TIMEOUT_MILLIS = 1_000;
 
     private final MemberChannels channels;
     private final RequestHeader header;
@@ -38,7 +38,7 @@ public final class AllocatorClient implements AllocatorPeers, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<Passed> passTimestamp(Member target, long timestamp) {
+    public CompletableFuture<SyncResult> syncMaxTimestamp(Member target, long timestamp) {
         SyncMaxTSRequest request =
                 SyncMaxTSRequest.newBuilder()
                         .setHeader(header)
@@ -49,7 +49,7 @@ public final class AllocatorClient implements AllocatorPeers, AutoCloseable {
                 (member, answer) -> member.syncMaxTS(request, answer),
                 SyncMaxTSResponse::getHeader,
                 response ->
-                        new Passed(
+                        new SyncResult(
                                 response.hasMaxLocalTs()
                                         ? OptionalLong.of(
                                                 TimestampMessages.of(response.getMaxLocalTs()))
@@ -58,7 +58,7 @@ public final class AllocatorClient implements AllocatorPeers, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<Introduction> introduceAllocator(Member leader, String datacentre) {
+    public CompletableFuture<Registration> registerAllocator(Member leader, String datacentre) {
         GetDCLocationInfoRequest request =
                 GetDCLocationInfoRequest.newBuilder()
                         .setHeader(header)
@@ -72,7 +72,7 @@ public final class AllocatorClient implements AllocatorPeers, AutoCloseable {
                     if (response.getSuffix() <= 0) {
                         throw failure("the PD leader does not know this dc-location");
                     }
-                    return new Introduction(
+                    return new Registration(
                             response.getSuffix(), TimestampMessages.of(response.getMaxTs()));
                 });
     }
@@ -86,7 +86,7 @@ public final class AllocatorClient implements AllocatorPeers, AutoCloseable {
         try {
             PDGrpc.PDStub member =
                     PDGrpc.newStub(channels.to(target.clientUrls().get(0)))
-                            .withDeadlineAfter(ANSWER_MILLIS_MAX, TimeUnit.MILLISECONDS);
+                            .withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
             call.accept(member, observer(target, answer));
         } catch (IllegalArgumentException unusable) {
             return CompletableFuture.failedFuture(failure(unusable.getMessage()));

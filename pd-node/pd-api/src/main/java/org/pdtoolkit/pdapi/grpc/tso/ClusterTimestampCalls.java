@@ -9,8 +9,8 @@ import org.pdtoolkit.pdapi.grpc.PdCallTable;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdTimestamps;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.ClusterErrors;
-import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.pdpb.GetExternalTimestampRequest;
 import org.pdtoolkit.wire.pdpb.GetExternalTimestampResponse;
 import org.pdtoolkit.wire.pdpb.GetMinTSRequest;
@@ -46,16 +46,17 @@ public final class ClusterTimestampCalls implements PdCalls {
                         PDGrpc.getReportMinResolvedTSMethod(),
                         Access.BOOTSTRAPPED,
                         this::reportMinResolved)
-                .unaryLater(PDGrpc.getGetExternalTimestampMethod(), Access.LEADER, this::external)
-                .unaryLater(
+                .unaryAsync(PDGrpc.getGetExternalTimestampMethod(), Access.LEADER, this::external)
+                .unaryAsync(
                         PDGrpc.getSetExternalTimestampMethod(), Access.LEADER, this::setExternal)
-                .unaryLater(PDGrpc.getGetMinTSMethod(), Access.LEADER, this::minimum);
+                .unaryAsync(PDGrpc.getGetMinTSMethod(), Access.LEADER, this::minimum);
     }
 
     private ReportMinResolvedTsResponse reportMinResolved(ReportMinResolvedTsRequest request) {
         long id = request.getStoreId();
-        if (!stores.knows(id)) {
-            throw new Refusal(ClusterErrors.RESOLVED_STORE_NOT_FOUND, Long.toUnsignedString(id));
+        if (!stores.contains(id)) {
+            throw new ApiException(
+                    ClusterErrors.RESOLVED_STORE_NOT_FOUND, Long.toUnsignedString(id));
         }
         timestamps.resolved(id, request.getMinResolvedTs());
         return ReportMinResolvedTsResponse.getDefaultInstance();
@@ -74,12 +75,12 @@ public final class ClusterTimestampCalls implements PdCalls {
     private CompletionStage<SetExternalTimestampResponse> setExternal(
             SetExternalTimestampRequest request) {
         long wanted = request.getTimestamp();
-        return oracle.agreeOnTimestamps(1)
+        return oracle.allocateGlobalTimestamps(1)
                 .thenCompose(
                         global -> {
                             if (Long.compareUnsigned(wanted, global) <= 0
                                     && !identity.bootstrapped()) {
-                                throw new Refusal(ClusterErrors.EXTERNAL_TIMESTAMP_TOO_EARLY);
+                                throw new ApiException(ClusterErrors.EXTERNAL_TIMESTAMP_TOO_EARLY);
                             }
                             return timestamps.external(wanted, global);
                         })
@@ -88,7 +89,7 @@ public final class ClusterTimestampCalls implements PdCalls {
 
     /** There is only one timestamp oracle, so the minimum over all oracles is a new timestamp. */
     private CompletionStage<GetMinTSResponse> minimum(GetMinTSRequest request) {
-        return oracle.agreeOnTimestamps(1)
+        return oracle.allocateGlobalTimestamps(1)
                 .thenApply(
                         now ->
                                 GetMinTSResponse.newBuilder()

@@ -43,19 +43,19 @@ public final class TsoCounters {
                 .histogram("pd_server_handle_tso_batch_size", "Timestamps per request.", sizes);
     }
 
-    void answered(long count, long nanos) {
+    void recordSuccess(long count, long nanos) {
         requests.increment();
         timestamps.add(count);
         durations.record(nanos);
         sizes.record(count);
     }
 
-    void failed() {
+    void recordFailure() {
         requests.increment();
         failures.increment();
     }
 
-    void retried() {
+    void recordRetry() {
         retries.increment();
     }
 

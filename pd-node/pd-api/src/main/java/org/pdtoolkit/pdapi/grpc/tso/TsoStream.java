@@ -127,12 +127,13 @@ final class TsoStream implements StreamObserver<TsoRequest> {
 
     private synchronized void readFromWire(WireStream stream) {
         if (!ended && !waiting && !halfClosed) {
-            stream.read(delivered, (data, from, until) -> answerOnWire(stream, data, from, until));
+            stream.read(
+                    delivered, (data, from, until) -> serveOnFastPath(stream, data, from, until));
         }
     }
 
     /** Serves a request on the fast path. Returns false to leave it to gRPC. */
-    private synchronized boolean answerOnWire(
+    private synchronized boolean serveOnFastPath(
             WireStream stream, ByteBuf data, int from, int until) {
         long begin = System.nanoTime();
         if (ended
@@ -148,11 +149,11 @@ final class TsoStream implements StreamObserver<TsoRequest> {
         } catch (PlacementException refused) {
             return false;
         }
-        ByteBuf answer = stream.answer(TsoMessages.ANSWER_BYTES_MAX);
+        ByteBuf answer = stream.newResponseBuffer(TsoMessages.ANSWER_BYTES_MAX);
         messages.write(answer, last);
         stream.send(answer);
 
-        counters.answered(messages.count(), System.nanoTime() - begin);
+        counters.recordSuccess(messages.count(), System.nanoTime() - begin);
         return true;
     }
 
@@ -178,19 +179,19 @@ final class TsoStream implements StreamObserver<TsoRequest> {
             last = timestamps.allocateTimestamps(count);
         } catch (PlacementException refused) {
             if (refused.error() == PlacementError.TSO_SHARED) {
-                agree(request, count);
+                serveGlobal(request, count);
             } else {
                 onRefused(request, count, refused);
             }
             return;
         }
-        answer(request, last, 0);
+        respond(request, last, 0);
     }
 
     /** Returns whether the request is for a Local TSO allocator and Local TSO is enabled. */
     private boolean isLocal(TsoRequest request) {
         return !request.getDcLocationBytes().isEmpty()
-                && datacentres.localTimestamps()
+                && datacentres.localTsoEnabled()
                 && !request.getDcLocation().equals(GLOBAL);
     }
 
@@ -202,24 +203,27 @@ final class TsoStream implements StreamObserver<TsoRequest> {
             onRefused(request, count, refused);
             return;
         }
-        answer(request, last, PdDatacentres.SUFFIX_BITS);
+        respond(request, last, PdDatacentres.SUFFIX_BITS);
     }
 
     /** Synchronizes with the allocators of all dc-locations, without blocking a thread. */
-    private void agree(TsoRequest request, long count) {
+    private void serveGlobal(TsoRequest request, long count) {
         waiting = true;
         var unused =
                 timestamps
-                        .agreeOnTimestamps(count)
-                        .whenComplete((last, failure) -> agreed(request, count, last, failure));
+                        .allocateGlobalTimestamps(count)
+                        .whenComplete(
+                                (last, failure) ->
+                                        onGlobalTimestamp(request, count, last, failure));
     }
 
-    private synchronized void agreed(TsoRequest request, long count, Long last, Throwable failure) {
+    private synchronized void onGlobalTimestamp(
+            TsoRequest request, long count, Long last, Throwable failure) {
         if (ended) {
             return;
         }
         if (failure == null) {
-            answer(request, last, 0);
+            respond(request, last, 0);
         } else if (KvException.unwrapped(failure) instanceof PlacementException refused) {
             onRefused(request, count, refused);
         } else {
@@ -227,8 +231,8 @@ final class TsoStream implements StreamObserver<TsoRequest> {
         }
     }
 
-    private void answer(TsoRequest request, long last, int suffixBits) {
-        counters.answered(
+    private void respond(TsoRequest request, long last, int suffixBits) {
+        counters.recordSuccess(
                 Integer.toUnsignedLong(request.getCount()), System.nanoTime() - askedNanos);
         client.onNext(
                 TsoResponse.newBuilder()
@@ -237,7 +241,7 @@ final class TsoStream implements StreamObserver<TsoRequest> {
                         .setTimestamp(TimestampMessages.builder(last).setSuffixBits(suffixBits))
                         .build());
         takeNext();
-        if (!datacentres.localTimestamps()) {
+        if (!datacentres.localTsoEnabled()) {
             wire.ifPresent(stream -> stream.later(() -> readFromWire(stream)));
         }
     }
@@ -259,7 +263,7 @@ final class TsoStream implements StreamObserver<TsoRequest> {
             case TSO_NOT_READY, TSO_EXHAUSTED -> {
                 tries++;
                 if (tries < TRIES_MAX) {
-                    counters.retried();
+                    counters.recordRetry();
                     waiting = true;
                     retryLater(request);
                     return;
@@ -270,7 +274,7 @@ final class TsoStream implements StreamObserver<TsoRequest> {
                 // member.
                 if (tries++ == 0) {
                     waiting = true;
-                    var unused = change.over().thenRun(() -> retry(request));
+                    var unused = change.awaitLeader().thenRun(() -> retry(request));
                     return;
                 }
             }
@@ -297,7 +301,7 @@ final class TsoStream implements StreamObserver<TsoRequest> {
 
     private void end(Status status) {
         ended = true;
-        counters.failed();
+        counters.recordFailure();
         client.onError(status.asRuntimeException());
     }
 

@@ -8,8 +8,8 @@ import org.pdtoolkit.cluster.access.AuditStore;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Query;
-import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.errors.FailureReplies;
 import org.pdtoolkit.pdapi.http.PdApi;
@@ -18,7 +18,7 @@ import org.pdtoolkit.pdapi.http.V2Api;
 /** Serves the audit log. PD does not have this endpoint. */
 public final class AuditEndpoints implements HttpEndpoints {
     private static final String PATH = PdApi.V1 + "/audit";
-    private static final int USUAL = 20;
+    private static final int DEFAULT_LIMIT = 20;
 
     private final AuditStore store;
 
@@ -33,14 +33,15 @@ public final class AuditEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> records(HttpCall call, List<String> variables) {
         long before = number(call, "before", Long.MAX_VALUE);
-        long limit = number(call, "limit", USUAL);
+        long limit = number(call, "limit", DEFAULT_LIMIT);
         if (before < 1 || limit < 1) {
-            return V2Api.done(Replies.message(400, "limit and before must be positive integers"));
+            return V2Api.done(
+                    HttpResponses.message(400, "limit and before must be positive integers"));
         }
         return store.read(before, (int) Math.min(limit, AuditStore.KEPT_MAX))
                 .thenApply(
                         records ->
-                                Replies.tree(
+                                HttpResponses.tree(
                                         200, records.stream().map(AuditEndpoints::toJson).toList()))
                 .exceptionally(FailureReplies::failed);
     }

@@ -17,7 +17,7 @@ import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.GoJson;
 import org.pdtoolkit.net.rest.HttpEndpoints;
-import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.errors.FailureReplies;
 import org.pdtoolkit.pdapi.http.PdApi;
@@ -49,13 +49,13 @@ public final class GcEndpoints implements HttpEndpoints {
                 .add(
                         "GET",
                         Router.V2_ROOT + "/gc/safepoint/{keyspace}",
-                        V2Api.page(cluster, this::keyspace));
+                        V2Api.requireBootstrapped(cluster, this::keyspace));
     }
 
     private CompletionStage<HttpReply> services(HttpCall call, List<String> variables) {
         return serviceSafePoints
                 .list()
-                .thenApply(listing -> Replies.json(json -> write(json, listing)))
+                .thenApply(listing -> HttpResponses.json(json -> write(json, listing)))
                 .exceptionally(FailureReplies::failed);
     }
 
@@ -82,7 +82,9 @@ public final class GcEndpoints implements HttpEndpoints {
         return safePoints
                 .removeService(percentDecoded(variables.get(0)))
                 .thenApply(
-                        done -> Replies.message(200, "Delete service GC safepoint successfully."))
+                        done ->
+                                HttpResponses.message(
+                                        200, "Delete service GC safepoint successfully."))
                 .exceptionally(FailureReplies::failed);
     }
 

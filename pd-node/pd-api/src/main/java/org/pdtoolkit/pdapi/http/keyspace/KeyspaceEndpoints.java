@@ -15,13 +15,13 @@ import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.GoJson;
 import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Query;
-import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.V2Api;
 import org.pdtoolkit.placement.PdCluster;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.DataErrors;
-import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
 
@@ -47,18 +47,27 @@ public final class KeyspaceEndpoints implements HttpEndpoints {
 
     @Override
     public void addTo(Router router) {
-        router.add("POST", KEYSPACES, V2Api.page(cluster, this::create))
-                .add("POST", KEYSPACES + "/id", V2Api.page(cluster, this::createWithId))
-                .add("GET", KEYSPACES, V2Api.page(cluster, this::list))
-                .add("GET", KEYSPACES + "/id/{id}", V2Api.page(cluster, this::byId))
-                .add("GET", KEYSPACES + "/{name}", V2Api.page(cluster, this::named))
-                .add("PATCH", KEYSPACES + "/{name}/config", V2Api.page(cluster, this::configure))
-                .add("PUT", KEYSPACES + "/{name}/state", V2Api.page(cluster, this::move));
+        router.add("POST", KEYSPACES, V2Api.requireBootstrapped(cluster, this::create))
+                .add(
+                        "POST",
+                        KEYSPACES + "/id",
+                        V2Api.requireBootstrapped(cluster, this::createWithId))
+                .add("GET", KEYSPACES, V2Api.requireBootstrapped(cluster, this::list))
+                .add("GET", KEYSPACES + "/id/{id}", V2Api.requireBootstrapped(cluster, this::byId))
+                .add("GET", KEYSPACES + "/{name}", V2Api.requireBootstrapped(cluster, this::named))
+                .add(
+                        "PATCH",
+                        KEYSPACES + "/{name}/config",
+                        V2Api.requireBootstrapped(cluster, this::configure))
+                .add(
+                        "PUT",
+                        KEYSPACES + "/{name}/state",
+                        V2Api.requireBootstrapped(cluster, this::move));
     }
 
     private CompletionStage<HttpReply> create(HttpCall call, List<String> variables) {
         Map<?, ?> body = V2Api.body(call, CREATE);
-        return shown(
+        return response(
                 keyspaces.create(
                         OptionalLong.empty(),
                         V2Api.text(body, "name", CREATE),
@@ -69,13 +78,13 @@ public final class KeyspaceEndpoints implements HttpEndpoints {
         Map<?, ?> body = V2Api.body(call, CREATE_BY_ID);
         OptionalLong id = V2Api.id(body, "id", CREATE_BY_ID);
         if (id.isEmpty()) {
-            throw new Refusal(DataErrors.KEYSPACE_INCOMPLETE, "id");
+            throw new ApiException(DataErrors.KEYSPACE_INCOMPLETE, "id");
         }
         String name = V2Api.text(body, "name", CREATE_BY_ID);
         if (name.isEmpty()) {
-            throw new Refusal(DataErrors.KEYSPACE_INCOMPLETE, "name");
+            throw new ApiException(DataErrors.KEYSPACE_INCOMPLETE, "name");
         }
-        return shown(keyspaces.create(id, name, settings(body, CREATE_BY_ID)));
+        return response(keyspaces.create(id, name, settings(body, CREATE_BY_ID)));
     }
 
     private static Map<String, String> settings(Map<?, ?> body, String type) {
@@ -129,14 +138,16 @@ public final class KeyspaceEndpoints implements HttpEndpoints {
             return 0;
         }
         if (!text.matches("\\d{1,10}")) {
-            throw new Refusal(DataErrors.NUMBER_NOT_READ, parser, text);
+            throw new ApiException(DataErrors.NUMBER_NOT_READ, parser, text);
         }
         return Long.parseLong(text);
     }
 
     private static CompletionStage<HttpReply> found(Optional<KeyspaceMeta> keyspace) {
         return V2Api.done(
-                shown(keyspace.orElseThrow(() -> new Refusal(DataErrors.KEYSPACE_NOT_FOUND))));
+                response(
+                        keyspace.orElseThrow(
+                                () -> new ApiException(DataErrors.KEYSPACE_NOT_FOUND))));
     }
 
     private CompletionStage<HttpReply> byId(HttpCall call, List<String> variables) {
@@ -159,8 +170,8 @@ public final class KeyspaceEndpoints implements HttpEndpoints {
         Map<?, ?> body = V2Api.body(call, UPDATE);
         Map<String, Optional<String>> changes = V2Api.texts(body, "config", UPDATE);
 
-        return shown(
-                keyspaces.configure(
+        return response(
+                keyspaces.updateConfig(
                         variables.get(0), changes, V2Api.texts(body, "preconditions", UPDATE)));
     }
 
@@ -170,17 +181,17 @@ public final class KeyspaceEndpoints implements HttpEndpoints {
                         .toUpperCase(Locale.ROOT);
         for (KeyspaceState state : KeyspaceState.values()) {
             if (state != KeyspaceState.UNRECOGNIZED && state.name().equals(wanted)) {
-                return shown(keyspaces.move(variables.get(0), state));
+                return response(keyspaces.updateState(variables.get(0), state));
             }
         }
-        return V2Api.done(HttpReply.of(400, Replies.JSON_V2, "{}"));
+        return V2Api.done(HttpReply.of(400, HttpResponses.JSON_V2, "{}"));
     }
 
-    private static CompletionStage<HttpReply> shown(CompletableFuture<KeyspaceMeta> keyspace) {
-        return keyspace.thenApply(KeyspaceEndpoints::shown);
+    private static CompletionStage<HttpReply> response(CompletableFuture<KeyspaceMeta> keyspace) {
+        return keyspace.thenApply(KeyspaceEndpoints::response);
     }
 
-    private static HttpReply shown(KeyspaceMeta keyspace) {
+    private static HttpReply response(KeyspaceMeta keyspace) {
         return V2Api.json(json -> write(json, keyspace));
     }
 

@@ -13,8 +13,8 @@ import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.V2Api;
 import org.pdtoolkit.placement.PdCluster;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.GroupErrors;
-import org.pdtoolkit.wire.Refusal;
 
 /**
  * The meta-service group endpoints. Every successful response lists all groups.
@@ -35,9 +35,15 @@ public final class MetaGroupEndpoints implements HttpEndpoints {
 
     @Override
     public void addTo(Router router) {
-        router.add("GET", GROUPS, V2Api.page(cluster, (call, v) -> V2Api.done(list())))
-                .add("PATCH", GROUPS, V2Api.page(cluster, this::change))
-                .add("PATCH", GROUPS + "/{id}/status", V2Api.page(cluster, this::status));
+        router.add(
+                        "GET",
+                        GROUPS,
+                        V2Api.requireBootstrapped(cluster, (call, v) -> V2Api.done(list())))
+                .add("PATCH", GROUPS, V2Api.requireBootstrapped(cluster, this::change))
+                .add(
+                        "PATCH",
+                        GROUPS + "/{id}/status",
+                        V2Api.requireBootstrapped(cluster, this::status));
     }
 
     private HttpReply list() {
@@ -85,8 +91,8 @@ public final class MetaGroupEndpoints implements HttpEndpoints {
         changes.put(id, addresses);
     }
 
-    private static Refusal invalid(String text) {
-        return new Refusal(GroupErrors.META_INVALID, text);
+    private static ApiException invalid(String text) {
+        return new ApiException(GroupErrors.META_INVALID, text);
     }
 
     private CompletionStage<HttpReply> status(HttpCall call, List<String> variables) {

@@ -12,7 +12,7 @@ import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.GoJson;
 import org.pdtoolkit.net.rest.HttpEndpoint;
 import org.pdtoolkit.net.rest.HttpEndpoints;
-import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.V2Api;
 
@@ -33,18 +33,21 @@ public final class MaintenanceEndpoints implements HttpEndpoints {
 
     @Override
     public void addTo(Router router) {
-        router.add("GET", ROOT, page((call, variables) -> running()))
-                .add("GET", ROOT + "/{type}", page((call, variables) -> running(variables.get(0))))
-                .add("PUT", ROOT + "/{type}/{id}", page(this::start))
-                .add("DELETE", ROOT + "/{type}/{id}", page(this::end));
+        router.add("GET", ROOT, endpoint((call, variables) -> running()))
+                .add(
+                        "GET",
+                        ROOT + "/{type}",
+                        endpoint((call, variables) -> running(variables.get(0))))
+                .add("PUT", ROOT + "/{type}/{id}", endpoint(this::start))
+                .add("DELETE", ROOT + "/{type}/{id}", endpoint(this::end));
     }
 
-    private static HttpEndpoint page(HttpEndpoint page) {
-        return (call, variables) -> V2Api.answer(() -> page.answer(call, variables));
+    private static HttpEndpoint endpoint(HttpEndpoint page) {
+        return (call, variables) -> V2Api.answer(() -> page.handle(call, variables));
     }
 
     private static HttpReply compact(int status, GoJson.Content content) {
-        return HttpReply.of(status, Replies.JSON_V2, GoJson.compact(content));
+        return HttpReply.of(status, HttpResponses.JSON_V2, GoJson.compact(content));
     }
 
     private CompletionStage<HttpReply> running() {

@@ -2,10 +2,10 @@ package org.pdtoolkit.pdapi.http.maintenance;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.pdtoolkit.cluster.maintenance.Markers;
+import org.pdtoolkit.cluster.maintenance.RestoreMarkers;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.HttpEndpoints;
-import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.errors.FailureReplies;
 import org.pdtoolkit.pdapi.http.PdApi;
@@ -18,30 +18,30 @@ import org.pdtoolkit.pdapi.http.PdApi;
 public final class MarkerEndpoints implements HttpEndpoints {
     private static final String TEXT = "text/plain; charset=UTF-8";
 
-    private final Markers markers;
+    private final RestoreMarkers markers;
 
-    public MarkerEndpoints(Markers markers) {
+    public MarkerEndpoints(RestoreMarkers markers) {
         this.markers = markers;
     }
 
     @Override
     public void addTo(Router router) {
-        add(router, "snapshot-recovering", Markers.Marker.SNAPSHOT_RECOVERING);
-        add(router, "pitr-restore-mode", Markers.Marker.PITR_RESTORE_MODE);
+        add(router, "snapshot-recovering", RestoreMarkers.Marker.SNAPSHOT_RECOVERING);
+        add(router, "pitr-restore-mode", RestoreMarkers.Marker.PITR_RESTORE_MODE);
     }
 
-    private void add(Router router, String name, Markers.Marker marker) {
+    private void add(Router router, String name, RestoreMarkers.Marker marker) {
         String path = PdApi.V1 + "/admin/cluster/markers/" + name;
         router.add("GET", path, (call, variables) -> marked(marker))
                 .add("POST", path, (call, variables) -> done(markers.mark(marker)))
                 .add("DELETE", path, (call, variables) -> done(markers.unmark(marker)));
     }
 
-    private CompletionStage<HttpReply> marked(Markers.Marker marker) {
+    private CompletionStage<HttpReply> marked(RestoreMarkers.Marker marker) {
         return markers.marked(marker)
                 .thenApply(
                         marked ->
-                                Replies.json(
+                                HttpResponses.json(
                                         json -> {
                                             json.writeStartObject();
                                             json.writeBooleanField("marked", marked);

@@ -9,14 +9,14 @@ import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.GoNumbers;
 import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.JsonBody;
-import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.pdapi.http.V2Api;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdRestore;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
 
 /**
@@ -40,31 +40,32 @@ public final class RestoreEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         new ClusterRoutes(router, cluster)
-                .always("POST", "/admin/reset-ts", this::liftTimestamps)
-                .always("POST", "/admin/base-alloc-id", this::liftIds);
+                .addUnchecked("POST", "/admin/reset-ts", this::liftTimestamps)
+                .addUnchecked("POST", "/admin/base-alloc-id", this::liftIds);
     }
 
     private CompletionStage<HttpReply> liftTimestamps(HttpCall call, List<String> variables) {
         Map<String, Object> body = JsonBody.object(call);
         long timestamp;
         try {
-            timestamp = GoNumbers.id(body.get("tso") instanceof String text ? text : "");
-        } catch (Refusal e) {
-            throw new Refusal(RequestErrors.RESTORE_VALUE, "tso");
+            timestamp = GoNumbers.parseId(body.get("tso") instanceof String text ? text : "");
+        } catch (ApiException e) {
+            throw new ApiException(RequestErrors.RESTORE_VALUE, "tso");
         }
         if (!(body.getOrDefault("force-use-larger", false) instanceof Boolean forced)) {
-            throw new Refusal(RequestErrors.RESTORE_VALUE, "force-use-larger");
+            throw new ApiException(RequestErrors.RESTORE_VALUE, "force-use-larger");
         }
         return reset.raiseTimestamps(timestamp, forced)
                 .thenApply(
                         lift -> {
-                            if (lift == PdRestore.Lift.TOO_FAR) {
-                                throw new Refusal(RequestErrors.TIMESTAMP, "too larger than now");
+                            if (lift == PdRestore.ResetResult.TOO_FAR) {
+                                throw new ApiException(
+                                        RequestErrors.TIMESTAMP, "too larger than now");
                             }
-                            if (lift == PdRestore.Lift.BEHIND) {
-                                throw new Refusal(RequestErrors.TIMESTAMP, "smaller than now");
+                            if (lift == PdRestore.ResetResult.BEHIND) {
+                                throw new ApiException(RequestErrors.TIMESTAMP, "smaller than now");
                             }
-                            return Replies.message(200, "Reset ts successfully.");
+                            return HttpResponses.message(200, "Reset ts successfully.");
                         });
     }
 
@@ -75,8 +76,8 @@ public final class RestoreEndpoints implements HttpEndpoints {
         }
         long id;
         try {
-            id = GoNumbers.id(digits);
-        } catch (Refusal e) {
+            id = GoNumbers.parseId(digits);
+        } catch (ApiException e) {
             return V2Api.done(HttpReply.of(400, PLAIN, e.getMessage()));
         }
         return reset.raiseIds(id)

@@ -7,8 +7,8 @@ import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Query;
-import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.errors.FailureReplies;
 import org.pdtoolkit.pdapi.http.PdApi;
@@ -33,13 +33,13 @@ public final class AllocatorEndpoints implements HttpEndpoints {
     }
 
     private CompletionStage<HttpReply> transfer(HttpCall call, List<String> variables) {
-        if (!datacentres.localTimestamps()) {
+        if (!datacentres.localTsoEnabled()) {
             // This is the response of PD versions that have dropped local TSO.
-            return done(Replies.message(200, "The transfer command is deprecated."));
+            return done(HttpResponses.message(200, "The transfer command is deprecated."));
         }
         String name = Query.first(call, "dcLocation");
         if (name.isEmpty()) {
-            return done(Replies.message(400, "dcLocation is undefined"));
+            return done(HttpResponses.message(400, "dcLocation is undefined"));
         }
         String member = variables.get(0);
         return datacentres
@@ -47,7 +47,8 @@ public final class AllocatorEndpoints implements HttpEndpoints {
                 .handle(
                         (ordered, failure) ->
                                 failure == null
-                                        ? Replies.message(200, "The transfer command is submitted.")
+                                        ? HttpResponses.message(
+                                                200, "The transfer command is submitted.")
                                         : refusal(failure, name, member));
     }
 
@@ -55,10 +56,10 @@ public final class AllocatorEndpoints implements HttpEndpoints {
         if (KvException.unwrapped(failure) instanceof PlacementException refused) {
             switch (refused.error()) {
                 case MEMBER_NOT_FOUND -> {
-                    return Replies.refusal(ErrorCatalogue.MEMBER_NOT_FOUND, member);
+                    return HttpResponses.error(ErrorCatalogue.MEMBER_NOT_FOUND, member);
                 }
                 case DATACENTRE_NOT_FOUND -> {
-                    return Replies.message(
+                    return HttpResponses.message(
                             500, "dc-location " + name + " haven't been discovered yet");
                 }
                 default -> {

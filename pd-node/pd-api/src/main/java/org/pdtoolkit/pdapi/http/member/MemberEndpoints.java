@@ -12,12 +12,12 @@ import java.util.concurrent.CompletionStage;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.kv.group.MemberChanges;
-import org.pdtoolkit.net.errors.ErrorRows;
+import org.pdtoolkit.net.errors.KvErrorMapping;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.GoJson;
 import org.pdtoolkit.net.rest.HttpEndpoints;
-import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.errors.FailureReplies;
 import org.pdtoolkit.pdapi.http.MemberClient;
@@ -63,8 +63,8 @@ public final class MemberEndpoints implements HttpEndpoints {
     public void addTo(Router router) {
         router.add("GET", PdApi.V1 + "/members", this::members)
                 .add("POST", PdApi.V1 + "/members/name/{name}", this::setProperties)
-                .add("DELETE", PdApi.V1 + "/members/name/{name}", this::removeNamed)
-                .add("DELETE", PdApi.V1 + "/members/id/{id}", this::removeNumbered)
+                .add("DELETE", PdApi.V1 + "/members/name/{name}", this::removeByName)
+                .add("DELETE", PdApi.V1 + "/members/id/{id}", this::removeById)
                 .add("GET", PdApi.V1 + "/leader", this::leader)
                 .add("POST", PdApi.V1 + "/leader/resign", this::resign)
                 .add("POST", PdApi.V1 + "/leader/transfer/{name}", this::transfer)
@@ -86,7 +86,7 @@ public final class MemberEndpoints implements HttpEndpoints {
                         (all, failure) ->
                                 failure != null
                                         ? FailureReplies.failed(failure)
-                                        : Replies.json(
+                                        : HttpResponses.json(
                                                 json -> {
                                                     json.writeStartObject();
                                                     json.writeObjectFieldStart("header");
@@ -113,8 +113,8 @@ public final class MemberEndpoints implements HttpEndpoints {
         return CompletableFuture.completedFuture(
                 leadership
                         .leader()
-                        .map(leader -> Replies.json(json -> write(json, leader, NO_DETAILS)))
-                        .orElseGet(() -> Replies.refusal(ErrorCatalogue.LEADER_NIL)));
+                        .map(leader -> HttpResponses.json(json -> write(json, leader, NO_DETAILS)))
+                        .orElseGet(() -> HttpResponses.error(ErrorCatalogue.LEADER_NIL)));
     }
 
     private CompletionStage<HttpReply> resign(HttpCall call, List<String> variables) {
@@ -123,7 +123,8 @@ public final class MemberEndpoints implements HttpEndpoints {
                 .handle(
                         (done, failure) ->
                                 failure == null
-                                        ? Replies.message(200, "The resign command is submitted.")
+                                        ? HttpResponses.message(
+                                                200, "The resign command is submitted.")
                                         : FailureReplies.failed(failure));
     }
 
@@ -133,10 +134,11 @@ public final class MemberEndpoints implements HttpEndpoints {
                 .handle(
                         (done, failure) -> {
                             if (failure == null) {
-                                return Replies.message(200, "The transfer command is submitted.");
+                                return HttpResponses.message(
+                                        200, "The transfer command is submitted.");
                             }
                             return isMemberNotFound(failure)
-                                    ? Replies.refusal(ErrorCatalogue.NO_TRANSFEREE)
+                                    ? HttpResponses.error(ErrorCatalogue.NO_TRANSFEREE)
                                     : FailureReplies.failed(failure);
                         });
     }
@@ -145,29 +147,29 @@ public final class MemberEndpoints implements HttpEndpoints {
         String name = variables.get(0);
         if (leadership.members().stream().noneMatch(member -> member.name().equals(name))) {
             return CompletableFuture.completedFuture(
-                    Replies.refusal(ErrorCatalogue.MEMBER_NOT_FOUND, name));
+                    HttpResponses.error(ErrorCatalogue.MEMBER_NOT_FOUND, name));
         }
         PriorityBody.Result body = PriorityBody.read(call.body());
         if (body.refusal().isPresent()) {
             return CompletableFuture.completedFuture(body.refusal().get());
         }
         if (body.priority().isEmpty()) {
-            return CompletableFuture.completedFuture(Replies.message(200, "success"));
+            return CompletableFuture.completedFuture(HttpResponses.message(200, "success"));
         }
         return leadership
                 .setLeaderPriority(name, body.priority().getAsInt())
                 .handle(
                         (done, failure) -> {
                             if (failure == null) {
-                                return Replies.message(200, "success");
+                                return HttpResponses.message(200, "success");
                             }
                             return isMemberNotFound(failure)
-                                    ? Replies.refusal(ErrorCatalogue.MEMBER_NOT_FOUND, name)
+                                    ? HttpResponses.error(ErrorCatalogue.MEMBER_NOT_FOUND, name)
                                     : FailureReplies.failed(failure);
                         });
     }
 
-    private CompletionStage<HttpReply> removeNamed(HttpCall call, List<String> variables) {
+    private CompletionStage<HttpReply> removeByName(HttpCall call, List<String> variables) {
         String name = variables.get(0);
         return leadership.members().stream()
                 .filter(member -> member.name().equals(name))
@@ -176,10 +178,11 @@ public final class MemberEndpoints implements HttpEndpoints {
                 .orElseGet(
                         () ->
                                 CompletableFuture.completedFuture(
-                                        Replies.refusal(ErrorCatalogue.MEMBER_NOT_FOUND, name)));
+                                        HttpResponses.error(
+                                                ErrorCatalogue.MEMBER_NOT_FOUND, name)));
     }
 
-    private CompletionStage<HttpReply> removeNumbered(HttpCall call, List<String> variables) {
+    private CompletionStage<HttpReply> removeById(HttpCall call, List<String> variables) {
         String text = variables.get(0);
         if (!text.matches("[0-9]+")) {
             return badId(text, "invalid syntax");
@@ -194,7 +197,7 @@ public final class MemberEndpoints implements HttpEndpoints {
 
     private static CompletionStage<HttpReply> badId(String text, String why) {
         return CompletableFuture.completedFuture(
-                Replies.refusal(ErrorCatalogue.BAD_MEMBER_ID, text, why));
+                HttpResponses.error(ErrorCatalogue.BAD_MEMBER_ID, text, why));
     }
 
     /**
@@ -208,14 +211,15 @@ public final class MemberEndpoints implements HttpEndpoints {
                 .handle(
                         (changed, failure) ->
                                 failure == null
-                                        ? Replies.message(200, "removed, pd: " + shown)
+                                        ? HttpResponses.message(200, "removed, pd: " + shown)
                                         : notRemoved(KvException.unwrapped(failure)));
     }
 
     private static HttpReply notRemoved(Throwable cause) {
         return cause instanceof KvException refused
-                ? Replies.refusal(
-                        ErrorCatalogue.MEMBER_NOT_REMOVED, ErrorRows.of(refused.error()).text())
+                ? HttpResponses.error(
+                        ErrorCatalogue.MEMBER_NOT_REMOVED,
+                        KvErrorMapping.of(refused.error()).text())
                 : FailureReplies.failed(cause);
     }
 
@@ -228,12 +232,12 @@ public final class MemberEndpoints implements HttpEndpoints {
         List<Member> members = leadership.members();
         List<CompletableFuture<Boolean>> healthy = new ArrayList<>(members.size());
         for (Member member : members) {
-            healthy.add(answers(member));
+            healthy.add(isHealthy(member));
         }
         return CompletableFuture.allOf(healthy.toArray(CompletableFuture<?>[]::new))
                 .thenApply(
                         all ->
-                                Replies.json(
+                                HttpResponses.json(
                                         json -> {
                                             json.writeStartArray();
                                             for (int i = 0; i < members.size(); i++) {
@@ -244,7 +248,7 @@ public final class MemberEndpoints implements HttpEndpoints {
     }
 
     /** Pings the client URLs of a member in order, and returns whether any responds. */
-    private CompletableFuture<Boolean> answers(Member member) {
+    private CompletableFuture<Boolean> isHealthy(Member member) {
         CompletableFuture<Boolean> response = CompletableFuture.completedFuture(false);
         for (String url : member.clientUrls()) {
             response =

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.GoJson;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.JsonSyntaxError;
-import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
 /**
@@ -78,7 +78,7 @@ final class PriorityBody {
             }
         }
         return bad
-                ? refused(Replies.refusal(ErrorCatalogue.BAD_LEADER_PRIORITY))
+                ? refused(HttpResponses.error(ErrorCatalogue.BAD_LEADER_PRIORITY))
                 : new Result(priority, Optional.empty());
     }
 
@@ -95,7 +95,7 @@ final class PriorityBody {
     private static HttpReply decoderProblem(String text, long offset) {
         return HttpReply.of(
                         ErrorCatalogue.BAD_JSON.httpStatus(),
-                        Replies.JSON,
+                        HttpResponses.JSON,
                         GoJson.indented(
                                 json -> {
                                     json.writeStartObject();

@@ -11,8 +11,8 @@ import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.GoJson;
 import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Query;
-import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 
 /**
@@ -45,7 +45,7 @@ public final class ReadyEndpoints implements HttpEndpoints {
         }
 
         /** Returns the prefix that PD puts before the failure reason. */
-        String lead() {
+        String reasonPrefix() {
             return name.endsWith("-read") ? name.replace('-', ' ') + " failed: " : "";
         }
     }
@@ -55,16 +55,16 @@ public final class ReadyEndpoints implements HttpEndpoints {
      *
      * @param regionsLoaded whether it has loaded the regions, which a leader needs
      */
-    public record Knowledge(boolean bootstrapped, boolean regionsLoaded) {
+    public record LoadState(boolean bootstrapped, boolean regionsLoaded) {
         boolean ready() {
             return !bootstrapped || regionsLoaded;
         }
     }
 
     private final HealthChecks checks;
-    private final Supplier<CompletionStage<Knowledge>> knowledge;
+    private final Supplier<CompletionStage<LoadState>> knowledge;
 
-    public ReadyEndpoints(HealthChecks checks, Supplier<CompletionStage<Knowledge>> knowledge) {
+    public ReadyEndpoints(HealthChecks checks, Supplier<CompletionStage<LoadState>> knowledge) {
         this.checks = checks;
         this.knowledge = knowledge;
     }
@@ -96,7 +96,7 @@ public final class ReadyEndpoints implements HttpEndpoints {
                                                 ? Optional.empty()
                                                 : Optional.of("regions not loaded"))
                 : checks.failureOf(probe.health())
-                        .thenApply(failure -> failure.map(reason -> probe.lead() + reason));
+                        .thenApply(failure -> failure.map(reason -> probe.reasonPrefix() + reason));
     }
 
     /**
@@ -121,8 +121,8 @@ public final class ReadyEndpoints implements HttpEndpoints {
                 all -> {
                     String text = String.join("", all);
                     return text.contains("[-]")
-                            ? HttpReply.of(503, Replies.TEXT, text)
-                            : HttpReply.of(200, Replies.TEXT, (verbose ? text : "") + "ok\n");
+                            ? HttpReply.of(503, HttpResponses.TEXT, text)
+                            : HttpReply.of(200, HttpResponses.TEXT, (verbose ? text : "") + "ok\n");
                 });
     }
 
@@ -142,7 +142,7 @@ public final class ReadyEndpoints implements HttpEndpoints {
                             }
                             return HttpReply.of(
                                     status,
-                                    Replies.JSON_V2,
+                                    HttpResponses.JSON_V2,
                                     GoJson.indentedWide(
                                             json -> {
                                                 json.writeStartObject();

@@ -7,11 +7,11 @@ import org.pdtoolkit.cluster.operator.SchedulerRequests;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.HttpEndpoints;
-import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.placement.PdCluster;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
 
 /** Endpoints that pause and resume checkers and show whether a checker is paused. */
@@ -27,20 +27,20 @@ public final class CheckerEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         new ClusterRoutes(router, bootstrap)
-                .always("GET", "/checker/{name}", this::state)
-                .always("POST", "/checker/{name}", this::pause);
+                .addUnchecked("GET", "/checker/{name}", this::state)
+                .addUnchecked("POST", "/checker/{name}", this::pause);
     }
 
     private CompletionStage<HttpReply> state(HttpCall call, List<String> variables) {
         return schedulers
                 .isCheckerPaused(variables.get(0))
-                .thenApply(paused -> Replies.tree(200, Map.of("paused", paused)));
+                .thenApply(paused -> HttpResponses.tree(200, Map.of("paused", paused)));
     }
 
     private CompletionStage<HttpReply> pause(HttpCall call, List<String> variables) {
         long seconds = SchedulerEndpoints.delay(call);
         if (seconds < 0) {
-            throw new Refusal(RequestErrors.PAUSE_NEGATIVE);
+            throw new ApiException(RequestErrors.PAUSE_NEGATIVE);
         }
         String message =
                 seconds == 0
@@ -48,6 +48,6 @@ public final class CheckerEndpoints implements HttpEndpoints {
                         : "Pause the checker successfully.";
         return schedulers
                 .pauseChecker(variables.get(0), seconds)
-                .thenApply(done -> Replies.message(200, message));
+                .thenApply(done -> HttpResponses.message(200, message));
     }
 }

@@ -10,7 +10,7 @@ import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.GoNumbers;
 import org.pdtoolkit.net.rest.HttpEndpoints;
-import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.placement.PdCluster;
@@ -37,12 +37,12 @@ public final class ExplainEndpoints implements HttpEndpoints {
     }
 
     private CompletionStage<HttpReply> region(HttpCall call, List<String> variables) {
-        long id = GoNumbers.id(variables.get(0));
+        long id = GoNumbers.parseId(variables.get(0));
         return explanations.ofRegion(id).thenApply(ExplainEndpoints::reply);
     }
 
     private CompletionStage<HttpReply> store(HttpCall call, List<String> variables) {
-        long id = GoNumbers.id(variables.get(0));
+        long id = GoNumbers.parseId(variables.get(0));
         return explanations.ofStore(id).thenApply(ExplainEndpoints::reply);
     }
 
@@ -57,6 +57,6 @@ public final class ExplainEndpoints implements HttpEndpoints {
             }
             list.add(json);
         }
-        return Replies.tree(200, list);
+        return HttpResponses.tree(200, list);
     }
 }

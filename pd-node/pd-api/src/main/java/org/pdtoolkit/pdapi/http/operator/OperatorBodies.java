@@ -9,7 +9,7 @@ import org.pdtoolkit.cluster.operator.OperatorRequests.Request;
 import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.store.Ids;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
 
 /**
@@ -28,11 +28,11 @@ public final class OperatorBodies {
     /**
      * Returns the request that the {@code name} field selects.
      *
-     * @throws Refusal if a field is missing or invalid
+     * @throws ApiException if a field is missing or invalid
      */
     public static Request parse(Map<String, Object> body) {
         if (!(body.get("name") instanceof String name)) {
-            throw new Refusal(RequestErrors.OPERATOR_FIELD, "missing operator name");
+            throw new ApiException(RequestErrors.OPERATOR_FIELD, "missing operator name");
         }
         return switch (name) {
             case "transfer-leader" -> transferLeader(body);
@@ -44,14 +44,14 @@ public final class OperatorBodies {
             case "merge-region" -> merge(body);
             case "split-region" -> split(body);
             case "scatter-region" -> scatter(body);
-            default -> throw new Refusal(RequestErrors.OPERATOR_FIELD, "unknown operator");
+            default -> throw new ApiException(RequestErrors.OPERATOR_FIELD, "unknown operator");
         };
     }
 
     private static long number(Map<String, Object> body, String name, String missing) {
         Long id = Ids.of(body.get(name));
         if (id == null) {
-            throw new Refusal(
+            throw new ApiException(
                     RequestErrors.OPERATOR_FIELD,
                     body.get(name) instanceof Number
                             ? "invalid " + name + ": expected an unsigned 64-bit integer"
@@ -64,7 +64,7 @@ public final class OperatorBodies {
         return Rule.Role.of(name)
                 .orElseThrow(
                         () ->
-                                new Refusal(
+                                new ApiException(
                                         RequestErrors.OPERATOR_FIELD,
                                         "invalid peer role '"
                                                 + name
@@ -82,11 +82,11 @@ public final class OperatorBodies {
         long regionId = number(body, REGION, NO_REGION);
         List<Long> ids = Ids.ofList(body.get("to_store_ids"));
         if (ids == null) {
-            throw new Refusal(
+            throw new ApiException(
                     RequestErrors.OPERATOR_FIELD, "invalid store ids to transfer region to");
         }
         if (ids.isEmpty()) {
-            throw new Refusal(
+            throw new ApiException(
                     RequestErrors.OPERATOR_FIELD, "missing store ids to transfer region to");
         }
         List<?> roles = body.get("peer_roles") instanceof List<?> given ? given : List.of();
@@ -125,12 +125,12 @@ public final class OperatorBodies {
     private static Request split(Map<String, Object> body) {
         long regionId = number(body, REGION, NO_REGION);
         if (!(body.get("policy") instanceof String policy)) {
-            throw new Refusal(RequestErrors.OPERATOR_FIELD, "missing split policy");
+            throw new ApiException(RequestErrors.OPERATOR_FIELD, "missing split policy");
         }
         List<String> hexKeys = new ArrayList<>();
         for (Object key : body.get("keys") instanceof List<?> given ? given : List.of()) {
             if (!(key instanceof String text)) {
-                throw new Refusal(RequestErrors.OPERATOR_FIELD, "bad format keys");
+                throw new ApiException(RequestErrors.OPERATOR_FIELD, "bad format keys");
             }
             hexKeys.add(text);
         }

@@ -12,18 +12,18 @@ import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.GoNumbers;
 import org.pdtoolkit.net.rest.GoTimes;
 import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Query;
-import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.placement.PdCluster;
-import org.pdtoolkit.schedule.operator.Kind;
+import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.units.GoDuration;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
 
 /**
- * Endpoints that list and cancel operators. {@link RegionWorkEndpoints} serves {@code POST
+ * Endpoints that list and cancel operators. {@link RegionSchedulingEndpoints} serves {@code POST
  * /operators}.
  */
 public final class OperatorEndpoints implements HttpEndpoints {
@@ -42,11 +42,11 @@ public final class OperatorEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         new ClusterRoutes(router, bootstrap)
-                .always("GET", "/operators", this::list)
-                .always("DELETE", "/operators", this::cancelAll)
-                .always("GET", "/operators/records", this::records)
-                .always("GET", "/operators/{region}", this::one)
-                .always("DELETE", "/operators/{region}", this::cancel);
+                .addUnchecked("GET", "/operators", this::list)
+                .addUnchecked("DELETE", "/operators", this::cancelAll)
+                .addUnchecked("GET", "/operators/records", this::records)
+                .addUnchecked("GET", "/operators/{region}", this::get)
+                .addUnchecked("DELETE", "/operators/{region}", this::cancel);
     }
 
     private CompletionStage<HttpReply> list(HttpCall call, List<String> variables) {
@@ -56,7 +56,7 @@ public final class OperatorEndpoints implements HttpEndpoints {
                     .list(kinds)
                     .thenApply(
                             found ->
-                                    Replies.tree(
+                                    HttpResponses.tree(
                                             200,
                                             found.stream().map(OperatorEndpoints::json).toList()));
         }
@@ -66,7 +66,7 @@ public final class OperatorEndpoints implements HttpEndpoints {
                         found -> {
                             List<String> texts = found.stream().map(Summary::text).toList();
                             // PD returns null instead of an empty list when a kind is given.
-                            return Replies.tree(
+                            return HttpResponses.tree(
                                     200, texts.isEmpty() && !kinds.isEmpty() ? null : texts);
                         });
     }
@@ -80,16 +80,16 @@ public final class OperatorEndpoints implements HttpEndpoints {
         json.put("brief", operator.brief());
         json.put("region_id", operator.regionId());
         json.put("region_epoch", epoch);
-        json.put("kind", (long) Kind.bits(operator.kinds()));
+        json.put("kind", (long) OperatorKind.bits(operator.kinds()));
         json.put("timeout", operator.timeout());
         json.put("status", (long) operator.status().ordinal());
         return json;
     }
 
-    private CompletionStage<HttpReply> one(HttpCall call, List<String> variables) {
+    private CompletionStage<HttpReply> get(HttpCall call, List<String> variables) {
         return operators
-                .summary(GoNumbers.id(variables.get(0)))
-                .thenApply(operator -> Replies.message(200, status(operator)));
+                .summary(GoNumbers.parseId(variables.get(0)))
+                .thenApply(operator -> HttpResponses.message(200, status(operator)));
     }
 
     private static String status(Summary operator) {
@@ -106,27 +106,29 @@ public final class OperatorEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> cancel(HttpCall call, List<String> variables) {
         return operators
-                .cancel(GoNumbers.id(variables.get(0)))
-                .thenApply(done -> Replies.message(200, "The pending operator is canceled."));
+                .cancel(GoNumbers.parseId(variables.get(0)))
+                .thenApply(done -> HttpResponses.message(200, "The pending operator is canceled."));
     }
 
     private CompletionStage<HttpReply> cancelAll(HttpCall call, List<String> variables) {
         return operators
                 .cancelAll()
-                .thenApply(done -> Replies.message(200, "All pending operators are canceled."));
+                .thenApply(
+                        done -> HttpResponses.message(200, "All pending operators are canceled."));
     }
 
     private CompletionStage<HttpReply> records(HttpCall call, List<String> variables) {
         String text = Query.first(call, "from");
-        long fromMillis = text.isEmpty() ? 0 : 1_000 * GoNumbers.whole(text, "ParseInt");
+        long fromMillis = text.isEmpty() ? 0 : 1_000 * GoNumbers.parseLong(text, "ParseInt");
         return operators
                 .endedSince(fromMillis - times.unix(0))
                 .thenApply(
                         ended -> {
                             if (ended.isEmpty()) {
-                                throw new Refusal(RequestErrors.OPERATOR_NOT_FOUND);
+                                throw new ApiException(RequestErrors.OPERATOR_NOT_FOUND);
                             }
-                            return Replies.tree(200, ended.stream().map(this::recordText).toList());
+                            return HttpResponses.tree(
+                                    200, ended.stream().map(this::recordText).toList());
                         });
     }
 

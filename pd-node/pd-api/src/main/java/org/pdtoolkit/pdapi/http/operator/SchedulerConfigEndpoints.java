@@ -11,19 +11,19 @@ import org.pdtoolkit.cluster.operator.SchedulerRequests;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
-import org.pdtoolkit.net.rest.BadBody;
+import org.pdtoolkit.net.rest.BadRequestException;
 import org.pdtoolkit.net.rest.GoNumbers;
 import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.JsonBody;
 import org.pdtoolkit.net.rest.Query;
-import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.errors.FailureReplies;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.pdapi.http.PdApi;
-import org.pdtoolkit.schedule.scheduler.SchedulerRefused;
+import org.pdtoolkit.schedule.scheduler.SchedulerRequestException;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 
 /**
  * Endpoints under {@code /scheduler-config} that read and change a scheduler's configuration. As in
@@ -37,7 +37,7 @@ public final class SchedulerConfigEndpoints implements HttpEndpoints {
     private static final String PLAIN = "text/plain; charset=UTF-8";
 
     /** Schedulers whose PD handlers decode the body themselves and return 500 for invalid JSON. */
-    private static final Set<String> DECODING =
+    private static final Set<String> OWN_DECODER =
             Set.of(SchedulerType.BALANCE_LEADER.text(), SchedulerType.BALANCE_HOT_REGION.text());
 
     private final SchedulerRequests schedulers;
@@ -48,24 +48,24 @@ public final class SchedulerConfigEndpoints implements HttpEndpoints {
 
     @Override
     public void addTo(Router router) {
-        router.add("GET", ROOT + "/list", this::shown)
-                .add("GET", ROOT + "/roles", this::shown)
+        router.add("GET", ROOT + "/list", this::getConfig)
+                .add("GET", ROOT + "/roles", this::getConfig)
                 .add("POST", ROOT + "/config", this::configure)
                 .add("POST", ROOT + "/roles", this::setRoles)
-                .add("DELETE", ROOT + "/delete/{store}", this::forget)
+                .add("DELETE", ROOT + "/delete/{store}", this::removeStore)
                 .add("PUT", RANGE_JOB, this::addJob)
                 .add("DELETE", RANGE_JOB, this::cancelJob);
     }
 
     private static HttpReply failed(Throwable failure) {
         Throwable cause = KvException.unwrapped(failure);
-        if (cause instanceof SchedulerRefused refused) {
+        if (cause instanceof SchedulerRequestException refused) {
             switch (refused.problem()) {
                 case NOT_FOUND -> {
-                    return Replies.notFound();
+                    return HttpResponses.notFound();
                 }
                 case NOT_CONFIGURABLE -> {
-                    return HttpReply.of(200, Replies.TEXT, refused.getMessage());
+                    return HttpReply.of(200, HttpResponses.TEXT, refused.getMessage());
                 }
                 case NO_ID -> {
                     Map<String, Object> error = new LinkedHashMap<>();
@@ -73,24 +73,24 @@ public final class SchedulerConfigEndpoints implements HttpEndpoints {
                     error.put("code", 0L);
                     error.put("message", refused.getMessage());
                     error.put("rfccode", "PD:typeutil:ErrBytesToUint64");
-                    return Replies.tree(400, error);
+                    return HttpResponses.tree(400, error);
                 }
                 default -> {}
             }
         }
-        return ClusterRoutes.isMissing(cause)
-                ? Replies.message(406, ClusterRoutes.text(cause))
+        return ClusterRoutes.isNotBootstrapped(cause)
+                ? HttpResponses.message(406, ClusterRoutes.text(cause))
                 : ClusterRoutes.failed(cause);
     }
 
-    private CompletionStage<HttpReply> shown(HttpCall call, List<String> variables) {
+    private CompletionStage<HttpReply> getConfig(HttpCall call, List<String> variables) {
         return schedulers
                 .config(variables.get(0))
                 .thenApply(
                         config ->
                                 config == null
-                                        ? HttpReply.of(200, Replies.TEXT, "not implements")
-                                        : Replies.tree(200, config))
+                                        ? HttpReply.of(200, HttpResponses.TEXT, "not implements")
+                                        : HttpResponses.tree(200, config))
                 .exceptionally(SchedulerConfigEndpoints::failed);
     }
 
@@ -99,9 +99,11 @@ public final class SchedulerConfigEndpoints implements HttpEndpoints {
         Map<String, Object> input;
         try {
             input = JsonBody.object(call);
-        } catch (BadBody e) {
+        } catch (BadRequestException e) {
             return CompletableFuture.completedFuture(
-                    DECODING.contains(name) ? Replies.message(500, e.getMessage()) : e.reply());
+                    OWN_DECODER.contains(name)
+                            ? HttpResponses.message(500, e.getMessage())
+                            : e.reply());
         }
         boolean plain = name.equals(SchedulerType.BALANCE_HOT_REGION.text());
         return schedulers
@@ -110,17 +112,17 @@ public final class SchedulerConfigEndpoints implements HttpEndpoints {
                         answer ->
                                 plain
                                         ? HttpReply.of(200, PLAIN, answer)
-                                        : Replies.tree(200, answer))
-                .exceptionally(failure -> plain ? plainly(failure) : failed(failure));
+                                        : HttpResponses.tree(200, answer))
+                .exceptionally(failure -> plain ? failedAsText(failure) : failed(failure));
     }
 
     /**
      * Like {@link #failed}, for endpoints with plain-text responses: an invalid value is reported
      * as plain text too.
      */
-    private static HttpReply plainly(Throwable failure) {
-        return KvException.unwrapped(failure) instanceof SchedulerRefused refused
-                        && refused.problem() == SchedulerRefused.Problem.INVALID
+    private static HttpReply failedAsText(Throwable failure) {
+        return KvException.unwrapped(failure) instanceof SchedulerRequestException refused
+                        && refused.problem() == SchedulerRequestException.Problem.INVALID
                 ? HttpReply.of(400, PLAIN, refused.getMessage())
                 : failed(failure);
     }
@@ -129,25 +131,25 @@ public final class SchedulerConfigEndpoints implements HttpEndpoints {
         Map<String, Object> input = new LinkedHashMap<>();
         try {
             input.put("roles", JsonBody.list(call, "Go value of type []string"));
-        } catch (BadBody e) {
+        } catch (BadRequestException e) {
             return CompletableFuture.completedFuture(e.reply());
         }
         return schedulers
                 .configure(variables.get(0), new SchedulerOptions(input))
                 .thenApply(answer -> HttpReply.of(200, PLAIN, answer))
-                .exceptionally(SchedulerConfigEndpoints::plainly);
+                .exceptionally(SchedulerConfigEndpoints::failedAsText);
     }
 
-    private CompletionStage<HttpReply> forget(HttpCall call, List<String> variables) {
+    private CompletionStage<HttpReply> removeStore(HttpCall call, List<String> variables) {
         long id;
         try {
-            id = GoNumbers.id(variables.get(1));
-        } catch (Refusal e) {
+            id = GoNumbers.parseId(variables.get(1));
+        } catch (ApiException e) {
             return CompletableFuture.completedFuture(FailureReplies.failed(e));
         }
         return schedulers
                 .removeStore(variables.get(0), id)
-                .thenApply(answer -> Replies.tree(200, answer))
+                .thenApply(answer -> HttpResponses.tree(200, answer))
                 .exceptionally(SchedulerConfigEndpoints::failed);
     }
 
@@ -155,29 +157,30 @@ public final class SchedulerConfigEndpoints implements HttpEndpoints {
         CompletableFuture<String> added;
         try {
             added = schedulers.addJob(new SchedulerOptions(JsonBody.object(call)));
-        } catch (BadBody e) {
+        } catch (BadRequestException e) {
             return CompletableFuture.completedFuture(e.reply());
-        } catch (Refusal e) {
+        } catch (ApiException e) {
             return CompletableFuture.completedFuture(FailureReplies.failed(e));
         }
-        return added.thenApply(answer -> Replies.tree(200, answer))
+        return added.thenApply(answer -> HttpResponses.tree(200, answer))
                 .exceptionally(SchedulerConfigEndpoints::failed);
     }
 
     private CompletionStage<HttpReply> cancelJob(HttpCall call, List<String> variables) {
         String id = Query.first(call, "job-id");
         if (id.isEmpty()) {
-            return CompletableFuture.completedFuture(Replies.message(400, "job-id is required"));
+            return CompletableFuture.completedFuture(
+                    HttpResponses.message(400, "job-id is required"));
         }
         long job;
         try {
             job = Long.parseUnsignedLong(id);
         } catch (NumberFormatException e) {
-            return CompletableFuture.completedFuture(Replies.message(400, "invalid job-id"));
+            return CompletableFuture.completedFuture(HttpResponses.message(400, "invalid job-id"));
         }
         return schedulers
                 .cancelJob(job)
-                .thenApply(answer -> Replies.tree(200, answer))
+                .thenApply(answer -> HttpResponses.tree(200, answer))
                 .exceptionally(SchedulerConfigEndpoints::failed);
     }
 }

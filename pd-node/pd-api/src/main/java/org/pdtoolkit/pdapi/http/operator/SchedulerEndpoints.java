@@ -15,19 +15,19 @@ import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.GoNumbers;
 import org.pdtoolkit.net.rest.GoTimes;
 import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.JsonBody;
 import org.pdtoolkit.net.rest.Query;
 import org.pdtoolkit.net.rest.RawQuery;
-import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.ClusterEndpoints;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
-import org.pdtoolkit.pdapi.http.SchedulerTexts;
+import org.pdtoolkit.pdapi.http.SchedulerErrors;
 import org.pdtoolkit.placement.PdCluster;
-import org.pdtoolkit.schedule.scheduler.SchedulerRefused;
+import org.pdtoolkit.schedule.scheduler.SchedulerRequestException;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
 import org.pdtoolkit.schedule.scheduler.Schedulers;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
 
 /**
@@ -55,10 +55,10 @@ public final class SchedulerEndpoints implements HttpEndpoints {
     public void addTo(Router router) {
         new ClusterRoutes(router, bootstrap)
                 .add("GET", "/schedulers/diagnostic/{name}", this::diagnosis)
-                .always("GET", "/schedulers", this::list)
-                .always("POST", "/schedulers", this::create)
-                .always("DELETE", "/schedulers/{name}", this::remove)
-                .always("POST", "/schedulers/{name}", this::pause);
+                .addUnchecked("GET", "/schedulers", this::list)
+                .addUnchecked("POST", "/schedulers", this::create)
+                .addUnchecked("DELETE", "/schedulers/{name}", this::remove)
+                .addUnchecked("POST", "/schedulers/{name}", this::pause);
     }
 
     private CompletionStage<HttpReply> list(HttpCall call, List<String> variables) {
@@ -67,13 +67,15 @@ public final class SchedulerEndpoints implements HttpEndpoints {
             boolean withTimes = Query.has(call, "timestamp");
             return schedulers
                     .paused()
-                    .thenApply(paused -> Replies.tree(200, json(paused, withTimes)));
+                    .thenApply(paused -> HttpResponses.tree(200, json(paused, withTimes)));
         }
         // Disabled schedulers are never loaded, so their list is always empty.
         return schedulers
                 .names()
                 .thenApply(
-                        names -> Replies.tree(200, status.equals("disabled") ? List.of() : names));
+                        names ->
+                                HttpResponses.tree(
+                                        200, status.equals("disabled") ? List.of() : names));
     }
 
     private List<?> json(Map<String, Schedulers.Pause> paused, boolean withTimes) {
@@ -100,22 +102,23 @@ public final class SchedulerEndpoints implements HttpEndpoints {
     private CompletionStage<HttpReply> create(HttpCall call, List<String> variables) {
         Map<String, Object> body = JsonBody.object(call);
         if (!(body.get("name") instanceof String name)) {
-            throw new Refusal(RequestErrors.SCHEDULER_FIELD, "missing scheduler name");
+            throw new ApiException(RequestErrors.SCHEDULER_FIELD, "missing scheduler name");
         }
         SchedulerType type =
                 SchedulerType.of(name)
                         .orElseThrow(
                                 () ->
-                                        new Refusal(
+                                        new ApiException(
                                                 RequestErrors.SCHEDULER_FIELD,
                                                 "unknown scheduler"));
         SchedulerOptions options = new SchedulerOptions(body);
         if (type == SchedulerType.SCATTER_RANGE) {
             try {
                 checkRange(options);
-            } catch (Refusal e) {
+            } catch (ApiException e) {
                 // PD returns 500 here, although the request is at fault.
-                return CompletableFuture.completedFuture(Replies.message(500, e.getMessage()));
+                return CompletableFuture.completedFuture(
+                        HttpResponses.message(500, e.getMessage()));
             }
         }
         return schedulers
@@ -123,8 +126,8 @@ public final class SchedulerEndpoints implements HttpEndpoints {
                 .handle(
                         (answer, failure) ->
                                 failure == null
-                                        ? Replies.message(200, answer)
-                                        : refused(KvException.unwrapped(failure)));
+                                        ? HttpResponses.message(200, answer)
+                                        : createFailed(KvException.unwrapped(failure)));
     }
 
     private static void checkRange(SchedulerOptions options) {
@@ -133,12 +136,12 @@ public final class SchedulerEndpoints implements HttpEndpoints {
         options.option("range_name");
     }
 
-    private static HttpReply refused(Throwable cause) {
-        if (cause instanceof SchedulerRefused refused) {
-            return Replies.message(400, SchedulerTexts.of(refused));
+    private static HttpReply createFailed(Throwable cause) {
+        if (cause instanceof SchedulerRequestException refused) {
+            return HttpResponses.message(400, SchedulerErrors.message(refused));
         }
-        return ClusterRoutes.isMissing(cause)
-                ? Replies.message(400, ClusterRoutes.text(cause))
+        return ClusterRoutes.isNotBootstrapped(cause)
+                ? HttpResponses.message(400, ClusterRoutes.text(cause))
                 : ClusterRoutes.failed(cause);
     }
 
@@ -149,7 +152,7 @@ public final class SchedulerEndpoints implements HttpEndpoints {
                 return removeStore(type, name.substring(type.text().length() + 1));
             }
         }
-        return schedulers.remove(name).thenApply(answer -> Replies.message(200, answer));
+        return schedulers.remove(name).thenApply(answer -> HttpResponses.message(200, answer));
     }
 
     /**
@@ -159,14 +162,14 @@ public final class SchedulerEndpoints implements HttpEndpoints {
     private CompletionStage<HttpReply> removeStore(SchedulerType type, String store) {
         CompletableFuture<String> removed;
         try {
-            long id = GoNumbers.id(store);
+            long id = GoNumbers.parseId(store);
             removed = schedulers.removeStore(type.text(), id);
-        } catch (Refusal e) {
+        } catch (ApiException e) {
             removed = CompletableFuture.failedFuture(e);
         }
         return removed.handle(
                 (answer, failure) ->
-                        Replies.tree(
+                        HttpResponses.tree(
                                 failure == null ? 200 : ClusterRoutes.failed(failure).status(),
                                 null));
     }
@@ -177,11 +180,12 @@ public final class SchedulerEndpoints implements HttpEndpoints {
         return paused.handle(
                 (done, failure) -> {
                     Throwable cause = failure == null ? null : KvException.unwrapped(failure);
-                    if (cause instanceof SchedulerRefused refused) {
-                        return Replies.message(500, SchedulerTexts.of(refused));
+                    if (cause instanceof SchedulerRequestException refused) {
+                        return HttpResponses.message(500, SchedulerErrors.message(refused));
                     }
                     return cause == null
-                            ? Replies.message(200, "Pause or resume the scheduler successfully.")
+                            ? HttpResponses.message(
+                                    200, "Pause or resume the scheduler successfully.")
                             : ClusterRoutes.failed(cause);
                 });
     }
@@ -190,12 +194,12 @@ public final class SchedulerEndpoints implements HttpEndpoints {
     static long delay(HttpCall call) {
         Object delay = JsonBody.object(call).get("delay");
         if (delay == null) {
-            throw new Refusal(RequestErrors.PAUSE_MISSING);
+            throw new ApiException(RequestErrors.PAUSE_MISSING);
         }
         if (delay instanceof Long seconds) {
             return Math.min(seconds, PAUSE_SECONDS_MAX);
         }
-        throw JsonBody.unfit(delay, "Go value of type int");
+        throw JsonBody.typeMismatch(delay, "Go value of type int");
     }
 
     private CompletionStage<HttpReply> diagnosis(HttpCall call, List<String> variables) {
@@ -209,7 +213,7 @@ public final class SchedulerEndpoints implements HttpEndpoints {
                             json.put("status", found.status().name().toLowerCase(Locale.ROOT));
                             json.put("summary", found.summary());
                             json.put("timestamp", times.unix(found.at()) / 1_000);
-                            return Replies.tree(200, json);
+                            return HttpResponses.tree(200, json);
                         });
     }
 }

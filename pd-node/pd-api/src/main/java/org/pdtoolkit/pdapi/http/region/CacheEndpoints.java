@@ -7,13 +7,13 @@ import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.GoNumbers;
 import org.pdtoolkit.net.rest.HttpEndpoints;
-import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.pdapi.http.PdApi;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdRegionCache;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
 
 /**
@@ -41,47 +41,47 @@ public final class CacheEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         new ClusterRoutes(router, cluster)
-                .always("DELETE", "/admin/cache/region/{id}", this::forget)
-                .always("DELETE", "/admin/cache/regions", this::forgetAll)
-                .add("DELETE", "/admin/storage/region/{id}", this::forgetForGood);
+                .addUnchecked("DELETE", "/admin/cache/region/{id}", this::removeRegion)
+                .addUnchecked("DELETE", "/admin/cache/regions", this::removeAllRegions)
+                .add("DELETE", "/admin/storage/region/{id}", this::removeFromStorage);
     }
 
-    private static CompletionStage<HttpReply> answer(CompletionStage<?> done, String text) {
-        return done.thenApply(any -> Replies.message(200, text));
+    private static CompletionStage<HttpReply> reply(CompletionStage<?> done, String text) {
+        return done.thenApply(any -> HttpResponses.message(200, text));
     }
 
-    private CompletionStage<HttpReply> forget(HttpCall call, List<String> variables) {
-        long id = GoNumbers.id(variables.get(0));
+    private CompletionStage<HttpReply> removeRegion(HttpCall call, List<String> variables) {
+        long id = GoNumbers.parseId(variables.get(0));
         return cluster.bootstrapped()
-                ? answer(cache.forgetRegion(id, false), "The region is removed from server cache.")
-                : answer(followed(call), "The region is" + FOLLOWER);
+                ? reply(cache.removeRegion(id, false), "The region is removed from server cache.")
+                : reply(resyncFollower(call), "The region is" + FOLLOWER);
     }
 
-    private CompletionStage<HttpReply> forgetAll(HttpCall call, List<String> variables) {
+    private CompletionStage<HttpReply> removeAllRegions(HttpCall call, List<String> variables) {
         return cluster.bootstrapped()
-                ? answer(cache.forgetRegions(), "All regions are removed from server cache.")
-                : answer(followed(call), "All regions are" + FOLLOWER);
+                ? reply(cache.removeAllRegions(), "All regions are removed from server cache.")
+                : reply(resyncFollower(call), "All regions are" + FOLLOWER);
     }
 
     /**
      * Resynchronizes a follower. Fails with "not bootstrapped" unless the request allows a follower
      * to serve it.
      */
-    private CompletionStage<Void> followed(HttpCall call) {
+    private CompletionStage<Void> resyncFollower(HttpCall call) {
         if (call.field(PdApi.ALLOW_FOLLOWER).filter(value -> !value.isEmpty()).isEmpty()) {
-            throw new Refusal(org.pdtoolkit.wire.ErrorCatalogue.CLUSTER_NOT_BOOTSTRAPPED);
+            throw new ApiException(org.pdtoolkit.wire.ErrorCatalogue.CLUSTER_NOT_BOOTSTRAPPED);
         }
         return resync.get();
     }
 
-    private CompletionStage<HttpReply> forgetForGood(HttpCall call, List<String> variables) {
-        return cache.forgetRegion(GoNumbers.id(variables.get(0)), true)
+    private CompletionStage<HttpReply> removeFromStorage(HttpCall call, List<String> variables) {
+        return cache.removeRegion(GoNumbers.parseId(variables.get(0)), true)
                 .thenApply(
                         known -> {
                             if (!known) {
-                                throw new Refusal(RequestErrors.REGION_NOT_CACHED);
+                                throw new ApiException(RequestErrors.REGION_NOT_CACHED);
                             }
-                            return Replies.message(
+                            return HttpResponses.message(
                                     200,
                                     "The region is removed from server cache and region meta"
                                             + " storage.");

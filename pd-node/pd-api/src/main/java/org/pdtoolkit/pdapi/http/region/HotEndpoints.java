@@ -18,8 +18,8 @@ import org.pdtoolkit.net.rest.GoNumbers;
 import org.pdtoolkit.net.rest.GoTimes;
 import org.pdtoolkit.net.rest.HttpEndpoint;
 import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Query;
-import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.ClusterEndpoints;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
@@ -27,7 +27,7 @@ import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.schedule.hot.HotBuckets;
 import org.pdtoolkit.schedule.hot.Loads;
 import org.pdtoolkit.schedule.hot.Traffic;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
 
 /**
@@ -50,10 +50,10 @@ public final class HotEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         new ClusterRoutes(router, bootstrap)
-                .always("GET", "/hotspot/regions/write", regions(Traffic.WRITE))
-                .always("GET", "/hotspot/regions/read", regions(Traffic.READ))
-                .always("GET", "/hotspot/stores", this::stores)
-                .always("GET", "/hotspot/buckets", this::buckets);
+                .addUnchecked("GET", "/hotspot/regions/write", regions(Traffic.WRITE))
+                .addUnchecked("GET", "/hotspot/regions/read", regions(Traffic.READ))
+                .addUnchecked("GET", "/hotspot/stores", this::stores)
+                .addUnchecked("GET", "/hotspot/buckets", this::buckets);
     }
 
     private HttpEndpoint regions(Traffic traffic) {
@@ -61,13 +61,13 @@ public final class HotEndpoints implements HttpEndpoints {
             List<Long> ids = new ArrayList<>();
             for (String text : Query.values(call, "store_id")) {
                 if (!text.matches("[0-9]{1,20}")) {
-                    throw new Refusal(RequestErrors.STORE_ID, text);
+                    throw new ApiException(RequestErrors.STORE_ID, text);
                 }
-                ids.add(GoNumbers.id(text));
+                ids.add(GoNumbers.parseId(text));
             }
             return statistics
                     .hotRegions(traffic, ids)
-                    .thenApply(hot -> Replies.tree(200, regionsJson(hot)));
+                    .thenApply(hot -> HttpResponses.tree(200, regionsJson(hot)));
         };
     }
 
@@ -115,7 +115,9 @@ public final class HotEndpoints implements HttpEndpoints {
     }
 
     private CompletionStage<HttpReply> stores(HttpCall call, List<String> variables) {
-        return statistics.storeRates().thenApply(stores -> Replies.tree(200, ratesJson(stores)));
+        return statistics
+                .storeRates()
+                .thenApply(stores -> HttpResponses.tree(200, ratesJson(stores)));
     }
 
     private static Map<String, Object> ratesJson(List<StoreRates> stores) {
@@ -153,7 +155,7 @@ public final class HotEndpoints implements HttpEndpoints {
                                             json.put(id, json(buckets));
                                         }
                                     });
-                            return Replies.tree(200, json);
+                            return HttpResponses.tree(200, json);
                         });
     }
 

@@ -9,15 +9,15 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.pdtoolkit.cluster.region.HotHistory;
 import org.pdtoolkit.cluster.region.HotRegionEntry;
 import org.pdtoolkit.cluster.region.HotRegionJson;
+import org.pdtoolkit.cluster.region.HotRegionStorage;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
-import org.pdtoolkit.net.rest.BadBody;
+import org.pdtoolkit.net.rest.BadRequestException;
 import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.JsonBody;
-import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.pdapi.http.V2Api;
@@ -29,16 +29,17 @@ public final class HotHistoryEndpoints implements HttpEndpoints {
     private static final String FLAG = "[]bool";
 
     private final PdCluster cluster;
-    private final HotHistory history;
+    private final HotRegionStorage history;
 
-    public HotHistoryEndpoints(PdCluster cluster, HotHistory history) {
+    public HotHistoryEndpoints(PdCluster cluster, HotRegionStorage history) {
         this.cluster = cluster;
         this.history = history;
     }
 
     @Override
     public void addTo(Router router) {
-        new ClusterRoutes(router, cluster).always("GET", "/hotspot/regions/history", this::find);
+        new ClusterRoutes(router, cluster)
+                .addUnchecked("GET", "/hotspot/regions/history", this::find);
     }
 
     private CompletionStage<HttpReply> find(HttpCall call, List<String> variables) {
@@ -51,26 +52,32 @@ public final class HotHistoryEndpoints implements HttpEndpoints {
             // An empty is_leaders or is_learners list matches nothing; other empty lists match
             // everything.
             wanted =
-                    one(body, "is_leaders", HotRegionEntry::leader, FLAG, false)
-                            .and(one(body, "is_learners", HotRegionEntry::learner, FLAG, false))
+                    filter(body, "is_leaders", HotRegionEntry::leader, FLAG, false)
+                            .and(filter(body, "is_learners", HotRegionEntry::learner, FLAG, false))
                             .and(
-                                    one(
+                                    filter(
                                             body,
                                             "region_ids",
                                             HotRegionEntry::regionId,
                                             "[]uint64",
                                             true))
-                            .and(one(body, "store_ids", HotRegionEntry::storeId, "[]uint64", true))
-                            .and(one(body, "peer_ids", HotRegionEntry::peerId, "[]uint64", true))
                             .and(
-                                    one(
+                                    filter(
+                                            body,
+                                            "store_ids",
+                                            HotRegionEntry::storeId,
+                                            "[]uint64",
+                                            true))
+                            .and(filter(body, "peer_ids", HotRegionEntry::peerId, "[]uint64", true))
+                            .and(
+                                    filter(
                                             body,
                                             "hot_region_type",
                                             HotRegionEntry::type,
                                             "[]string",
                                             true));
-        } catch (BadBody e) {
-            return V2Api.done(Replies.message(400, e.getMessage()));
+        } catch (BadRequestException e) {
+            return V2Api.done(HttpResponses.message(400, e.getMessage()));
         }
         return history.find(time(body, "start_time"), time(body, "end_time"), wanted)
                 .thenApply(
@@ -78,7 +85,7 @@ public final class HotHistoryEndpoints implements HttpEndpoints {
                             Map<String, Object> json = new LinkedHashMap<>();
                             List<?> entries = found.stream().map(HotRegionJson::toJson).toList();
                             json.put("history_hot_region", entries.isEmpty() ? null : entries);
-                            return Replies.tree(200, json);
+                            return HttpResponses.tree(200, json);
                         });
     }
 
@@ -87,11 +94,11 @@ public final class HotHistoryEndpoints implements HttpEndpoints {
         if (value == null || value instanceof Long) {
             return value == null ? 0 : (Long) value;
         }
-        throw unfit(value, name, "int64");
+        throw wrongType(value, name, "int64");
     }
 
-    private static BadBody unfit(Object value, String name, String type) {
-        return JsonBody.unfit(
+    private static BadRequestException wrongType(Object value, String name, String type) {
+        return JsonBody.typeMismatch(
                 value, "Go struct field " + REQUEST + "." + name + " of type " + type);
     }
 
@@ -102,7 +109,7 @@ public final class HotHistoryEndpoints implements HttpEndpoints {
      * @param type the Go type of that field, for the error message
      * @param noneIsAll whether an empty list matches every entry
      */
-    private static Predicate<HotRegionEntry> one(
+    private static Predicate<HotRegionEntry> filter(
             Map<String, Object> body,
             String list,
             Function<HotRegionEntry, Object> field,
@@ -110,7 +117,7 @@ public final class HotHistoryEndpoints implements HttpEndpoints {
             boolean noneIsAll) {
         Object given = body.get(list);
         if (given != null && !(given instanceof List<?>)) {
-            throw unfit(given, list, type);
+            throw wrongType(given, list, type);
         }
         Set<Object> values = new HashSet<>();
         for (Object value : given == null ? List.of() : (List<?>) given) {

@@ -7,13 +7,13 @@ import org.pdtoolkit.cluster.region.RegionStatistics;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Query;
-import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.net.work.BackgroundPool;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.placement.PdCluster;
-import org.pdtoolkit.schedule.cluster.RegionSurvey.Condition;
+import org.pdtoolkit.schedule.cluster.RegionStateCounts.Condition;
 import org.pdtoolkit.schedule.region.KeySpan;
 
 /**
@@ -42,19 +42,19 @@ public final class RegionCheckEndpoints implements HttpEndpoints {
             routes.add(
                     "GET",
                     "/regions/check/" + condition.text(),
-                    (call, variables) -> found(condition));
+                    (call, variables) -> list(condition));
         }
         routes.add("GET", "/regions/replicated", this::replicated);
     }
 
-    private CompletionStage<HttpReply> found(Condition condition) {
+    private CompletionStage<HttpReply> list(Condition condition) {
         return statistics
                 .survey()
                 .thenCompose(
                         survey ->
                                 readers.submit(
                                         () ->
-                                                RegionList.reply(
+                                                RegionListPublisher.reply(
                                                         survey.regions(condition),
                                                         readers.executor())));
     }
@@ -65,7 +65,7 @@ public final class RegionCheckEndpoints implements HttpEndpoints {
      */
     private CompletionStage<HttpReply> replicated(HttpCall call, List<String> variables) {
         if (!Query.has(call, "startKey") || !Query.has(call, "endKey")) {
-            return CompletableFuture.completedFuture(Replies.notFound());
+            return CompletableFuture.completedFuture(HttpResponses.notFound());
         }
         KeySpan span =
                 new KeySpan(
@@ -73,6 +73,6 @@ public final class RegionCheckEndpoints implements HttpEndpoints {
                         RegionEndpoints.hex(Query.first(call, "endKey")));
         return statistics
                 .replicationState(span)
-                .thenApply(state -> Replies.message(200, state.name()));
+                .thenApply(state -> HttpResponses.message(200, state.name()));
     }
 }

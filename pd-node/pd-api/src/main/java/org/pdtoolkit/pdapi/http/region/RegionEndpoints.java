@@ -21,9 +21,9 @@ import org.pdtoolkit.net.rest.GoJson;
 import org.pdtoolkit.net.rest.GoNumbers;
 import org.pdtoolkit.net.rest.HttpEndpoint;
 import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Query;
 import org.pdtoolkit.net.rest.RawQuery;
-import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.net.work.BackgroundPool;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
@@ -31,8 +31,8 @@ import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
-import org.pdtoolkit.schedule.region.RegionReads;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.schedule.region.RegionReader;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
 
 /**
@@ -109,42 +109,43 @@ public final class RegionEndpoints implements HttpEndpoints {
     }
 
     private HttpReply all() {
-        return RegionList.all(cluster.regions(), readers.executor());
+        return RegionListPublisher.all(cluster.regions(), readers.executor());
     }
 
-    private HttpReply listed(List<Region> regions) {
-        return RegionList.reply(regions, readers.executor());
+    private HttpReply listReply(List<Region> regions) {
+        return RegionListPublisher.reply(regions, readers.executor());
     }
 
-    private static HttpReply one(Region region) {
+    private static HttpReply regionReply(Region region) {
         return HttpReply.of(
                 200,
                 "application/octet-stream",
                 GoJson.compact(json -> RegionJson.write(json, region)));
     }
 
-    private static Region found(Region region, Object asked) {
+    private static Region requireFound(Region region, Object asked) {
         if (region == null) {
-            throw new Refusal(RequestErrors.REGION_NOT_THERE, asked);
+            throw new ApiException(RequestErrors.REGION_NOT_THERE, asked);
         }
         return region;
     }
 
     private CompletionStage<HttpReply> byId(HttpCall call, List<String> variables) {
-        long id = GoNumbers.id(variables.get(0));
+        long id = GoNumbers.parseId(variables.get(0));
         if (id == 0) {
             // PD returns an error object that is rendered as empty JSON.
-            return done(Replies.tree(400, Map.of()));
+            return done(HttpResponses.tree(400, Map.of()));
         }
-        return done(one(found(cluster.regions().get(id), Long.toUnsignedString(id))));
+        return done(
+                regionReply(requireFound(cluster.regions().get(id), Long.toUnsignedString(id))));
     }
 
     private CompletionStage<HttpReply> byKey(HttpCall call, List<String> variables) {
-        Bytes key = key(call, RawQuery.bytes(last(call.rawPath())));
-        return done(one(found(cluster.regions().at(key), RegionJson.key(key))));
+        Bytes key = key(call, RawQuery.bytes(lastSegment(call.rawPath())));
+        return done(regionReply(requireFound(cluster.regions().at(key), RegionJson.key(key))));
     }
 
-    private static String last(String rawPath) {
+    private static String lastSegment(String rawPath) {
         return rawPath.substring(rawPath.lastIndexOf('/') + 1);
     }
 
@@ -160,7 +161,7 @@ public final class RegionEndpoints implements HttpEndpoints {
         try {
             return Bytes.wrap(HexFormat.of().parseHex(text));
         } catch (IllegalArgumentException e) {
-            throw new Refusal(RequestErrors.BAD_HEX, text);
+            throw new ApiException(RequestErrors.BAD_HEX, text);
         }
     }
 
@@ -170,7 +171,7 @@ public final class RegionEndpoints implements HttpEndpoints {
      */
     static int limit(HttpCall call, int defaultValue) {
         String text = Query.first(call, "limit");
-        return text.isEmpty() ? defaultValue : (int) Math.min(GoNumbers.whole(text), LIMIT_MAX);
+        return text.isEmpty() ? defaultValue : (int) Math.min(GoNumbers.parseLong(text), LIMIT_MAX);
     }
 
     private CompletionStage<HttpReply> scan(HttpCall call, List<String> variables) {
@@ -178,18 +179,18 @@ public final class RegionEndpoints implements HttpEndpoints {
                 new KeySpan(
                         key(call, RawQuery.first(call, "key")),
                         key(call, RawQuery.first(call, "end_key")));
-        return done(listed(cluster.regions().scan(span, limit(call, LIMIT))));
+        return done(listReply(cluster.regions().scan(span, limit(call, LIMIT))));
     }
 
     private CompletionStage<HttpReply> count(HttpCall call, List<String> variables) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("count", (long) cluster.regions().size());
         json.put("regions", null);
-        return done(Replies.tree(200, json));
+        return done(HttpResponses.tree(200, json));
     }
 
     private CompletionStage<HttpReply> ofStore(HttpCall call, List<String> variables) {
-        long store = GoNumbers.whole(variables.get(0));
+        long store = GoNumbers.parseLong(variables.get(0));
         String part = Query.first(call, "type");
         Predicate<Region> wanted =
                 switch (part) {
@@ -203,40 +204,44 @@ public final class RegionEndpoints implements HttpEndpoints {
                     case "witness" ->
                             region ->
                                     region.peerOn(store) != null && region.peerOn(store).witness();
-                    default -> throw new Refusal(RequestErrors.REGION_PART, part);
+                    default -> throw new ApiException(RequestErrors.REGION_PART, part);
                 };
-        RegionReads regions = cluster.regions();
+        RegionReader regions = cluster.regions();
         return readers.submit(
-                () -> listed(wanted == null ? allOf(regions, store) : matching(regions, wanted)));
+                () ->
+                        listReply(
+                                wanted == null
+                                        ? allOf(regions, store)
+                                        : matching(regions, wanted)));
     }
 
     /**
      * Returns the regions of a store: leaders, then followers, then learners, each in key order.
      */
-    private static List<Region> allOf(RegionReads regions, long store) {
+    private static List<Region> allOf(RegionReader regions, long store) {
         List<Region> found = matching(regions, region -> region.peerOn(store) != null);
-        return found.stream().sorted(Comparator.comparingInt(r -> part(r, store))).toList();
+        return found.stream().sorted(Comparator.comparingInt(r -> roleOrder(r, store))).toList();
     }
 
-    private static int part(Region region, long store) {
+    private static int roleOrder(Region region, long store) {
         return leads(region, store) ? 0 : region.peerOn(store).isLearner() ? 2 : 1;
     }
 
     /** Lists the regions of a keyspace: the raw KV range first, then the transactional range. */
     private CompletionStage<HttpReply> ofKeyspace(HttpCall call, List<String> variables) {
-        long id = GoNumbers.id(variables.get(0));
+        long id = GoNumbers.parseId(variables.get(0));
         if (keyspaces.get(id).isEmpty()) {
-            throw new Refusal(RequestErrors.KEYSPACE_NOT_THERE);
+            throw new ApiException(RequestErrors.KEYSPACE_NOT_THERE);
         }
         int limit = limit(call, LIMIT);
-        RegionReads regions = cluster.regions();
+        RegionReader regions = cluster.regions();
         List<Region> found = new ArrayList<>();
         for (KeySpan span : KeyspaceDirectory.spans(id)) {
             if (limit <= 0 || found.size() < limit) {
                 found.addAll(regions.scan(span, limit <= 0 ? 0 : limit - found.size()));
             }
         }
-        return done(listed(found));
+        return done(listReply(found));
     }
 
     private static boolean leads(Region region, long store) {
@@ -249,7 +254,7 @@ public final class RegionEndpoints implements HttpEndpoints {
     }
 
     /** Returns the matching regions in key order. */
-    static List<Region> matching(RegionReads regions, Predicate<Region> wanted) {
+    static List<Region> matching(RegionReader regions, Predicate<Region> wanted) {
         TreeMap<Bytes, Region> found = new TreeMap<>();
         regions.each(
                 region -> {
@@ -261,15 +266,15 @@ public final class RegionEndpoints implements HttpEndpoints {
     }
 
     private CompletionStage<HttpReply> siblings(HttpCall call, List<String> variables) {
-        long id = GoNumbers.whole(variables.get(0));
-        RegionReads regions = cluster.regions();
-        Region region = found(regions.get(id), Long.toUnsignedString(id));
-        return done(listed(Arrays.asList(regions.previous(region), regions.next(region))));
+        long id = GoNumbers.parseLong(variables.get(0));
+        RegionReader regions = cluster.regions();
+        Region region = requireFound(regions.get(id), Long.toUnsignedString(id));
+        return done(listReply(Arrays.asList(regions.previous(region), regions.next(region))));
     }
 
     private CompletionStage<HttpReply> holes(HttpCall call, List<String> variables) {
         return done(
-                Replies.tree(
+                HttpResponses.tree(
                         200,
                         cluster.regions().holes().stream()
                                 .map(
@@ -283,9 +288,9 @@ public final class RegionEndpoints implements HttpEndpoints {
     private HttpEndpoint largest(ToLongFunction<Region> measure) {
         return (call, variables) -> {
             int limit = limit(call, LIMIT);
-            RegionReads regions = cluster.regions();
+            RegionReader regions = cluster.regions();
             return readers.submit(
-                    () -> listed(limit <= 0 ? List.of() : regions.largest(measure, limit)));
+                    () -> listReply(limit <= 0 ? List.of() : regions.largest(measure, limit)));
         };
     }
 
@@ -295,14 +300,14 @@ public final class RegionEndpoints implements HttpEndpoints {
     private HttpEndpoint histogram(long boundMin, ToLongFunction<Region> measure) {
         return (call, variables) -> {
             String text = Query.first(call, "bound");
-            long bound = text.isEmpty() ? boundMin : Math.max(boundMin, GoNumbers.whole(text));
-            RegionReads regions = cluster.regions();
-            return readers.submit(() -> Replies.tree(200, columns(regions, measure, bound)));
+            long bound = text.isEmpty() ? boundMin : Math.max(boundMin, GoNumbers.parseLong(text));
+            RegionReader regions = cluster.regions();
+            return readers.submit(() -> HttpResponses.tree(200, columns(regions, measure, bound)));
         };
     }
 
     private static List<Object> columns(
-            RegionReads regions, ToLongFunction<Region> measure, long bound) {
+            RegionReader regions, ToLongFunction<Region> measure, long bound) {
         TreeMap<Long, Long> counts = new TreeMap<>();
         regions.each(region -> counts.merge(measure.applyAsLong(region) / bound, 1L, Long::sum));
         return counts.entrySet().stream()

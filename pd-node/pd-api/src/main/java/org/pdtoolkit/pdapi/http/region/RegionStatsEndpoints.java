@@ -7,9 +7,9 @@ import org.pdtoolkit.cluster.region.RegionStatistics;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Query;
 import org.pdtoolkit.net.rest.RawQuery;
-import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.net.work.BackgroundPool;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
@@ -17,7 +17,7 @@ import org.pdtoolkit.pdapi.http.V2Api;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.region.KeySpan;
-import org.pdtoolkit.schedule.region.RegionReads;
+import org.pdtoolkit.schedule.region.RegionReader;
 
 /**
  * The endpoint for the region count and size of a key range, in total and per store. TiDB uses it
@@ -51,19 +51,20 @@ public final class RegionStatsEndpoints implements HttpEndpoints {
     private CompletionStage<HttpReply> stats(HttpCall call, List<String> variables) {
         KeySpan span =
                 new KeySpan(RawQuery.first(call, "start_key"), RawQuery.first(call, "end_key"));
-        RegionReads regions = cluster.regions();
+        RegionReader regions = cluster.regions();
         if (Query.has(call, "count")) {
-            return V2Api.done(Replies.tree(200, RegionSums.ofCount(regions.count(span))));
+            return V2Api.done(HttpResponses.tree(200, RegionStats.ofCount(regions.count(span))));
         }
         if (!Query.has(call, "use_hot")) {
-            return summed(regions, span, null);
+            return aggregate(regions, span, null);
         }
         String engine = Query.first(call, "engine");
-        return statistics.hotLoads(engine).thenCompose(hot -> summed(regions, span, hot));
+        return statistics.hotLoads(engine).thenCompose(hot -> aggregate(regions, span, hot));
     }
 
-    private CompletableFuture<HttpReply> summed(
-            RegionReads regions, KeySpan span, RegionStatistics.HotLoads hot) {
-        return readers.submit(() -> Replies.tree(200, RegionSums.of(regions.scan(span, 0), hot)));
+    private CompletableFuture<HttpReply> aggregate(
+            RegionReader regions, KeySpan span, RegionStatistics.HotLoads hot) {
+        return readers.submit(
+                () -> HttpResponses.tree(200, RegionStats.of(regions.scan(span, 0), hot)));
     }
 }

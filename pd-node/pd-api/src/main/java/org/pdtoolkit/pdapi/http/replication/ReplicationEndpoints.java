@@ -10,7 +10,7 @@ import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.GoJson;
 import org.pdtoolkit.net.rest.HttpEndpoints;
-import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.PdApi;
 import org.pdtoolkit.placement.PdCluster;
@@ -40,8 +40,8 @@ public final class ReplicationEndpoints implements HttpEndpoints {
     private CompletionStage<HttpReply> status(HttpCall call, List<String> variables) {
         return CompletableFuture.completedFuture(
                 cluster.bootstrapped()
-                        ? Replies.json(json -> write(json, replication.progress()))
-                        : Replies.refusal(ErrorCatalogue.CLUSTER_NOT_BOOTSTRAPPED));
+                        ? HttpResponses.json(json -> write(json, replication.progress()))
+                        : HttpResponses.error(ErrorCatalogue.CLUSTER_NOT_BOOTSTRAPPED));
     }
 
     private static void write(JsonGenerator json, ReplicationMode.Progress progress)

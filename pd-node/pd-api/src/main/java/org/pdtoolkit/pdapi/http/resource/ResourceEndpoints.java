@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
-import org.pdtoolkit.cluster.record.BadValue;
+import org.pdtoolkit.cluster.record.InvalidSettingException;
 import org.pdtoolkit.cluster.resource.GroupId;
 import org.pdtoolkit.cluster.resource.ResourceGroups;
 import org.pdtoolkit.cluster.resource.ServiceLimit;
@@ -15,20 +15,20 @@ import org.pdtoolkit.cluster.settings.ControllerSettings;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
-import org.pdtoolkit.net.rest.BadBody;
+import org.pdtoolkit.net.rest.BadRequestException;
 import org.pdtoolkit.net.rest.GoJson;
 import org.pdtoolkit.net.rest.HttpEndpoint;
 import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.JsonBody;
 import org.pdtoolkit.net.rest.ProtoJson;
 import org.pdtoolkit.net.rest.Query;
-import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.pdapi.http.V2Api;
 import org.pdtoolkit.schedule.rule.GoTime;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.DataErrors;
-import org.pdtoolkit.wire.Refusal;
 import org.pdtoolkit.wire.resource_manager.ResourceGroup;
 import org.pdtoolkit.wire.resource_manager.TokenBucket;
 import org.pdtoolkit.wire.resource_manager.TokenLimitSettings;
@@ -62,28 +62,28 @@ public final class ResourceEndpoints implements HttpEndpoints {
     public void addTo(Router router) {
         // The bare path returns the microservice's own configuration, which does not exist here.
         router.add("GET", CONFIG, (call, variables) -> V2Api.done(HttpReply.empty(500)))
-                .add("GET", CONFIG + "/controller", page((call, variables) -> controller()))
-                .add("POST", CONFIG + "/controller", page(this::setController))
-                .add("GET", CONFIG + "/groups", page(this::list))
-                .add("GET", CONFIG + "/group/{name}", page(this::one))
-                .add("POST", CONFIG + "/group", page(this::create))
-                .add("PUT", CONFIG + "/group", page(this::change))
-                .add("DELETE", CONFIG + "/group/{name}", page(this::delete));
+                .add("GET", CONFIG + "/controller", endpoint((call, variables) -> controller()))
+                .add("POST", CONFIG + "/controller", endpoint(this::setController))
+                .add("GET", CONFIG + "/groups", endpoint(this::list))
+                .add("GET", CONFIG + "/group/{name}", endpoint(this::one))
+                .add("POST", CONFIG + "/group", endpoint(this::create))
+                .add("PUT", CONFIG + "/group", endpoint(this::change))
+                .add("DELETE", CONFIG + "/group/{name}", endpoint(this::delete));
         for (String path : List.of(SERVICE_LIMIT, SERVICE_LIMIT + "/{keyspace}")) {
-            router.add("GET", path, page(this::serviceLimit))
-                    .add("POST", path, page(this::setServiceLimit));
+            router.add("GET", path, endpoint(this::serviceLimit))
+                    .add("POST", path, endpoint(this::setServiceLimit));
         }
     }
 
     private static HttpReply text(int status, String text) {
-        return HttpReply.of(status, Replies.TEXT, text);
+        return HttpReply.of(status, HttpResponses.TEXT, text);
     }
 
-    private static HttpEndpoint page(HttpEndpoint page) {
+    private static HttpEndpoint endpoint(HttpEndpoint page) {
         return (call, variables) -> {
             CompletionStage<HttpReply> answer;
             try {
-                answer = page.answer(call, variables);
+                answer = page.handle(call, variables);
             } catch (RuntimeException e) {
                 answer = CompletableFuture.failedFuture(e);
             }
@@ -93,10 +93,11 @@ public final class ResourceEndpoints implements HttpEndpoints {
 
     private static HttpReply failed(Throwable failure) {
         Throwable cause = KvException.unwrapped(failure);
-        if (cause instanceof Refusal refused) {
+        if (cause instanceof ApiException refused) {
             return text(refused.row().httpStatus(), refused.getMessage());
         }
-        boolean bad = cause instanceof BadBody || cause instanceof BadValue;
+        boolean bad =
+                cause instanceof BadRequestException || cause instanceof InvalidSettingException;
         return text(bad ? 400 : 500, ClusterRoutes.text(cause));
     }
 
@@ -107,14 +108,14 @@ public final class ResourceEndpoints implements HttpEndpoints {
                         settings ->
                                 HttpReply.of(
                                         200,
-                                        Replies.JSON_V2,
+                                        HttpResponses.JSON_V2,
                                         GoJson.indentedWide(json -> GoJson.value(json, settings))));
     }
 
     /** Parses the body. Unlike other endpoints, these report an empty body as "EOF". */
     private static Map<String, Object> body(HttpCall call) {
         if (call.body().length == 0) {
-            throw new BadBody("EOF", 0);
+            throw new BadRequestException("EOF", 0);
         }
         return JsonBody.object(call);
     }
@@ -128,10 +129,13 @@ public final class ResourceEndpoints implements HttpEndpoints {
         long id = keyspace(name);
         ServiceLimit.State limit =
                 groups.serviceLimitOf(id)
-                        .orElseThrow(() -> new Refusal(DataErrors.KEYSPACE_UNLIMITED, name, id));
+                        .orElseThrow(
+                                () -> new ApiException(DataErrors.KEYSPACE_UNLIMITED, name, id));
         return V2Api.done(
                 HttpReply.of(
-                        200, Replies.JSON_V2, GoJson.indentedWide(json -> write(json, limit))));
+                        200,
+                        HttpResponses.JSON_V2,
+                        GoJson.indentedWide(json -> write(json, limit))));
     }
 
     private static void write(JsonGenerator json, ServiceLimit.State limit) throws IOException {
@@ -148,14 +152,14 @@ public final class ResourceEndpoints implements HttpEndpoints {
         long id = keyspace(variables.isEmpty() ? "" : variables.get(0));
         Object rate = body(call).getOrDefault(RATE, 0L);
         if (!(rate instanceof Number number)) {
-            throw JsonBody.unfit(
+            throw JsonBody.typeMismatch(
                     rate,
                     "Go struct field KeyspaceServiceLimitRequest." + RATE + " of type float64");
         }
         if (number.doubleValue() < 0) {
-            throw new BadBody(RATE + " must be non-negative", 0);
+            throw new BadRequestException(RATE + " must be non-negative", 0);
         }
-        return groups.limitService(id, number.doubleValue()).thenApply(done -> text(200, DONE));
+        return groups.setServiceLimit(id, number.doubleValue()).thenApply(done -> text(200, DONE));
     }
 
     /**
@@ -173,7 +177,7 @@ public final class ResourceEndpoints implements HttpEndpoints {
         return keyspaces
                 .named(name)
                 .map(found -> Integer.toUnsignedLong(found.getId()))
-                .orElseThrow(() -> new Refusal(DataErrors.RESOURCE_KEYSPACE_UNKNOWN, name));
+                .orElseThrow(() -> new ApiException(DataErrors.RESOURCE_KEYSPACE_UNKNOWN, name));
     }
 
     private static boolean withStatistics(HttpCall call) {

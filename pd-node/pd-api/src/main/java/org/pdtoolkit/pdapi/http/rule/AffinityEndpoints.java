@@ -13,7 +13,7 @@ import org.pdtoolkit.cluster.rule.AffinityRecords;
 import org.pdtoolkit.cluster.rule.AffinityRequests;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
-import org.pdtoolkit.net.rest.BadBody;
+import org.pdtoolkit.net.rest.BadRequestException;
 import org.pdtoolkit.net.rest.GoJson;
 import org.pdtoolkit.net.rest.GoNumbers;
 import org.pdtoolkit.net.rest.HttpEndpoints;
@@ -23,8 +23,8 @@ import org.pdtoolkit.pdapi.http.V2Api;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.schedule.cluster.AffinityGroups;
 import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.GroupErrors;
-import org.pdtoolkit.wire.Refusal;
 
 /**
  * Endpoints for affinity groups, whose regions are kept on the same stores. TiDB creates a group
@@ -50,12 +50,15 @@ public final class AffinityEndpoints implements HttpEndpoints {
 
     @Override
     public void addTo(Router router) {
-        router.add("GET", GROUPS, V2Api.page(bootstrap, this::some))
-                .add("POST", GROUPS, V2Api.page(bootstrap, this::createOrDelete))
-                .add("PATCH", GROUPS, V2Api.page(bootstrap, this::change))
-                .add("GET", GROUPS + "/{id}", V2Api.page(bootstrap, this::one))
-                .add("PUT", GROUPS + "/{id}", V2Api.page(bootstrap, this::place))
-                .add("DELETE", GROUPS + "/{id}", V2Api.page(bootstrap, this::delete));
+        router.add("GET", GROUPS, V2Api.requireBootstrapped(bootstrap, this::list))
+                .add("POST", GROUPS, V2Api.requireBootstrapped(bootstrap, this::createOrDelete))
+                .add("PATCH", GROUPS, V2Api.requireBootstrapped(bootstrap, this::modifyRanges))
+                .add("GET", GROUPS + "/{id}", V2Api.requireBootstrapped(bootstrap, this::get))
+                .add("PUT", GROUPS + "/{id}", V2Api.requireBootstrapped(bootstrap, this::place))
+                .add(
+                        "DELETE",
+                        GROUPS + "/{id}",
+                        V2Api.requireBootstrapped(bootstrap, this::delete));
     }
 
     private static HttpReply tree(Object shown) {
@@ -84,11 +87,11 @@ public final class AffinityEndpoints implements HttpEndpoints {
         return tree(Map.of(LIST, groups));
     }
 
-    private CompletionStage<HttpReply> shown(Collection<String> ids) {
+    private CompletionStage<HttpReply> listByIds(Collection<String> ids) {
         return requests.find(ids).thenApply(AffinityEndpoints::listReply);
     }
 
-    private CompletionStage<HttpReply> some(HttpCall call, List<String> variables) {
+    private CompletionStage<HttpReply> list(HttpCall call, List<String> variables) {
         if (!Query.has(call, "ids")) {
             return requests.all().thenApply(AffinityEndpoints::listReply);
         }
@@ -98,17 +101,17 @@ public final class AffinityEndpoints implements HttpEndpoints {
                         .filter(id -> !id.isEmpty())
                         .toList();
         ids.forEach(AffinityRequests::checkId);
-        return shown(ids);
+        return listByIds(ids);
     }
 
-    private CompletionStage<HttpReply> one(HttpCall call, List<String> variables) {
+    private CompletionStage<HttpReply> get(HttpCall call, List<String> variables) {
         String id = variables.get(0);
         AffinityRequests.checkId(id);
         return requests.find(List.of(id))
                 .thenApply(
                         found -> {
                             if (found.isEmpty()) {
-                                throw new Refusal(GroupErrors.AFFINITY_UNKNOWN, id);
+                                throw new ApiException(GroupErrors.AFFINITY_UNKNOWN, id);
                             }
                             return tree(json(found.get(0)));
                         });
@@ -138,10 +141,11 @@ public final class AffinityEndpoints implements HttpEndpoints {
                                                     RANGES))));
         }
         if (groups.isEmpty()) {
-            throw new Refusal(GroupErrors.AFFINITY_CONTENT, "no affinity groups provided");
+            throw new ApiException(GroupErrors.AFFINITY_CONTENT, "no affinity groups provided");
         }
         boolean skipExisting = flag(call, "skip_exist_check");
-        return requests.create(groups, skipExisting).thenCompose(done -> shown(groups.keySet()));
+        return requests.create(groups, skipExisting)
+                .thenCompose(done -> listByIds(groups.keySet()));
     }
 
     private static Map<?, ?> body(HttpCall call, String struct, Map<String, String> types) {
@@ -153,13 +157,13 @@ public final class AffinityEndpoints implements HttpEndpoints {
             Object value, String struct, String inside, Map<String, String> types) {
         try {
             return RuleBodies.typed(value, "handlers." + struct, inside, types);
-        } catch (BadBody e) {
-            throw V2Api.unread(e.getMessage());
+        } catch (BadRequestException e) {
+            throw V2Api.invalidBody(e.getMessage());
         }
     }
 
     private static boolean flag(HttpCall call, String name) {
-        return Query.has(call, name) && GoNumbers.flag(Query.first(call, name));
+        return Query.has(call, name) && GoNumbers.parseBool(Query.first(call, name));
     }
 
     private static List<KeySpan> spans(Object group) {
@@ -178,7 +182,7 @@ public final class AffinityEndpoints implements HttpEndpoints {
         try {
             return Bytes.wrap(Base64.getDecoder().decode(text));
         } catch (IllegalArgumentException e) {
-            throw V2Api.unread("illegal base64 data at input byte " + bad(text));
+            throw V2Api.invalidBody("illegal base64 data at input byte " + illegalOffset(text));
         }
     }
 
@@ -186,7 +190,7 @@ public final class AffinityEndpoints implements HttpEndpoints {
      * Returns the offset that Go's base64 decoder reports: the first illegal character, or the
      * start of the incomplete last group.
      */
-    private static int bad(String text) {
+    private static int illegalOffset(String text) {
         for (int i = 0; i < text.length(); i++) {
             char sign = text.charAt(i);
             boolean fits =
@@ -209,13 +213,13 @@ public final class AffinityEndpoints implements HttpEndpoints {
             wanted.forEach(id -> ids.add(String.valueOf(id)));
         }
         if (ids.isEmpty()) {
-            throw new Refusal(GroupErrors.AFFINITY_EMPTY, "no group ids provided");
+            throw new ApiException(GroupErrors.AFFINITY_EMPTY, "no group ids provided");
         }
         boolean force = Boolean.TRUE.equals(body.get("force"));
         return requests.delete(ids, force).thenApply(done -> tree(Map.of("deleted", ids)));
     }
 
-    private CompletionStage<HttpReply> change(HttpCall call, List<String> variables) {
+    private CompletionStage<HttpReply> modifyRanges(HttpCall call, List<String> variables) {
         String changes = "[]handlers.GroupRangesModification";
         Map<?, ?> body =
                 body(
@@ -225,16 +229,17 @@ public final class AffinityEndpoints implements HttpEndpoints {
         Map<String, List<KeySpan>> add = modifications(body.get("add"));
         Map<String, List<KeySpan>> remove = modifications(body.get("remove"));
         if (add.isEmpty() && remove.isEmpty()) {
-            throw new Refusal(GroupErrors.AFFINITY_EMPTY, "no add or remove operations provided");
+            throw new ApiException(
+                    GroupErrors.AFFINITY_EMPTY, "no add or remove operations provided");
         }
         for (String id : remove.keySet()) {
             if (add.containsKey(id)) {
-                throw new Refusal(GroupErrors.AFFINITY_BOTH, id);
+                throw new ApiException(GroupErrors.AFFINITY_BOTH, id);
             }
         }
         List<String> all = new ArrayList<>(add.keySet());
         all.addAll(remove.keySet());
-        return requests.modifyRanges(add, remove).thenCompose(done -> shown(all));
+        return requests.modifyRanges(add, remove).thenCompose(done -> listByIds(all));
     }
 
     private static Map<String, List<KeySpan>> modifications(Object list) {
@@ -265,7 +270,7 @@ public final class AffinityEndpoints implements HttpEndpoints {
 
     private static long store(Object value) {
         if (value instanceof String) {
-            throw V2Api.unread(
+            throw V2Api.invalidBody(
                     "json: cannot unmarshal string into Go struct field"
                             + " UpdateAffinityGroupPeersRequest.voter_store_ids of type uint64");
         }

@@ -12,15 +12,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import org.pdtoolkit.cluster.rule.LabelForm;
 import org.pdtoolkit.cluster.rule.LabelRequests;
+import org.pdtoolkit.cluster.rule.LabelRuleJson;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.GoNumbers;
 import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.JsonBody;
-import org.pdtoolkit.net.rest.PathText;
-import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.rest.PathDecoder;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.placement.PdCluster;
@@ -69,17 +69,17 @@ public final class LabelEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         new ClusterRoutes(router, bootstrap)
-                .add("GET", RULES, (call, v) -> shown(labels -> json(labels.all())))
+                .add("GET", RULES, (call, v) -> render(labels -> json(labels.all())))
                 .add("PATCH", RULES, this::patch)
-                .add("GET", RULES + "/ids", this::some)
-                .add("GET", RULE + "/{%id}", this::one)
+                .add("GET", RULES + "/ids", this::listByIds)
+                .add("GET", RULE + "/{%id}", this::get)
                 .add("POST", RULE, this::set)
                 .add("DELETE", RULE + "/{%id}", this::delete)
                 .add("GET", "/region/id/{id}/labels", this::ofRegion)
                 .add("GET", "/region/id/{id}/label/{key}", this::ofRegionByKey);
     }
 
-    private CompletionStage<HttpReply> shown(Function<RegionLabels, Object> view) {
+    private CompletionStage<HttpReply> render(Function<RegionLabels, Object> view) {
         return Listings.render(
                 requests.labels(),
                 labels -> view.apply(labels.at(unixMillis.getAsLong())),
@@ -87,10 +87,10 @@ public final class LabelEndpoints implements HttpEndpoints {
     }
 
     private static Object json(List<LabelRule> rules) {
-        return Listings.lazily(rules, LabelForm::toJson);
+        return Listings.lazily(rules, LabelRuleJson::toJson);
     }
 
-    private LabelRule checked(Object body, String inside) {
+    private LabelRule parseRule(Object body, String inside) {
         Map<String, Object> rule = RuleBodies.typed(body, "labeler.LabelRule", inside, TYPES);
         String label = "labeler.RegionLabel";
         String path = inside + "labels.";
@@ -100,20 +100,20 @@ public final class LabelEndpoints implements HttpEndpoints {
                         RuleBodies.each(
                                 (List<?>) labels,
                                 one -> RuleBodies.typed(one, label, path, LABEL)));
-        return LabelForm.input(rule).check(unixMillis.getAsLong());
+        return LabelRuleJson.parse(rule).check(unixMillis.getAsLong());
     }
 
-    private CompletionStage<HttpReply> changed(
+    private CompletionStage<HttpReply> apply(
             List<String> deleted, List<LabelRule> set, HttpReply answer) {
         return requests.patch(deleted, set).thenApply(done -> answer);
     }
 
     private CompletionStage<HttpReply> set(HttpCall call, List<String> variables) {
-        LabelRule rule = checked(JsonBody.value(call), "");
-        return changed(
+        LabelRule rule = parseRule(JsonBody.value(call), "");
+        return apply(
                 List.of(),
                 List.of(rule),
-                Replies.message(200, "Update region label rule successfully."));
+                HttpResponses.message(200, "Update region label rule successfully."));
     }
 
     /** Deletes and sets several rules atomically. */
@@ -122,53 +122,56 @@ public final class LabelEndpoints implements HttpEndpoints {
                 RuleBodies.typed(JsonBody.value(call), "labeler.LabelRulePatch", "", PATCH);
         List<LabelRule> set = new ArrayList<>();
         for (Object rule : list(body, "sets")) {
-            set.add(checked(rule, "sets."));
+            set.add(parseRule(rule, "sets."));
         }
         List<String> deleted = new ArrayList<>();
         list(body, "deletes").forEach(id -> deleted.add(String.valueOf(id)));
-        return changed(
-                deleted, set, Replies.message(200, "Update region label rules successfully."));
+        return apply(
+                deleted,
+                set,
+                HttpResponses.message(200, "Update region label rules successfully."));
     }
 
     private static List<?> list(Map<String, Object> body, String name) {
         return body.get(name) instanceof List<?> items ? items : List.of();
     }
 
-    private CompletionStage<HttpReply> some(HttpCall call, List<String> variables) {
+    private CompletionStage<HttpReply> listByIds(HttpCall call, List<String> variables) {
         List<?> ids = JsonBody.list(call, "Go value of type []string");
         Set<String> sorted = new TreeSet<>();
         for (Object id : ids) {
             if (id != null && !(id instanceof String)) {
-                throw JsonBody.unfit(id, "Go value of type string");
+                throw JsonBody.typeMismatch(id, "Go value of type string");
             }
             sorted.add(id == null ? "" : (String) id);
         }
-        return shown(
+        return render(
                 labels -> json(sorted.stream().map(labels::get).filter(Objects::nonNull).toList()));
     }
 
-    private CompletionStage<HttpReply> one(HttpCall call, List<String> variables) {
-        String id = PathText.decoded(variables.get(0));
+    private CompletionStage<HttpReply> get(HttpCall call, List<String> variables) {
+        String id = PathDecoder.decode(variables.get(0));
         return requests.labels()
                 .thenApply(labels -> labels.at(unixMillis.getAsLong()).get(id))
                 .thenApply(
                         rule ->
                                 rule == null
-                                        ? Replies.tree(404, null)
-                                        : Replies.tree(200, LabelForm.toJson(rule)));
+                                        ? HttpResponses.tree(404, null)
+                                        : HttpResponses.tree(200, LabelRuleJson.toJson(rule)));
     }
 
     private CompletionStage<HttpReply> delete(HttpCall call, List<String> variables) {
-        String id = PathText.decoded(variables.get(0));
-        return requests.delete(id).thenApply(done -> Replies.text("Delete rule successfully."));
+        String id = PathDecoder.decode(variables.get(0));
+        return requests.delete(id)
+                .thenApply(done -> HttpResponses.text("Delete rule successfully."));
     }
 
     private CompletionStage<HttpReply> region(
             String id, Function<RegionLabels, Function<Region, Object>> view) {
-        Region region = cluster.regions().get(GoNumbers.id(id));
+        Region region = cluster.regions().get(GoNumbers.parseId(id));
         return region == null
-                ? CompletableFuture.completedFuture(Replies.tree(404, null))
-                : shown(labels -> view.apply(labels).apply(region));
+                ? CompletableFuture.completedFuture(HttpResponses.tree(404, null))
+                : render(labels -> view.apply(labels).apply(region));
     }
 
     private CompletionStage<HttpReply> ofRegion(HttpCall call, List<String> variables) {

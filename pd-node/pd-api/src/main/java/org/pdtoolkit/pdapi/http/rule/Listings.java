@@ -6,7 +6,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.pdtoolkit.net.port.HttpReply;
-import org.pdtoolkit.net.rest.Replies;
+import org.pdtoolkit.net.rest.HttpResponses;
 
 /** Renders large lists of rules off the scheduling thread, so that heartbeats are not delayed. */
 final class Listings {
@@ -15,7 +15,8 @@ final class Listings {
     /** Renders a view of an immutable snapshot on {@code readers}. */
     static <T> CompletionStage<HttpReply> render(
             CompletionStage<T> snapshot, Function<T, Object> view, Executor readers) {
-        return snapshot.thenApplyAsync(value -> Replies.tree(200, view.apply(value)), readers);
+        return snapshot.thenApplyAsync(
+                value -> HttpResponses.tree(200, view.apply(value)), readers);
     }
 
     /** Converts each item only when it is written, so that the JSON trees are not all in memory. */

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.pdtoolkit.cluster.record.StoredJson;
-import org.pdtoolkit.cluster.rule.RuleForm;
+import org.pdtoolkit.cluster.rule.RuleJson;
 import org.pdtoolkit.cluster.rule.RuleRequests;
 import org.pdtoolkit.net.rest.JsonBody;
 import org.pdtoolkit.schedule.rule.RuleGroup;
@@ -53,7 +53,7 @@ final class RuleBodies {
     private RuleBodies() {}
 
     static RuleInput rule(Object body) {
-        return RuleForm.input(ruleFields(body, ""));
+        return RuleJson.parseRule(ruleFields(body, ""));
     }
 
     /** Parses a batch. As in PD, an action other than add or del is ignored. */
@@ -61,7 +61,7 @@ final class RuleBodies {
         List<RuleRequests.Operation> operations = new ArrayList<>();
         for (Map<?, ?> fields : each(body, one -> ruleFields(one, ""))) {
             if ("add".equals(fields.get("action"))) {
-                operations.add(new RuleRequests.Add(RuleForm.input(fields)));
+                operations.add(new RuleRequests.Add(RuleJson.parseRule(fields)));
             } else if ("del".equals(fields.get("action"))) {
                 operations.add(
                         new RuleRequests.Delete(
@@ -85,7 +85,7 @@ final class RuleBodies {
     }
 
     static RuleGroup group(Object body) {
-        return RuleForm.group(typed(body, "placement.RuleGroup", "", GROUP));
+        return RuleJson.parseGroup(typed(body, "placement.RuleGroup", "", GROUP));
     }
 
     /**
@@ -95,7 +95,7 @@ final class RuleBodies {
         Map<String, Object> fields = typed(body, "placement.GroupBundle", "", BUNDLE);
         List<RuleInput> rules = new ArrayList<>();
         for (Object rule : StoredJson.list(fields, "rules")) {
-            rules.add(RuleForm.input(ruleFields(rule, "rules.")));
+            rules.add(RuleJson.parseRule(ruleFields(rule, "rules.")));
         }
         String id = StoredJson.string(fields, "group_id");
         RuleGroup group =
@@ -131,8 +131,8 @@ final class RuleBodies {
         fields.forEach(
                 (field, value) -> {
                     String type = types.get(field);
-                    if (value != null && type != null && !fits(value, type)) {
-                        throw JsonBody.unfit(
+                    if (value != null && type != null && !hasType(value, type)) {
+                        throw JsonBody.typeMismatch(
                                 value,
                                 "Go struct field %s.%s%s of type %s"
                                         .formatted(name, inside, field, type));
@@ -141,7 +141,7 @@ final class RuleBodies {
         return fields;
     }
 
-    private static boolean fits(Object value, String type) {
+    private static boolean hasType(Object value, String type) {
         return switch (type) {
             case "int", "uint64" -> value instanceof Long;
             case "bool" -> value instanceof Boolean;

@@ -9,17 +9,17 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.cluster.rule.RuleForm;
+import org.pdtoolkit.cluster.rule.RuleJson;
 import org.pdtoolkit.cluster.rule.RuleRequests;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.GoNumbers;
 import org.pdtoolkit.net.rest.HttpEndpoint;
 import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.JsonBody;
-import org.pdtoolkit.net.rest.PathText;
+import org.pdtoolkit.net.rest.PathDecoder;
 import org.pdtoolkit.net.rest.Query;
-import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.pdapi.http.RequestPattern;
@@ -31,7 +31,7 @@ import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.rule.RuleGroup;
 import org.pdtoolkit.schedule.rule.RuleInput;
 import org.pdtoolkit.schedule.rule.RuleSet;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
 
 /** Endpoints for placement rules, rule groups and bundles (a group with its rules). */
@@ -54,51 +54,63 @@ public final class RuleEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         new ClusterRoutes(router, bootstrap)
-                .add("GET", "/config/rules", (call, v) -> listed(rules -> rules(rules.all())))
-                .add("POST", "/config/rules", ruled(this::setAll))
-                .add("POST", "/config/rules/batch", ruled(this::batch))
+                .add(
+                        "GET",
+                        "/config/rules",
+                        (call, v) -> renderInBackground(rules -> rules(rules.all())))
+                .add("POST", "/config/rules", ifRulesEnabled(this::setAll))
+                .add("POST", "/config/rules/batch", ifRulesEnabled(this::batch))
                 .add("GET", "/config/rules/group/{group}", this::ofGroup)
-                .add("GET", "/config/rules/region/{region}", ruled(this::ofRegion))
-                .add("GET", "/config/rules/region/{region}/detail", ruled(this::fit))
+                .add("GET", "/config/rules/region/{region}", ifRulesEnabled(this::ofRegion))
+                .add("GET", "/config/rules/region/{region}/detail", ifRulesEnabled(this::fit))
                 .add("GET", "/config/rules/key/{key}", this::ofKey)
-                .add("GET", "/config/rule/{group}/{id}", this::one)
-                .add("POST", "/config/rule", ruled(this::set))
+                .add("GET", "/config/rule/{group}/{id}", this::get)
+                .add("POST", "/config/rule", ifRulesEnabled(this::set))
                 .add("DELETE", "/config/rule/{group}/{id}", this::delete)
-                .add("GET", "/config/rule_groups", (call, v) -> listed(RuleEndpoints::groups))
+                .add(
+                        "GET",
+                        "/config/rule_groups",
+                        (call, v) -> renderInBackground(RuleEndpoints::groups))
                 .add("GET", "/config/rule_group/{id}", this::group)
-                .add("POST", "/config/rule_group", ruled(this::setGroup))
+                .add("POST", "/config/rule_group", ifRulesEnabled(this::setGroup))
                 .add("DELETE", "/config/rule_group/{id}", this::deleteGroup)
-                .add("GET", "/config/placement-rule", (call, v) -> listed(RuleEndpoints::bundles))
-                .add("POST", "/config/placement-rule", ruled(this::setBundles))
+                .add(
+                        "GET",
+                        "/config/placement-rule",
+                        (call, v) -> renderInBackground(RuleEndpoints::bundles))
+                .add("POST", "/config/placement-rule", ifRulesEnabled(this::setBundles))
                 .add("GET", "/config/placement-rule/{group}", this::bundle)
-                .add("POST", "/config/placement-rule/{group}", ruled(this::setBundle))
-                .add("DELETE", "/config/placement-rule/{group}", ruled(this::deleteBundles));
+                .add("POST", "/config/placement-rule/{group}", ifRulesEnabled(this::setBundle))
+                .add(
+                        "DELETE",
+                        "/config/placement-rule/{group}",
+                        ifRulesEnabled(this::deleteBundles));
     }
 
     /** Wraps an endpoint so that the request is parsed only if placement rules are enabled. */
-    private HttpEndpoint ruled(HttpEndpoint endpoint) {
+    private HttpEndpoint ifRulesEnabled(HttpEndpoint endpoint) {
         return (call, variables) ->
-                requests.rules().thenCompose(rules -> endpoint.answer(call, variables));
+                requests.rules().thenCompose(rules -> endpoint.handle(call, variables));
     }
 
-    private CompletionStage<HttpReply> shown(Function<RuleSet, Object> view) {
-        return requests.rules().thenApply(rules -> Replies.tree(200, view.apply(rules)));
+    private CompletionStage<HttpReply> render(Function<RuleSet, Object> view) {
+        return requests.rules().thenApply(rules -> HttpResponses.tree(200, view.apply(rules)));
     }
 
-    private CompletionStage<HttpReply> listed(Function<RuleSet, Object> view) {
+    private CompletionStage<HttpReply> renderInBackground(Function<RuleSet, Object> view) {
         return Listings.render(requests.rules(), view, readers);
     }
 
     private static CompletionStage<HttpReply> reply(CompletionStage<Void> change, String message) {
-        return change.thenApply(done -> Replies.message(200, message));
+        return change.thenApply(done -> HttpResponses.message(200, message));
     }
 
     private static Object rules(List<Rule> rules) {
-        return Listings.lazily(rules, RuleForm::toJson);
+        return Listings.lazily(rules, RuleJson::toJson);
     }
 
     private static Object groups(RuleSet rules) {
-        return Listings.lazily(rules.groups(), RuleForm::toJson);
+        return Listings.lazily(rules.groups(), RuleJson::toJson);
     }
 
     private static Map<String, Object> bundle(RuleSet rules, RuleGroup group) {
@@ -132,7 +144,7 @@ public final class RuleEndpoints implements HttpEndpoints {
     }
 
     private CompletionStage<HttpReply> ofGroup(HttpCall call, List<String> variables) {
-        return listed(
+        return renderInBackground(
                 rules -> {
                     List<Rule> own = rules.ofGroup(variables.get(0));
                     return own.isEmpty() ? null : rules(own);
@@ -141,27 +153,27 @@ public final class RuleEndpoints implements HttpEndpoints {
 
     private static long regionId(String text) {
         try {
-            return GoNumbers.id(text);
-        } catch (Refusal e) {
-            throw new Refusal(RequestErrors.REGION_ID);
+            return GoNumbers.parseId(text);
+        } catch (ApiException e) {
+            throw new ApiException(RequestErrors.REGION_ID);
         }
     }
 
     private CompletionStage<HttpReply> ofRegion(HttpCall call, List<String> variables) {
         return requests.rulesOf(regionId(variables.get(0)))
-                .thenApply(rules -> Replies.tree(200, rules.isEmpty() ? null : rules(rules)));
+                .thenApply(rules -> HttpResponses.tree(200, rules.isEmpty() ? null : rules(rules)));
     }
 
     private CompletionStage<HttpReply> fit(HttpCall call, List<String> variables) {
         return requests.fit(regionId(variables.get(0)))
-                .thenApply(fit -> Replies.tree(200, json(fit)));
+                .thenApply(fit -> HttpResponses.tree(200, json(fit)));
     }
 
     private static Map<String, Object> json(RegionFit fit) {
         List<Object> fits = new ArrayList<>();
         for (RegionFit.RuleFit one : fit.rules()) {
             Map<String, Object> json = new LinkedHashMap<>();
-            json.put("rule", RuleForm.toJson(one.rule()));
+            json.put("rule", RuleJson.toJson(one.rule()));
             json.put("peers", peers(one.peers()));
             json.put("peers-different-role", peers(one.otherRole()));
             json.put("isolation-score", one.isolation());
@@ -184,19 +196,19 @@ public final class RuleEndpoints implements HttpEndpoints {
         try {
             key = Bytes.wrap(HexFormat.of().parseHex(text));
         } catch (IllegalArgumentException e) {
-            throw new Refusal(RequestErrors.REGION_KEY, text);
+            throw new ApiException(RequestErrors.REGION_KEY, text);
         }
-        return shown(rules -> rules(rules.at(key)));
+        return render(rules -> rules(rules.at(key)));
     }
 
-    private CompletionStage<HttpReply> one(HttpCall call, List<String> variables) {
-        return shown(
+    private CompletionStage<HttpReply> get(HttpCall call, List<String> variables) {
+        return render(
                 rules -> {
                     Rule rule = rules.get(variables.get(0), variables.get(1));
                     if (rule == null) {
-                        throw new Refusal(RequestErrors.RULE_UNKNOWN);
+                        throw new ApiException(RequestErrors.RULE_UNKNOWN);
                     }
-                    return RuleForm.toJson(rule);
+                    return RuleJson.toJson(rule);
                 });
     }
 
@@ -211,8 +223,8 @@ public final class RuleEndpoints implements HttpEndpoints {
                         rules -> {
                             RuleGroup group = rules.group(variables.get(0));
                             return group == null
-                                    ? Replies.tree(404, null)
-                                    : Replies.tree(200, RuleForm.toJson(group));
+                                    ? HttpResponses.tree(404, null)
+                                    : HttpResponses.tree(200, RuleJson.toJson(group));
                         });
     }
 
@@ -236,14 +248,14 @@ public final class RuleEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> bundle(HttpCall call, List<String> variables) {
         String id = variables.get(0);
-        return listed(rules -> bundle(rules, rules.groupOrPlain(id)));
+        return renderInBackground(rules -> bundle(rules, rules.groupOrDefault(id)));
     }
 
     private CompletionStage<HttpReply> setBundle(HttpCall call, List<String> variables) {
         String id = variables.get(0);
         RuleRequests.Bundle bundle = RuleBodies.bundle(JsonBody.value(call), id);
         if (!bundle.group().id().equals(id)) {
-            throw new Refusal(RequestErrors.RULE_GROUP_DIFFERS, bundle.group().id(), id);
+            throw new ApiException(RequestErrors.RULE_GROUP_DIFFERS, bundle.group().id(), id);
         }
         return reply(
                 requests.setBundles(List.of(bundle), false),
@@ -251,7 +263,7 @@ public final class RuleEndpoints implements HttpEndpoints {
     }
 
     private CompletionStage<HttpReply> deleteBundles(HttpCall call, List<String> variables) {
-        String id = PathText.decoded(variables.get(0));
+        String id = PathDecoder.decode(variables.get(0));
         CompletionStage<Void> deleted =
                 Query.has(call, "regexp")
                         ? requests.deleteBundles(RequestPattern.compile(id))

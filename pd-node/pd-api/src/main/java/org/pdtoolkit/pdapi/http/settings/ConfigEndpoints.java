@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import org.pdtoolkit.cluster.record.BadValue;
 import org.pdtoolkit.cluster.record.ConfigDocument;
+import org.pdtoolkit.cluster.record.InvalidSettingException;
 import org.pdtoolkit.cluster.settings.ConfigItems;
 import org.pdtoolkit.cluster.settings.ConfigView;
 import org.pdtoolkit.cluster.settings.ReplicatedConfig;
@@ -14,18 +14,18 @@ import org.pdtoolkit.cluster.settings.WholeConfig;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
-import org.pdtoolkit.net.rest.BadBody;
+import org.pdtoolkit.net.rest.BadRequestException;
 import org.pdtoolkit.net.rest.GoNumbers;
 import org.pdtoolkit.net.rest.HttpEndpoint;
 import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.JsonBody;
 import org.pdtoolkit.net.rest.Query;
-import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.placement.PdCluster;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.ConfigErrors;
-import org.pdtoolkit.wire.Refusal;
 
 /**
  * HTTP endpoints under {@code /config}: the whole configuration, and each section of the replicated
@@ -61,26 +61,26 @@ public final class ConfigEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         new ClusterRoutes(router, cluster)
-                .always("GET", "/config", this::whole)
-                .always("POST", "/config", this::set)
-                .always("GET", "/config/default", (call, variables) -> done(standardConfig()))
-                .always("GET", "/config/schedule", shown(ConfigView::schedule))
-                .always("POST", "/config/schedule", this::setSchedule)
-                .always("GET", "/config/replicate", section("replication"))
-                .always("POST", "/config/replicate", merging("replication", UPDATED))
-                .always("GET", "/config/pd-server", section("pd-server"))
-                .always("GET", "/config/replication-mode", section("replication-mode"))
-                .always(
+                .addUnchecked("GET", "/config", this::whole)
+                .addUnchecked("POST", "/config", this::set)
+                .addUnchecked("GET", "/config/default", (call, variables) -> done(standardConfig()))
+                .addUnchecked("GET", "/config/schedule", shown(ConfigView::schedule))
+                .addUnchecked("POST", "/config/schedule", this::setSchedule)
+                .addUnchecked("GET", "/config/replicate", section("replication"))
+                .addUnchecked("POST", "/config/replicate", merging("replication", UPDATED))
+                .addUnchecked("GET", "/config/pd-server", section("pd-server"))
+                .addUnchecked("GET", "/config/replication-mode", section("replication-mode"))
+                .addUnchecked(
                         "POST",
                         "/config/replication-mode",
                         merging("replication-mode", "The replication mode config is updated."))
-                .always("GET", "/config/label-property", shown(ConfigView::labelProperties))
-                .always("POST", "/config/label-property", this::setLabelProperty)
-                .always(
+                .addUnchecked("GET", "/config/label-property", shown(ConfigView::labelProperties))
+                .addUnchecked("POST", "/config/label-property", this::setLabelProperty)
+                .addUnchecked(
                         "GET",
                         "/config/cluster-version",
                         shown(document -> document.clusterVersion().toString()))
-                .always("POST", "/config/cluster-version", this::setClusterVersion);
+                .addUnchecked("POST", "/config/cluster-version", this::setClusterVersion);
     }
 
     private static CompletionStage<HttpReply> done(HttpReply reply) {
@@ -91,7 +91,7 @@ public final class ConfigEndpoints implements HttpEndpoints {
         Map<String, Object> whole = standard.whole(ConfigDocument.EMPTY);
         whole.put("schedule", ConfigView.section(ConfigDocument.EMPTY, "schedule"));
         whole.put("label-property", null);
-        return Replies.tree(200, whole);
+        return HttpResponses.tree(200, whole);
     }
 
     private CompletionStage<HttpReply> whole(HttpCall call, List<String> variables) {
@@ -101,13 +101,13 @@ public final class ConfigEndpoints implements HttpEndpoints {
                         (document, controller) -> {
                             Map<String, Object> whole = node.whole(document);
                             whole.put("controller", controller);
-                            return Replies.tree(200, whole);
+                            return HttpResponses.tree(200, whole);
                         });
     }
 
     private HttpEndpoint shown(Function<ConfigDocument, Object> view) {
         return (call, variables) ->
-                config.read().thenApply(document -> Replies.tree(200, view.apply(document)));
+                config.read().thenApply(document -> HttpResponses.tree(200, view.apply(document)));
     }
 
     private HttpEndpoint section(String name) {
@@ -123,20 +123,20 @@ public final class ConfigEndpoints implements HttpEndpoints {
             answer =
                     seconds.isEmpty()
                             ? items.set(values).thenApply(set -> UPDATED)
-                            : setFor(values, GoNumbers.whole(seconds));
-        } catch (BadBody | Refusal e) {
-            return done(Replies.message(400, e.getMessage()));
+                            : setFor(values, GoNumbers.parseLong(seconds));
+        } catch (BadRequestException | ApiException e) {
+            return done(HttpResponses.message(400, e.getMessage()));
         }
         return answer.handle(
                 (text, failure) ->
                         failure == null
-                                ? Replies.message(200, text)
-                                : Replies.message(
+                                ? HttpResponses.message(200, text)
+                                : HttpResponses.message(
                                         400, ClusterRoutes.text(KvException.unwrapped(failure))));
     }
 
     private CompletableFuture<String> setFor(Map<String, Object> values, long seconds) {
-        return config.changeFor(values, seconds)
+        return config.setTemporary(values, seconds)
                 .thenApply(
                         set ->
                                 seconds == 0
@@ -148,8 +148,8 @@ public final class ConfigEndpoints implements HttpEndpoints {
         Map<String, Object> values;
         try {
             values = JsonBody.object(call);
-        } catch (BadBody e) {
-            return done(Replies.message(400, e.getMessage()));
+        } catch (BadRequestException e) {
+            return done(HttpResponses.message(400, e.getMessage()));
         }
 
         return merged("schedule", values, UPDATED);
@@ -168,20 +168,23 @@ public final class ConfigEndpoints implements HttpEndpoints {
         return change.handle(
                 (set, failure) -> {
                     Throwable cause = failure == null ? null : KvException.unwrapped(failure);
-                    if (cause instanceof BadValue bad) {
+                    if (cause instanceof InvalidSettingException bad) {
                         return bad.ofDecoder()
-                                ? new BadBody(bad.getMessage(), 0).reply()
-                                : Replies.coded(500, "internal", bad.getMessage(), Replies.NO_DATA);
+                                ? new BadRequestException(bad.getMessage(), 0).reply()
+                                : HttpResponses.codedError(
+                                        500, "internal", bad.getMessage(), HttpResponses.NO_DATA);
                     }
-                    return cause == null ? Replies.message(200, text) : ClusterRoutes.failed(cause);
+                    return cause == null
+                            ? HttpResponses.message(200, text)
+                            : ClusterRoutes.failed(cause);
                 });
     }
 
     private CompletionStage<HttpReply> setLabelProperty(HttpCall call, List<String> variables) {
-        Map<String, String> input = JsonBody.texts(call);
+        Map<String, String> input = JsonBody.stringMap(call);
         String action = input.getOrDefault("action", "");
         if (!action.equals("set") && !action.equals("delete")) {
-            throw new Refusal(ConfigErrors.LABEL_ACTION, action);
+            throw new ApiException(ConfigErrors.LABEL_ACTION, action);
         }
         String type = input.getOrDefault("type", "");
         String key = input.getOrDefault("label-key", "");
@@ -190,21 +193,24 @@ public final class ConfigEndpoints implements HttpEndpoints {
     }
 
     private CompletionStage<HttpReply> setClusterVersion(HttpCall call, List<String> variables) {
-        String version = JsonBody.texts(call).get("cluster-version");
+        String version = JsonBody.stringMap(call).get("cluster-version");
         if (version == null) {
-            throw new BadBody(ConfigErrors.VERSION_MISSING.text(), 0);
+            throw new BadRequestException(ConfigErrors.VERSION_MISSING.text(), 0);
         }
         return items.setClusterVersion(version)
                 .handle(
                         (set, failure) -> {
                             Throwable cause =
                                     failure == null ? null : KvException.unwrapped(failure);
-                            if (cause instanceof Refusal refused) {
-                                return Replies.coded(
-                                        500, "internal", refused.getMessage(), Replies.NO_DATA);
+                            if (cause instanceof ApiException refused) {
+                                return HttpResponses.codedError(
+                                        500,
+                                        "internal",
+                                        refused.getMessage(),
+                                        HttpResponses.NO_DATA);
                             }
                             return cause == null
-                                    ? Replies.message(200, "The cluster version is updated.")
+                                    ? HttpResponses.message(200, "The cluster version is updated.")
                                     : ClusterRoutes.failed(cause);
                         });
     }

@@ -5,15 +5,15 @@ import java.util.concurrent.CompletionStage;
 import org.pdtoolkit.cluster.settings.ConfigItems;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
-import org.pdtoolkit.net.rest.BadBody;
+import org.pdtoolkit.net.rest.BadRequestException;
 import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.JsonBody;
-import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.pdapi.http.V2Api;
 import org.pdtoolkit.placement.PdCluster;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 
 /** HTTP endpoint that sets the log level of the member that receives the request. */
 public final class LogEndpoints implements HttpEndpoints {
@@ -27,19 +27,19 @@ public final class LogEndpoints implements HttpEndpoints {
 
     @Override
     public void addTo(Router router) {
-        new ClusterRoutes(router, cluster).always("POST", "/admin/log", this::set);
+        new ClusterRoutes(router, cluster).addUnchecked("POST", "/admin/log", this::set);
     }
 
     private CompletionStage<HttpReply> set(HttpCall call, List<String> variables) {
         try {
             Object level = JsonBody.value(call);
             if (level != null && !(level instanceof String)) {
-                throw JsonBody.unfit(level, "Go value of type string");
+                throw JsonBody.typeMismatch(level, "Go value of type string");
             }
             items.setLogLevel(level == null ? "" : (String) level);
-            return V2Api.done(Replies.message(200, "The log level is updated."));
-        } catch (BadBody | Refusal e) {
-            return V2Api.done(Replies.message(400, e.getMessage()));
+            return V2Api.done(HttpResponses.message(200, "The log level is updated."));
+        } catch (BadRequestException | ApiException e) {
+            return V2Api.done(HttpResponses.message(400, e.getMessage()));
         }
     }
 }

@@ -13,13 +13,13 @@ import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.GoNumbers;
 import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.JsonBody;
 import org.pdtoolkit.net.rest.Query;
-import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.placement.PdCluster;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
 
 /** HTTP endpoints for store limits: the number of peers added and removed per minute. */
@@ -48,25 +48,25 @@ public final class LimitEndpoints implements HttpEndpoints {
     private CompletionStage<HttpReply> all(HttpCall call, List<String> variables) {
         changes.checkLimitVersion("get");
         String asked = Query.first(call, "include_tombstone");
-        boolean removed = !asked.isEmpty() && GoNumbers.flag(asked);
+        boolean removed = !asked.isEmpty() && GoNumbers.parseBool(asked);
         Map<String, Object> shown = new TreeMap<>();
         changes.limits(removed)
                 .forEach((id, limit) -> shown.put(Long.toUnsignedString(id), limit.toJson()));
-        return CompletableFuture.completedFuture(Replies.tree(200, shown));
+        return CompletableFuture.completedFuture(HttpResponses.tree(200, shown));
     }
 
     private static void refuseTime(HttpCall call) {
         if (!Query.first(call, "ttlSecond").isEmpty()) {
-            throw new Refusal(RequestErrors.TTL_DEPRECATED);
+            throw new ApiException(RequestErrors.TTL_DEPRECATED);
         }
     }
 
     private static NewLimit limit(Map<String, Object> body) {
         if (!body.containsKey("rate")) {
-            throw new Refusal(RequestErrors.RATE_UNSET);
+            throw new ApiException(RequestErrors.RATE_UNSET);
         }
         if (!(body.get("rate") instanceof Number rate) || rate.doubleValue() <= 0) {
-            throw new Refusal(RequestErrors.RATE_BAD);
+            throw new ApiException(RequestErrors.RATE_BAD);
         }
         ValueRange.STORE_RATE.check("rate", rate);
         double perMinute = rate.doubleValue();
@@ -74,23 +74,23 @@ public final class LimitEndpoints implements HttpEndpoints {
             return new NewLimit(perMinute, perMinute);
         }
         if (!(body.get("type") instanceof String type)) {
-            throw new Refusal(RequestErrors.TYPE_BAD);
+            throw new ApiException(RequestErrors.TYPE_BAD);
         }
         return switch (type) {
             case ADD_PEER, "" -> new NewLimit(perMinute, null);
             case REMOVE_PEER -> new NewLimit(null, perMinute);
-            default -> throw new Refusal(RequestErrors.TYPE_UNKNOWN);
+            default -> throw new ApiException(RequestErrors.TYPE_UNKNOWN);
         };
     }
 
     private CompletionStage<HttpReply> set(HttpCall call, List<String> variables) {
         refuseTime(call);
         changes.checkLimitVersion("set");
-        long id = GoNumbers.codedId(variables.get(0));
+        long id = GoNumbers.parsePathId(variables.get(0));
         changes.checkExists(id);
         NewLimit limit = limit(JsonBody.object(call));
         return changes.setLimit(id, limit)
-                .thenApply(done -> Replies.message(200, "The store's limit is updated."));
+                .thenApply(done -> HttpResponses.message(200, "The store's limit is updated."));
     }
 
     private CompletionStage<HttpReply> setAll(HttpCall call, List<String> variables) {
@@ -107,6 +107,6 @@ public final class LimitEndpoints implements HttpEndpoints {
         return (body.containsKey("labels")
                         ? changes.setLimits(labels, limit)
                         : changes.setAllLimits(limit))
-                .thenApply(done -> Replies.message(200, "Set store limit successfully."));
+                .thenApply(done -> HttpResponses.message(200, "Set store limit successfully."));
     }
 }

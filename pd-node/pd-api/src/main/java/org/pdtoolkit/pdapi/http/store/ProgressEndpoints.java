@@ -11,13 +11,13 @@ import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.GoNumbers;
 import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Query;
-import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.schedule.cluster.StoreProgress;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
 
 /** HTTP endpoint for the progress of stores that are Preparing or Removing. */
@@ -38,13 +38,13 @@ public final class ProgressEndpoints implements HttpEndpoints {
     private CompletionStage<HttpReply> progress(HttpCall call, List<String> variables) {
         String text = Query.first(call, "id");
         if (!text.isEmpty()) {
-            long id = GoNumbers.codedQueryId(text);
+            long id = GoNumbers.parseQueryId(text);
             return stores.progress(id)
                     .thenApply(found -> json(found, id, "the given store ID: " + text));
         }
         String name = Query.first(call, "action");
         if (name.isEmpty()) {
-            throw new Refusal(RequestErrors.QUERY_MISSING);
+            throw new ApiException(RequestErrors.QUERY_MISSING);
         }
         String missing = "the action: " + name;
         for (StoreProgress.Action action : StoreProgress.Action.values()) {
@@ -52,7 +52,7 @@ public final class ProgressEndpoints implements HttpEndpoints {
                 return stores.progress(action).thenApply(found -> json(found, 0, missing));
             }
         }
-        throw new Refusal(RequestErrors.PROGRESS_MISSING, missing);
+        throw new ApiException(RequestErrors.PROGRESS_MISSING, missing);
     }
 
     private static String text(StoreProgress.Action action) {
@@ -66,7 +66,7 @@ public final class ProgressEndpoints implements HttpEndpoints {
      */
     private static HttpReply json(Optional<StoreProgress> found, long store, String asked) {
         StoreProgress progress =
-                found.orElseThrow(() -> new Refusal(RequestErrors.PROGRESS_MISSING, asked));
+                found.orElseThrow(() -> new ApiException(RequestErrors.PROGRESS_MISSING, asked));
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("action", text(progress.action()));
         if (store != 0) {
@@ -75,6 +75,6 @@ public final class ProgressEndpoints implements HttpEndpoints {
         json.put("progress", progress.done());
         json.put("current_speed", progress.mibPerSecond());
         json.put("left_seconds", progress.secondsLeft());
-        return Replies.tree(200, json);
+        return HttpResponses.tree(200, json);
     }
 }

@@ -17,14 +17,14 @@ import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.GoTimes;
 import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.JsonBody;
-import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.schedule.recovery.UnsafeRecovery.Event;
 import org.pdtoolkit.schedule.recovery.UnsafeRecovery.Request;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
 
 /**
@@ -86,17 +86,17 @@ public final class RecoveryEndpoints implements HttpEndpoints {
                                         "plan-execution-timeout",
                                         "plan_execution_timeout"),
                         on(body, "disable-paranoid-check", "disable_paranoid_check"));
-        return requests.start(request).thenApply(done -> Replies.message(200, ACCEPTED));
+        return requests.start(request).thenApply(done -> HttpResponses.message(200, ACCEPTED));
     }
 
     private static Set<Long> stores(Object value) {
         Set<Long> ids = new TreeSet<>();
         if (!(value instanceof List<?> list)) {
-            throw new Refusal(RequestErrors.RECOVERY_STORES);
+            throw new ApiException(RequestErrors.RECOVERY_STORES);
         }
         for (Object id : list) {
             if (!(id instanceof Number number) || number.doubleValue() != number.longValue()) {
-                throw new Refusal(RequestErrors.RECOVERY_STORES);
+                throw new ApiException(RequestErrors.RECOVERY_STORES);
             }
             ids.add(number.longValue());
         }
@@ -112,14 +112,14 @@ public final class RecoveryEndpoints implements HttpEndpoints {
             }
         }
         if (given.size() > 1) {
-            throw new Refusal(RequestErrors.RECOVERY_OPTION_TWICE, names[0]);
+            throw new ApiException(RequestErrors.RECOVERY_OPTION_TWICE, names[0]);
         }
         if (given.isEmpty()) {
             return null;
         }
         Object value = body.get(given.get(0));
         if (value == null) {
-            throw new Refusal(RequestErrors.RECOVERY_OPTION, names[0]);
+            throw new ApiException(RequestErrors.RECOVERY_OPTION, names[0]);
         }
         return value;
     }
@@ -135,7 +135,7 @@ public final class RecoveryEndpoints implements HttpEndpoints {
                 && number.longValue() <= SECONDS_MAX) {
             return number.longValue();
         }
-        throw new Refusal(RequestErrors.RECOVERY_OPTION, names[0]);
+        throw new ApiException(RequestErrors.RECOVERY_OPTION, names[0]);
     }
 
     private static boolean on(Map<String, Object> body, String... names) {
@@ -143,11 +143,11 @@ public final class RecoveryEndpoints implements HttpEndpoints {
         if (value == null || value instanceof Boolean) {
             return Boolean.TRUE.equals(value);
         }
-        throw new Refusal(RequestErrors.RECOVERY_OPTION, names[0]);
+        throw new ApiException(RequestErrors.RECOVERY_OPTION, names[0]);
     }
 
     private CompletionStage<HttpReply> abort(HttpCall call, List<String> variables) {
-        return requests.abort().thenApply(done -> Replies.message(200, ACCEPTED));
+        return requests.abort().thenApply(done -> HttpResponses.message(200, ACCEPTED));
     }
 
     private CompletionStage<HttpReply> show(HttpCall call, List<String> variables) {
@@ -159,7 +159,7 @@ public final class RecoveryEndpoints implements HttpEndpoints {
                             if (events.isEmpty()) {
                                 json.add(Map.of("info", "No on-going recovery."));
                             }
-                            return Replies.tree(200, json);
+                            return HttpResponses.tree(200, json);
                         });
     }
 

@@ -15,17 +15,17 @@ import org.pdtoolkit.cluster.store.StoreQueries;
 import org.pdtoolkit.cluster.store.StoreStatus;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
-import org.pdtoolkit.net.rest.BadBody;
+import org.pdtoolkit.net.rest.BadRequestException;
 import org.pdtoolkit.net.rest.GoNumbers;
 import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.JsonBody;
 import org.pdtoolkit.net.rest.Query;
-import org.pdtoolkit.net.rest.Replies;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.pdapi.http.RequestPattern;
 import org.pdtoolkit.placement.PdCluster;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
 
 /**
@@ -54,25 +54,25 @@ public final class StoreEndpoints implements HttpEndpoints {
                 .add("DELETE", "/store/{id}", this::remove)
                 .add("POST", "/store/{id}/state", this::setState)
                 .add("POST", "/store/{id}/label", this::label)
-                .add("DELETE", "/store/{id}/label", this::unlabel)
-                .add("POST", "/store/{id}/weight", this::weigh)
+                .add("DELETE", "/store/{id}/label", this::deleteLabel)
+                .add("POST", "/store/{id}/weight", this::setWeights)
                 .add("GET", "/stores", this::all)
                 .add("GET", "/stores/check", this::byStateName)
-                .add("DELETE", "/stores/remove-tombstone", this::forgetRemoved)
+                .add("DELETE", "/stores/remove-tombstone", this::removeTombstones)
                 .add("GET", "/labels", this::labels)
                 .add("GET", "/labels/stores", this::byLabel);
     }
 
     private CompletionStage<HttpReply> one(HttpCall call, List<String> variables) {
-        long id = GoNumbers.codedId(variables.get(0));
-        return stores.status(id).thenApply(store -> Replies.tree(200, StoreJson.of(store)));
+        long id = GoNumbers.parsePathId(variables.get(0));
+        return stores.status(id).thenApply(store -> HttpResponses.tree(200, StoreJson.of(store)));
     }
 
     private CompletionStage<HttpReply> listed(Predicate<StoreStatus> wanted) {
         return stores.all()
                 .thenApply(
                         all ->
-                                Replies.tree(
+                                HttpResponses.tree(
                                         200, StoreJson.list(all.stream().filter(wanted).toList())));
     }
 
@@ -81,7 +81,7 @@ public final class StoreEndpoints implements HttpEndpoints {
         for (String text : Query.values(call, "state")) {
             long state = number(text);
             if (state < 0 || state > 2) {
-                throw new Refusal(RequestErrors.STORE_STATE_NUMBER, state);
+                throw new ApiException(RequestErrors.STORE_STATE_NUMBER, state);
             }
             states.add(state);
         }
@@ -94,8 +94,8 @@ public final class StoreEndpoints implements HttpEndpoints {
      */
     private static long number(String text) {
         try {
-            return GoNumbers.whole(text);
-        } catch (Refusal e) {
+            return GoNumbers.parseLong(text);
+        } catch (ApiException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
     }
@@ -105,7 +105,7 @@ public final class StoreEndpoints implements HttpEndpoints {
         for (String text : Query.values(call, "state")) {
             String state = text.toLowerCase(Locale.ROOT);
             if (!state.isEmpty() && !STATE_NAMES.contains(state)) {
-                throw new Refusal(RequestErrors.STORE_STATE_UNKNOWN, text);
+                throw new ApiException(RequestErrors.STORE_STATE_UNKNOWN, text);
             }
             states.add(state);
         }
@@ -137,36 +137,36 @@ public final class StoreEndpoints implements HttpEndpoints {
         return stores.labels()
                 .thenApply(
                         labels ->
-                                Replies.tree(
+                                HttpResponses.tree(
                                         200, labels.isEmpty() ? null : StoreJson.labels(labels)));
     }
 
     private static CompletionStage<HttpReply> changed(CompletionStage<Void> change, String answer) {
-        return change.thenApply(done -> Replies.message(200, answer));
+        return change.thenApply(done -> HttpResponses.message(200, answer));
     }
 
     private CompletionStage<HttpReply> remove(HttpCall call, List<String> variables) {
-        long id = GoNumbers.codedId(variables.get(0));
+        long id = GoNumbers.parsePathId(variables.get(0));
         boolean force = Query.has(call, "force");
         return changed(changes.remove(id, force), "The store is set as Offline.");
     }
 
     private CompletionStage<HttpReply> setState(HttpCall call, List<String> variables) {
-        long id = GoNumbers.codedId(variables.get(0));
+        long id = GoNumbers.parsePathId(variables.get(0));
         String wanted = Query.first(call, "state");
         String answer = "The store's state is updated.";
         return switch (wanted.toLowerCase(Locale.ROOT)) {
             case "up" -> changed(changes.cancelRemoval(id), answer);
             case "offline" -> changed(changes.remove(id, false), answer);
-            default -> throw new Refusal(RequestErrors.STORE_STATE, wanted);
+            default -> throw new ApiException(RequestErrors.STORE_STATE, wanted);
         };
     }
 
     private CompletionStage<HttpReply> label(HttpCall call, List<String> variables) {
-        long id = GoNumbers.codedId(variables.get(0));
-        Map<String, String> labels = JsonBody.texts(call);
+        long id = GoNumbers.parsePathId(variables.get(0));
+        Map<String, String> labels = JsonBody.stringMap(call);
         if (labels.containsKey(ENGINE)) {
-            throw new BadBody(RequestErrors.LABEL_RESERVED.text(ENGINE), 0);
+            throw new BadRequestException(RequestErrors.LABEL_RESERVED.text(ENGINE), 0);
         }
         labels.forEach(StoreEndpoints::check);
         boolean only = Query.has(call, "force");
@@ -177,39 +177,39 @@ public final class StoreEndpoints implements HttpEndpoints {
         try {
             LabelFormat.checkKey(key);
             LabelFormat.checkValue(value);
-        } catch (Refusal e) {
-            throw new BadBody(e.getMessage(), 0);
+        } catch (ApiException e) {
+            throw new BadRequestException(e.getMessage(), 0);
         }
     }
 
-    private CompletionStage<HttpReply> unlabel(HttpCall call, List<String> variables) {
-        long id = GoNumbers.codedId(variables.get(0));
+    private CompletionStage<HttpReply> deleteLabel(HttpCall call, List<String> variables) {
+        long id = GoNumbers.parsePathId(variables.get(0));
         Object body = JsonBody.value(call);
         if (body != null && !(body instanceof String)) {
-            throw JsonBody.unfit(body, "Go value of type string");
+            throw JsonBody.typeMismatch(body, "Go value of type string");
         }
         String key = body == null ? "" : (String) body;
         check(key, "");
         if (key.equals(ENGINE)) {
-            throw new BadBody(RequestErrors.LABEL_FIXED.text(ENGINE), 0);
+            throw new BadRequestException(RequestErrors.LABEL_FIXED.text(ENGINE), 0);
         }
         return changed(
                 changes.deleteLabel(id, key),
                 "The label " + key + " is deleted for store " + Long.toUnsignedString(id) + ".");
     }
 
-    private CompletionStage<HttpReply> weigh(HttpCall call, List<String> variables) {
-        long id = GoNumbers.codedId(variables.get(0));
+    private CompletionStage<HttpReply> setWeights(HttpCall call, List<String> variables) {
+        long id = GoNumbers.parsePathId(variables.get(0));
         Map<String, Object> body = JsonBody.object(call);
         Map<String, Double> weights = new TreeMap<>();
         for (String name : List.of("leader", "region")) {
             if (!body.containsKey(name)) {
-                throw new Refusal(RequestErrors.WEIGHT_UNSET, name);
+                throw new ApiException(RequestErrors.WEIGHT_UNSET, name);
             }
         }
         for (String name : List.of("leader", "region")) {
             if (!(body.get(name) instanceof Number weight) || weight.doubleValue() < 0) {
-                throw new Refusal(RequestErrors.WEIGHT_BAD, name);
+                throw new ApiException(RequestErrors.WEIGHT_BAD, name);
             }
             ValueRange.STORE_WEIGHT.check(name, weight);
             weights.put(name, weight.doubleValue());
@@ -219,7 +219,7 @@ public final class StoreEndpoints implements HttpEndpoints {
                 "The store's weight is updated.");
     }
 
-    private CompletionStage<HttpReply> forgetRemoved(HttpCall call, List<String> variables) {
+    private CompletionStage<HttpReply> removeTombstones(HttpCall call, List<String> variables) {
         return changed(changes.removeTombstones(), "Remove tombstone successfully.");
     }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.cluster.operator.CommandMessages;
-import org.pdtoolkit.cluster.operator.LongRequests;
+import org.pdtoolkit.cluster.operator.MultiStepRunner;
 import org.pdtoolkit.cluster.operator.RegionSplits;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.cluster.support.ScriptedScheduling;
@@ -28,7 +28,7 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.LabelRule;
-import org.pdtoolkit.wire.Refusal;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.RegionHeartbeatResponse;
 
@@ -52,7 +52,8 @@ class SplitLimitsTest {
                         .with(Setting.CLUSTER_VERSION, "8.5.0")
                         .with(Setting.AFFINITY_SCHEDULE_LIMIT, 4L));
         Peer peer = new Peer(3, 1, PeerRole.VOTER, false);
-        cluster.report(Region.builder(2).peers(List.of(peer)).leader(peer).reported(true).build());
+        cluster.submitHeartbeat(
+                Region.builder(2).peers(List.of(peer)).leader(peer).reported(true).build());
     }
 
     @AfterEach
@@ -70,7 +71,7 @@ class SplitLimitsTest {
         LabelRule keys =
                 LabelRule.of(AffinityGroups.ruleId("g"), AffinityGroups.LABEL, "g", KeySpan.ALL);
         state.labels(state.labels().with(List.of(), List.of(keys)));
-        state.affinity().follow("g", new AffinityGroup("g", 1, 1, List.of(1L)));
+        state.affinity().applyStored("g", new AffinityGroup("g", 1, 1, List.of(1L)));
 
         assertTrue(ask("split_count: 1 reason: ADMIN").contains("new_region_id"));
         assertEquals(List.of(), cluster.scheduling.takeCommands());
@@ -87,21 +88,21 @@ class SplitLimitsTest {
     @ValueSource(longs = {65_537, 4_294_967_295L})
     void tooManyNewRegionsAreRefused(long count) {
         assertTrue(ask("split_count: " + count).contains("id exhausted"));
-        assertEquals(0, cluster.scheduling.patrol().check().soon());
+        assertEquals(0, cluster.scheduling.patrol().check().pendingCount());
     }
 
     @Test
     @Timeout(60)
     void longRequestsAreBoundedInSizeAndTime() {
-        LongRequests requests = new LongRequests(cluster, timer);
+        MultiStepRunner requests = new MultiStepRunner(cluster, timer);
         CompletableFuture<String> endless =
                 requests.run(1 << 20, begun -> "partial", done -> false);
 
         Throwable refused =
                 requests.run(1, begun -> "", done -> true).handle((ok, failure) -> failure).join();
-        assertInstanceOf(Refusal.class, refused.getCause());
+        assertInstanceOf(ApiException.class, refused.getCause());
 
-        cluster.ask(
+        cluster.query(
                         running -> {
                             state.now(state.now() + 600_000);
                             return true;

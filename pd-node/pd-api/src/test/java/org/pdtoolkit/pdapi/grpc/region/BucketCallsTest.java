@@ -38,15 +38,15 @@ class BucketCallsTest {
     private final CallsPort port;
 
     BucketCallsTest() {
-        QueryCounters counters = new QueryCounters();
+        RegionQueryMetrics counters = new RegionQueryMetrics();
         counters.register(new MetricRegistry());
         PdChecks checks = new PdChecks(placement, placement);
         port =
                 new CallsPort(
                         placement, List.of(new RegionCalls(checks, cluster, () -> true, counters)));
         enable(true);
-        cluster.report(region(2, "a", "m", 5));
-        cluster.report(region(3, "m", "", 5));
+        cluster.submitHeartbeat(region(2, "a", "m", 5));
+        cluster.submitHeartbeat(region(3, "m", "", 5));
         report(7, "a", "g", "m");
     }
 
@@ -58,7 +58,7 @@ class BucketCallsTest {
     private void enable(boolean buckets) {
         cluster.scheduling
                 .cluster()
-                .storeConfig(new StoreConfig(RegionSizes.STANDARD, buckets, false));
+                .storeConfig(new StoreConfig(RegionSizes.DEFAULT, buckets, false));
     }
 
     private static Region region(long id, String start, String end, long version) {
@@ -75,7 +75,7 @@ class BucketCallsTest {
     private void report(long version, String... keys) {
         Buckets.Builder buckets = Buckets.newBuilder().setRegionId(2).setVersion(version);
         Stream.of(keys).map(ByteString::copyFromUtf8).forEach(buckets::addKeys);
-        reports.heard(buckets.build());
+        reports.onReport(buckets.build());
     }
 
     /** Returns how many of the five lookups return region 2 with its buckets. */
@@ -99,7 +99,7 @@ class BucketCallsTest {
 
         enable(false);
         assertEquals(0, lookupsWithBuckets(true));
-        cluster.report(region(2, "a", "m", 5));
+        cluster.submitHeartbeat(region(2, "a", "m", 5));
         assertEquals(List.of(), cluster.regions().get(2).details().buckets());
     }
 
@@ -107,10 +107,10 @@ class BucketCallsTest {
     void bucketsOutliveHeartbeatsButNotASplit() throws InterruptedException {
         Region heartbeat = region(2, "a", "m", 5).toBuilder().flow(RegionFlow.ofSize(9, 9)).build();
         assertTrue(cluster.regions().isRoutine(heartbeat));
-        cluster.report(heartbeat);
+        cluster.submitHeartbeat(heartbeat);
         assertEquals(5, lookupsWithBuckets(true));
 
-        cluster.report(region(2, "c", "m", 6));
+        cluster.submitHeartbeat(region(2, "c", "m", 6));
         assertEquals(List.of(), cluster.regions().get(2).details().buckets());
     }
 

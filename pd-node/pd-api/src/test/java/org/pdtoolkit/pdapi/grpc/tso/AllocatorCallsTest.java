@@ -26,8 +26,8 @@ import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.support.Ports;
 import org.pdtoolkit.pdapi.grpc.PdCallsOf;
-import org.pdtoolkit.placement.PdDatacentres.Introduction;
-import org.pdtoolkit.placement.PdDatacentres.Passed;
+import org.pdtoolkit.placement.PdDatacentres.Registration;
+import org.pdtoolkit.placement.PdDatacentres.SyncResult;
 import org.pdtoolkit.wire.pdpb.GetDCLocationInfoRequest;
 import org.pdtoolkit.wire.pdpb.GetMembersRequest;
 import org.pdtoolkit.wire.pdpb.GetMembersResponse;
@@ -76,14 +76,14 @@ class AllocatorCallsTest {
         serveDatacentres();
         try (AllocatorClient client =
                 new AllocatorClient(new MemberChannels(Optional.empty()), leader.id())) {
-            Passed passed = client.passTimestamp(here(), 5L << 40).get();
-            assertEquals(new Passed(OptionalLong.of(1L << 40), List.of("dc-1")), passed);
+            SyncResult passed = client.syncMaxTimestamp(here(), 5L << 40).get();
+            assertEquals(new SyncResult(OptionalLong.of(1L << 40), List.of("dc-1")), passed);
             assertEquals(
-                    new Introduction(1, 5L << 40), client.introduceAllocator(here(), "dc-1").get());
+                    new Registration(1, 5L << 40), client.registerAllocator(here(), "dc-1").get());
             ExecutionException unknown =
                     assertThrows(
                             ExecutionException.class,
-                            () -> client.introduceAllocator(here(), "dc-9").get());
+                            () -> client.registerAllocator(here(), "dc-9").get());
             assertTrue(unknown.getMessage().contains("dc-location dc-9 is not found"));
         }
     }
@@ -106,7 +106,7 @@ class AllocatorCallsTest {
     }
 
     @Test
-    void whoSkipsTheCheckIsNotToldHowFarTheAllocatorsHadCome() {
+    void skipCheckOmitsTheLargestLocalTimestamp() {
         serveDatacentres();
         SyncMaxTSResponse answer =
                 PDGrpc.newBlockingStub(channel)
@@ -132,7 +132,7 @@ class AllocatorCallsTest {
 
     /** PD's Go client panics if a dc-location that it uses has no member. */
     @Test
-    void whileAnAllocatorMovesMembersNameWhoHadIt() {
+    void getMembersReportsThePreviousHolderWhileAnAllocatorMoves() {
         serveDatacentres();
         PDGrpc.PDBlockingStub client = PDGrpc.newBlockingStub(channel);
         GetMembersResponse before = client.getMembers(GetMembersRequest.getDefaultInstance());
@@ -142,7 +142,7 @@ class AllocatorCallsTest {
     }
 
     @Test
-    void withoutLocalTimestampsThereIsNothingToSay() {
+    void responsesAreEmptyWithoutLocalTso() {
         PDGrpc.PDBlockingStub client = PDGrpc.newBlockingStub(channel);
         assertEquals(
                 placement.clusterId,

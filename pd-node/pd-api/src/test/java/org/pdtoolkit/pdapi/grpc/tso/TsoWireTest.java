@@ -72,7 +72,7 @@ class TsoWireTest {
     }
 
     private TsoResponse next() throws Exception {
-        byte[] answer = call.answers.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        byte[] answer = call.responses.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
         assertNotNull(answer, "no answer");
         return TsoResponse.parseFrom(answer);
     }
@@ -100,7 +100,7 @@ class TsoWireTest {
         call.sendInPieces(requests, 60, random);
         assertEquals("0", call.end.get(PATIENCE_SECONDS, TimeUnit.SECONDS));
         List<TsoResponse> answers = new ArrayList<>();
-        for (byte[] answer : call.answers) {
+        for (byte[] answer : call.responses) {
             answers.add(TsoResponse.parseFrom(answer));
         }
         assertEquals(wanted, answers.stream().map(TsoResponse::getCount).toList());
@@ -126,6 +126,6 @@ class TsoWireTest {
         write(compressed, 4);
         call.send(compressed.setByte(0, 1));
         assertEquals("reset 8", call.end.get(PATIENCE_SECONDS, TimeUnit.SECONDS));
-        assertTrue(call.answers.isEmpty());
+        assertTrue(call.responses.isEmpty());
     }
 }

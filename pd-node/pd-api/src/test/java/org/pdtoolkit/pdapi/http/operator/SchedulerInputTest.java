@@ -29,8 +29,8 @@ import org.pdtoolkit.cluster.operator.RegionRequests;
 import org.pdtoolkit.cluster.operator.SchedulerRecords;
 import org.pdtoolkit.cluster.operator.SchedulerRequests;
 import org.pdtoolkit.cluster.record.ConfigRecords;
+import org.pdtoolkit.cluster.store.SchedulingPersister;
 import org.pdtoolkit.cluster.store.StoreDirectory;
-import org.pdtoolkit.cluster.store.Upkeep;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.cluster.support.ScriptedScheduling;
 import org.pdtoolkit.net.port.HttpCall;
@@ -38,7 +38,7 @@ import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.GoTimes;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.net.work.AdapterTimer;
-import org.pdtoolkit.pdapi.http.region.RegionWorkEndpoints;
+import org.pdtoolkit.pdapi.http.region.RegionSchedulingEndpoints;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.Failures;
@@ -109,7 +109,7 @@ class SchedulerInputTest {
                     LongStream.rangeClosed(1, 3)
                             .mapToObj(s -> new Peer(10 * id + s, s, PeerRole.VOTER, false))
                             .toList();
-            cluster.report(
+            cluster.submitHeartbeat(
                     Region.builder(id)
                             .span(new KeySpan(Bytes.utf8("k" + id), Bytes.utf8("k" + (id + 1))))
                             .peers(peers)
@@ -122,7 +122,7 @@ class SchedulerInputTest {
         // configuration.
         new TreeMap<>(records).descendingMap().forEach(cluster::with);
         router = new Router();
-        new RegionWorkEndpoints(placement, cluster, new RegionRequests(cluster, timer))
+        new RegionSchedulingEndpoints(placement, cluster, new RegionRequests(cluster, timer))
                 .addTo(router);
         GoTimes times = new GoTimes(() -> 0, () -> 0);
         SchedulerRequests schedulers = new SchedulerRequests(cluster);
@@ -152,7 +152,7 @@ class SchedulerInputTest {
                         json,
                         new InetSocketAddress(0),
                         new CompletableFuture<>());
-        HttpReply reply = router.answer(call, call.rawPath()).toCompletableFuture().join();
+        HttpReply reply = router.route(call, call.rawPath()).toCompletableFuture().join();
         return reply.status() + " " + new String(reply.body(), StandardCharsets.UTF_8).strip();
     }
 
@@ -175,7 +175,7 @@ class SchedulerInputTest {
         state().stores().all().forEach(store -> store.heartbeat(store.stats(), state().now()));
         cluster.scheduling.tick(state().now() + 6_000, () -> false);
         cluster.scheduling.operators().cancelAll(CancelReason.ADMIN_STOP);
-        new Upkeep(cluster, new StoreDirectory(cluster)).findings().join();
+        new SchedulingPersister(cluster, new StoreDirectory(cluster)).persistChanges().join();
     }
 
     @ParameterizedTest

@@ -85,7 +85,7 @@ class RegionEndpointsTest {
                 List.of(
                         new Peer(id * 10 + 1, 1, first, false),
                         new Peer(id * 10 + 2, 2, PeerRole.VOTER, false));
-        cluster.report(
+        cluster.submitHeartbeat(
                 Region.builder(id)
                         .span(new KeySpan(key(start), key(end)))
                         .peers(peers)
@@ -104,7 +104,7 @@ class RegionEndpointsTest {
                         new byte[0],
                         new InetSocketAddress(0),
                         new CompletableFuture<>());
-        HttpReply reply = router.answer(call, call.rawPath()).toCompletableFuture().join();
+        HttpReply reply = router.route(call, call.rawPath()).toCompletableFuture().join();
         return reply.status() + " " + text(reply).strip();
     }
 
@@ -178,7 +178,7 @@ class RegionEndpointsTest {
     }
 
     @Test
-    void aKeyspaceHasKeysOfTwoKinds() {
+    void aKeyspaceListsItsRawAndTxnRegions() {
         assertEquals("3 4", ids("/regions/keyspace/id/1"));
         assertEquals("3", ids("/regions/keyspace/id/1?limit=1"));
         assertEquals(

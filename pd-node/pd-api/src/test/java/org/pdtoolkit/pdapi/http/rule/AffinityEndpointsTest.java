@@ -74,7 +74,7 @@ class AffinityEndpointsTest {
                         body.getBytes(StandardCharsets.UTF_8),
                         new InetSocketAddress(0),
                         new CompletableFuture<>());
-        HttpReply reply = router.answer(call, call.rawPath()).toCompletableFuture().join();
+        HttpReply reply = router.route(call, call.rawPath()).toCompletableFuture().join();
         String text = new String(reply.body(), StandardCharsets.UTF_8);
         return reply.status() + " " + text.replaceAll("\\n *", "").replace("\": ", "\":");
     }
@@ -127,7 +127,7 @@ class AffinityEndpointsTest {
     }
 
     @Test
-    void keyRangesComeAndGo() {
+    void keyRangesAreAddedAndRemoved() {
         String add = "{\"add\":[{\"id\":\"t7\",\"ranges\":[" + range("azA4", "azA8") + "]}]}";
         assertEquals(
                 "200 {\"affinity_groups\":{\"t7\":{" + NEW.formatted("t7", 2) + "}}}",

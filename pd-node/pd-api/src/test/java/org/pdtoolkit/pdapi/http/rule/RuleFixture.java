@@ -66,7 +66,7 @@ final class RuleFixture {
                         body.replace('\'', '"').getBytes(StandardCharsets.UTF_8),
                         new InetSocketAddress(0),
                         new CompletableFuture<>());
-        HttpReply reply = router.answer(call, call.rawPath()).toCompletableFuture().join();
+        HttpReply reply = router.route(call, call.rawPath()).toCompletableFuture().join();
         return reply.status() + " " + new String(reply.body(), StandardCharsets.UTF_8);
     }
 

@@ -26,8 +26,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.store.SchedulingPersister;
 import org.pdtoolkit.cluster.store.StoreDirectory;
-import org.pdtoolkit.cluster.store.Upkeep;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.schedule.cluster.AffinityGroups;
@@ -118,7 +118,7 @@ class RuleRecordsTest {
     @Test
     void rulesThatAreInvalidTogetherApplyToNoRegion() {
         store(DEFAULT_RULE, "{");
-        pd.store.change(state -> new Change.Writes().delete(DEFAULT_RULE).answer(null)).join();
+        pd.store.change(state -> new Change.Writes().delete(DEFAULT_RULE).returning(null)).join();
         assertEquals(List.of("rules/"), invalid());
         assertEquals(List.of(), pd.cluster.rules().of(span(1, 2)), "voters would be orphans");
         pd.call("POST", RULES, "[{'group_id':'pd','id':'default','role':'voter','count':3}]");
@@ -211,7 +211,7 @@ class RuleRecordsTest {
         groups.offer("x", Region.builder(1).peers(peers).leader(peers.get(0)).build());
         assertEquals(1, groups.unstored().size());
         assertEquals(1, groups.unstored().size(), "the first write may have failed");
-        new Upkeep(pd.store, new StoreDirectory(pd.store)).findings().join();
+        new SchedulingPersister(pd.store, new StoreDirectory(pd.store)).persistChanges().join();
         assertEquals(List.of(), groups.unstored());
         assertTrue(pd.store.records().get("affinity_groups/x").toUtf8().contains("[1,2,3]"));
     }
@@ -222,12 +222,13 @@ class RuleRecordsTest {
         String mixed =
                 brief.replace("brief", "mixed").replace("}],", "},{'key':'k','value':'v'}],");
         pd.call("PATCH", LABELS, "{'sets':[" + brief + "," + mixed + "]}");
-        Upkeep upkeep = new Upkeep(pd.store, new StoreDirectory(pd.store));
-        pd.cluster.unix(NOW + 59_000);
-        upkeep.findings().join();
+        SchedulingPersister upkeep =
+                new SchedulingPersister(pd.store, new StoreDirectory(pd.store));
+        pd.cluster.unixMillis(NOW + 59_000);
+        upkeep.persistChanges().join();
         assertNotNull(pd.cluster.labels().get("brief"));
-        pd.cluster.unix(NOW + 61_000);
-        upkeep.findings().join();
+        pd.cluster.unixMillis(NOW + 61_000);
+        upkeep.persistChanges().join();
         assertNull(pd.cluster.labels().get("brief"));
         assertNull(pd.store.records().get("region_label/brief"));
         assertEquals(1, pd.cluster.labels().get("mixed").labels().size());

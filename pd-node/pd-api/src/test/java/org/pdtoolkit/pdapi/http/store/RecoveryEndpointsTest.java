@@ -78,7 +78,7 @@ class RecoveryEndpointsTest {
         if (report != null) {
             request.setStoreReport(report);
         }
-        return heartbeats.heard(request.build()).join();
+        return heartbeats.handle(request.build()).join();
     }
 
     private String answer(String method, String path, String body) {
@@ -90,7 +90,7 @@ class RecoveryEndpointsTest {
                         body.getBytes(StandardCharsets.UTF_8),
                         new InetSocketAddress(0),
                         new CompletableFuture<>());
-        HttpReply reply = router.answer(call, call.rawPath()).toCompletableFuture().join();
+        HttpReply reply = router.route(call, call.rawPath()).toCompletableFuture().join();
         String text = new String(reply.body(), StandardCharsets.UTF_8).strip();
         return reply.status() + " " + text.replaceAll("\\n *", "");
     }

@@ -22,7 +22,7 @@ record Datacentre(
         long windowEndNanos) {
 
     /** Returns a copy with the given members. */
-    Datacentre of(List<Long> others) {
+    Datacentre withMembers(List<Long> others) {
         return new Datacentre(name, others, suffix, holder, holderRevision, next, windowEndNanos);
     }
 

@@ -16,7 +16,7 @@ import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.OpResult;
-import org.pdtoolkit.placement.election.OwnedKv;
+import org.pdtoolkit.placement.election.OwnerThreadKv;
 import org.pdtoolkit.placement.keys.KeyPath;
 
 /**
@@ -33,11 +33,11 @@ record Datacentres(long revision, SortedMap<String, Datacentre> byName) {
 
     /** Reads the datacentres from the KV store. Thread: owner. */
     static final class Reader {
-        private final OwnedKv kv;
+        private final OwnerThreadKv kv;
         private final KeyPath keys;
         private final Function<Bytes, OptionalLong> memberIdOf;
 
-        Reader(OwnedKv kv, KeyPath keys, Function<Bytes, OptionalLong> memberIdOf) {
+        Reader(OwnerThreadKv kv, KeyPath keys, Function<Bytes, OptionalLong> memberIdOf) {
             this.kv = kv;
             this.keys = keys;
             this.memberIdOf = memberIdOf;
@@ -71,9 +71,10 @@ record Datacentres(long revision, SortedMap<String, Datacentre> byName) {
         }
 
         /**
-         * Like {@link #readAllocators}, but reads the local store; see {@link OwnedKv#readHere}.
+         * Like {@link #readAllocators}, but reads the local store; see {@link
+         * OwnerThreadKv#readLocal}.
          */
-        void readAllocatorsHere(BiConsumer<Datacentres, KvException> then) {
+        void readAllocatorsLocally(BiConsumer<Datacentres, KvException> then) {
             readAllocators(Op.Range.of(KeyRange.prefix(keys.localTso())).asSerializable(), then);
         }
 

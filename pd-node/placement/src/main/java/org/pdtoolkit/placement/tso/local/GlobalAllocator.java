@@ -17,21 +17,21 @@ import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.placement.EventSink;
 import org.pdtoolkit.placement.PdDatacentres;
-import org.pdtoolkit.placement.PdDatacentres.Introduction;
+import org.pdtoolkit.placement.PdDatacentres.Registration;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementEvent;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.TimeSource;
-import org.pdtoolkit.placement.election.Duty;
-import org.pdtoolkit.placement.election.OwnedKv;
-import org.pdtoolkit.placement.election.Term;
+import org.pdtoolkit.placement.election.LeaderService;
+import org.pdtoolkit.placement.election.LeaderTerm;
+import org.pdtoolkit.placement.election.OwnerThreadKv;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.placement.tso.TimestampWindow;
 import org.pdtoolkit.placement.tso.Timestamps;
 
 /**
- * The Global TSO allocator on the PD leader. Without Local TSO allocators, {@link #alone} is true
- * and global timestamps come directly from the oracle.
+ * The Global TSO allocator on the PD leader. Without Local TSO allocators, {@link #standalone} is
+ * true and global timestamps come directly from the oracle.
  *
  * <p>Otherwise the leader takes a range from the oracle and asks every local allocator to advance
  * past its end. Each responds with its previous maximum. If none had reached the range, the range
@@ -45,9 +45,9 @@ import org.pdtoolkit.placement.tso.Timestamps;
  * gone has stopped, and all its timestamps lie within its window. The oracle advances past that
  * window, and the leader no longer waits for the datacentre.
  *
- * <p>Thread: owner, except {@link #alone}.
+ * <p>Thread: owner, except {@link #standalone}.
  */
-public final class GlobalAllocator implements Duty {
+public final class GlobalAllocator implements LeaderService {
     private static final long NANOS_PER_MILLI = 1_000_000L;
     private static final long RETRY_NANOS = 50 * NANOS_PER_MILLI;
 
@@ -62,28 +62,28 @@ public final class GlobalAllocator implements Duty {
     /**
      * Asks a member, possibly this one, to advance past a timestamp. Completes on the owner thread.
      */
-    public interface Passer {
-        CompletableFuture<PdDatacentres.Passed> pass(long memberId, long timestamp);
+    public interface SyncClient {
+        CompletableFuture<PdDatacentres.SyncResult> syncMaxTimestamp(long memberId, long timestamp);
     }
 
-    private final OwnedKv kv;
+    private final OwnerThreadKv kv;
     private final TimeSource time;
     private final KeyPath keys;
     private final TimestampWindow window;
     private final Datacentres.Reader reader;
-    private final Passer passer;
+    private final SyncClient syncClient;
     private final EventSink events;
 
-    private Term term;
+    private LeaderTerm term;
 
     /** The member to synchronize with, by datacentre. */
-    private final SortedMap<String, Long> asked = new TreeMap<>();
+    private final SortedMap<String, Long> syncTargets = new TreeMap<>();
 
     /** Suffixes assigned in this term, including those whose write may still be applied. */
-    private final Map<String, Integer> numbered = new HashMap<>();
+    private final Map<String, Integer> assignedSuffixes = new HashMap<>();
 
     /** Revision of the newest applied read. Older reads may complete later and are ignored. */
-    private long heededRevision;
+    private long appliedRevision;
 
     private final Deque<Request> waiting = new ArrayDeque<>();
 
@@ -95,29 +95,29 @@ public final class GlobalAllocator implements Duty {
     private boolean trying;
 
     /** Single writer: the owner. */
-    private volatile boolean alone;
+    private volatile boolean standalone;
 
     private record Request(long count, long untilNanos, CompletableFuture<Long> answer) {}
 
     /**
      * @param window the global timestamp window, which starts and stops with this service
      */
-    public GlobalAllocator(AllocatorTools tools, TimestampWindow window, Passer passer) {
+    public GlobalAllocator(AllocatorContext tools, TimestampWindow window, SyncClient passer) {
         this.kv = tools.kv();
         this.time = tools.time();
         this.keys = tools.keys();
         this.events = tools.events();
         this.window = window;
         this.reader = new Datacentres.Reader(kv, keys, tools.config().memberIdOf());
-        this.passer = passer;
+        this.syncClient = passer;
     }
 
     /**
      * Returns true if there are no local allocators, so that the oracle may be used directly. Check
      * this after taking a timestamp: an allocator that registers later starts above that timestamp.
      */
-    public boolean alone() {
-        return alone;
+    public boolean standalone() {
+        return standalone;
     }
 
     @Override
@@ -137,13 +137,13 @@ public final class GlobalAllocator implements Duty {
 
     /** Loads the window and the allocators concurrently, so that failover takes no longer. */
     @Override
-    public void enter(Term entered, Consumer<String> done) {
+    public void startTerm(LeaderTerm entered, Consumer<String> done) {
         term = entered;
-        heededRevision = 0;
+        appliedRevision = 0;
         CompletableFuture<Datacentres> read = new CompletableFuture<>();
         // A local read suffices: any later allocator must register with this leader.
-        reader.readAllocatorsHere((found, error) -> complete(read, found, error));
-        window.enter(
+        reader.readAllocatorsLocally((found, error) -> complete(read, found, error));
+        window.startTerm(
                 entered,
                 reason -> {
                     if (reason != null) {
@@ -154,7 +154,7 @@ public final class GlobalAllocator implements Duty {
                             read.thenCompose(
                                             found ->
                                                     term == entered
-                                                            ? heed(found)
+                                                            ? updateAllocators(found)
                                                             : CompletableFuture.completedFuture(
                                                                     null))
                                     .whenComplete(
@@ -176,12 +176,12 @@ public final class GlobalAllocator implements Duty {
     }
 
     @Override
-    public void leave() {
-        alone = false;
+    public void endTerm() {
+        standalone = false;
         term = null;
-        window.leave();
-        asked.clear();
-        numbered.clear();
+        window.endTerm();
+        syncTargets.clear();
+        assignedSuffixes.clear();
         trying = false;
         waiting.addAll(round);
         round = List.of();
@@ -197,11 +197,11 @@ public final class GlobalAllocator implements Duty {
      * Updates the set of allocators to synchronize with. An allocator without a holder stays in the
      * set until the oracle has passed its window.
      */
-    private CompletableFuture<Void> heed(Datacentres found) {
-        if (found.revision() < heededRevision) {
+    private CompletableFuture<Void> updateAllocators(Datacentres found) {
+        if (found.revision() < appliedRevision) {
             return CompletableFuture.completedFuture(null);
         }
-        heededRevision = found.revision();
+        appliedRevision = found.revision();
         long endNanos = 0;
         SortedMap<String, Long> holders = new TreeMap<>();
         for (Datacentre each : found.byName().values()) {
@@ -212,23 +212,23 @@ public final class GlobalAllocator implements Duty {
             }
         }
         if (!holders.isEmpty()) {
-            alone = false;
+            standalone = false;
         }
-        asked.putAll(holders);
-        Term mine = term;
-        return window.pass(Timestamps.of(endNanos / NANOS_PER_MILLI, 0))
+        syncTargets.putAll(holders);
+        LeaderTerm mine = term;
+        return window.advancePast(Timestamps.of(endNanos / NANOS_PER_MILLI, 0))
                 .thenAccept(
                         passed -> {
-                            if (term == mine && heededRevision == found.revision()) {
-                                asked.keySet().retainAll(holders.keySet());
-                                alone = asked.isEmpty();
+                            if (term == mine && appliedRevision == found.revision()) {
+                                syncTargets.keySet().retainAll(holders.keySet());
+                                standalone = syncTargets.isEmpty();
                             }
                         });
     }
 
     // --- global timestamps
 
-    /** See {@link org.pdtoolkit.placement.PdTimestamps#agreeOnTimestamps}. */
+    /** See {@link org.pdtoolkit.placement.PdTimestamps#allocateGlobalTimestamps}. */
     public CompletableFuture<Long> allocate(long count) {
         if (term == null) {
             return failed(PlacementError.NOT_LEADER, "not leader");
@@ -287,11 +287,11 @@ public final class GlobalAllocator implements Duty {
         tries++;
         List<Request> mine = round;
         var unused =
-                window.pass(above)
+                window.advancePast(above)
                         .thenCompose(
                                 passed ->
                                         mine == round
-                                                ? ask()
+                                                ? syncRange()
                                                 : CompletableFuture.completedFuture(null))
                         .whenComplete(
                                 (done, failure) -> {
@@ -301,34 +301,34 @@ public final class GlobalAllocator implements Duty {
                                 });
     }
 
-    private CompletableFuture<Void> ask() {
+    private CompletableFuture<Void> syncRange() {
         List<Request> mine = round;
         window.moveToNow();
         long sum = mine.stream().mapToLong(Request::count).sum();
         long last = window.oracle().allocate(sum);
         // A snapshot suffices: an allocator that registers later starts above this range.
-        SortedMap<String, Long> targets = new TreeMap<>(asked);
-        List<CompletableFuture<PdDatacentres.Passed>> answers =
+        SortedMap<String, Long> targets = new TreeMap<>(syncTargets);
+        List<CompletableFuture<PdDatacentres.SyncResult>> answers =
                 targets.values().stream()
                         .distinct()
-                        .map(member -> passer.pass(member, last))
+                        .map(member -> syncClient.syncMaxTimestamp(member, last))
                         .toList();
         return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
                 .thenAccept(
                         all -> {
                             if (mine == round) {
-                                judge(last - sum + 1, targets, answers);
+                                checkResponses(last - sum + 1, targets, answers);
                             }
                         });
     }
 
-    private void judge(
+    private void checkResponses(
             long first,
             SortedMap<String, Long> targets,
-            List<CompletableFuture<PdDatacentres.Passed>> answers) {
+            List<CompletableFuture<PdDatacentres.SyncResult>> answers) {
         List<String> missing = new ArrayList<>(targets.keySet());
         long largest = 0;
-        for (CompletableFuture<PdDatacentres.Passed> answer : answers) {
+        for (CompletableFuture<PdDatacentres.SyncResult> answer : answers) {
             missing.removeAll(answer.join().datacentres());
             largest = Math.max(largest, answer.join().largest().orElse(0));
         }
@@ -340,11 +340,11 @@ public final class GlobalAllocator implements Duty {
             int doublings = Math.min(tries - 1, HEADROOM_DOUBLINGS_MAX);
             attempt(largest + Timestamps.of(HEADROOM_MILLIS << doublings, 0));
         } else {
-            answer(first);
+            completeRound(first);
         }
     }
 
-    private void answer(long first) {
+    private void completeRound(long first) {
         List<Request> done = round;
         round = List.of();
         trying = false;
@@ -366,17 +366,19 @@ public final class GlobalAllocator implements Duty {
         round.forEach(request -> (now >= request.untilNanos() ? late : left).add(request));
         round = left;
         nextTryNanos = now + RETRY_NANOS;
-        Term mine = term;
+        LeaderTerm mine = term;
         reader.readAllocators(
                 (found, error) -> {
                     if (term == mine && error == null) {
-                        var unused = heed(found).whenComplete((done, failure) -> trying = false);
+                        var unused =
+                                updateAllocators(found)
+                                        .whenComplete((done, failure) -> trying = false);
                     } else if (term == mine) {
                         trying = false;
                     }
                 });
         if (!late.isEmpty()) {
-            events.accept(new PlacementEvent.TimestampsNotAgreed(reason));
+            events.accept(new PlacementEvent.GlobalTsoTimedOut(reason));
         }
         for (Request request : late) {
             request.answer()
@@ -387,51 +389,52 @@ public final class GlobalAllocator implements Duty {
 
     // --- datacentres
 
-    /** See {@link org.pdtoolkit.placement.PdDatacentres#introduceAllocator}. */
-    public CompletableFuture<Introduction> introduce(String datacentre) {
-        CompletableFuture<Introduction> answer = new CompletableFuture<>();
-        Term mine = term;
+    /** See {@link org.pdtoolkit.placement.PdDatacentres#registerAllocator}. */
+    public CompletableFuture<Registration> register(String datacentre) {
+        CompletableFuture<Registration> answer = new CompletableFuture<>();
+        LeaderTerm mine = term;
         reader.read(
                 (found, error) -> {
                     if (mine == null || term != mine) {
-                        refuse(answer, PlacementError.NOT_LEADER, "not leader");
+                        reject(answer, PlacementError.NOT_LEADER, "not leader");
                     } else if (error != null) {
-                        refuse(answer, PlacementError.STORE, error.getMessage());
+                        reject(answer, PlacementError.STORE, error.getMessage());
                     } else {
-                        introduce(found, datacentre, answer);
+                        register(found, datacentre, answer);
                     }
                 });
         return answer;
     }
 
-    private void introduce(Datacentres found, String name, CompletableFuture<Introduction> answer) {
+    private void register(Datacentres found, String name, CompletableFuture<Registration> answer) {
         Datacentre datacentre = found.byName().get(name);
         if (datacentre == null) {
-            refuse(answer, PlacementError.DATACENTRE_NOT_FOUND, name);
+            reject(answer, PlacementError.DATACENTRE_NOT_FOUND, name);
         } else if (datacentre.suffix() == 0) {
-            number(found, name, answer);
+            assignSuffix(found, name, answer);
         } else {
             // Add the allocator first, then read the last timestamp, which it must start above.
-            var unused = heed(found);
-            answer.complete(new Introduction(datacentre.suffix(), window.oracle().last()));
+            var unused = updateAllocators(found);
+            answer.complete(new Registration(datacentre.suffix(), window.oracle().last()));
         }
     }
 
     /** Assigns a suffix that is neither stored nor being written for another datacentre. */
-    private void number(Datacentres found, String name, CompletableFuture<Introduction> answer) {
+    private void assignSuffix(
+            Datacentres found, String name, CompletableFuture<Registration> answer) {
         int largest = 0;
         for (Datacentre each : found.byName().values()) {
             largest = Math.max(largest, each.suffix());
         }
-        for (int each : numbered.values()) {
+        for (int each : assignedSuffixes.values()) {
             largest = Math.max(largest, each);
         }
-        int suffix = numbered.getOrDefault(name, largest + 1);
+        int suffix = assignedSuffixes.getOrDefault(name, largest + 1);
         if (suffix >= 1 << PdDatacentres.SUFFIX_BITS) {
-            refuse(answer, PlacementError.TOO_MANY_DATACENTRES, name);
+            reject(answer, PlacementError.TOO_MANY_DATACENTRES, name);
             return;
         }
-        numbered.put(name, suffix);
+        assignedSuffixes.put(name, suffix);
         Bytes key = keys.suffix(name);
         kv.txn(
                 term,
@@ -440,22 +443,22 @@ public final class GlobalAllocator implements Duty {
                 List.of(),
                 (result, error) -> {
                     if (error != null) {
-                        refuse(answer, PlacementError.STORE, error.getMessage());
+                        reject(answer, PlacementError.STORE, error.getMessage());
                     } else if (!result.succeeded()) {
-                        refuse(
+                        reject(
                                 answer,
                                 PlacementError.TXN_CONFLICT,
                                 "failed to assign a suffix: the leader changed or a"
                                         + " suffix already exists");
                     } else {
-                        events.accept(new PlacementEvent.DatacentreNumbered(name, suffix));
-                        answer.complete(new Introduction(suffix, 0));
+                        events.accept(new PlacementEvent.SuffixAssigned(name, suffix));
+                        answer.complete(new Registration(suffix, 0));
                     }
                 });
     }
 
-    private static void refuse(
-            CompletableFuture<Introduction> answer, PlacementError error, String message) {
+    private static void reject(
+            CompletableFuture<Registration> answer, PlacementError error, String message) {
         answer.completeExceptionally(new PlacementException(error, message));
     }
 }

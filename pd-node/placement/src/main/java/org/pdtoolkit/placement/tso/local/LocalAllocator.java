@@ -10,9 +10,9 @@ import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.placement.PdDatacentres;
 import org.pdtoolkit.placement.PlacementEvent;
 import org.pdtoolkit.placement.StepDownReason;
+import org.pdtoolkit.placement.election.LeaderTerm;
 import org.pdtoolkit.placement.election.Leadership;
 import org.pdtoolkit.placement.election.LeaseReplacer;
-import org.pdtoolkit.placement.election.Term;
 import org.pdtoolkit.placement.tso.ClusterTime;
 import org.pdtoolkit.placement.tso.Suffix;
 import org.pdtoolkit.placement.tso.TimestampWindow;
@@ -36,16 +36,16 @@ final class LocalAllocator {
     private static final long UNKNOWN_NANOS = 1_000 * NANOS_PER_MILLI;
 
     /** How long members of other datacentres wait before campaigning for a free allocator. */
-    private static final long STRANGERS_WAIT_NANOS = 3_000 * NANOS_PER_MILLI;
+    private static final long REMOTE_CAMPAIGN_DELAY_NANOS = 3_000 * NANOS_PER_MILLI;
 
     /** Initialization timeout, after which the member releases the key. */
     private static final long ENTER_NANOS_MAX = 3_000 * NANOS_PER_MILLI;
 
-    private final AllocatorTools tools;
+    private final AllocatorContext tools;
     private final String name;
     private final Leadership leadership;
     private final ClusterTime clusterTime;
-    private final Consumer<LocalOffice> publish;
+    private final Consumer<LocalServingTerm> publish;
 
     private Datacentre known;
     private long knownRevision;
@@ -61,19 +61,19 @@ final class LocalAllocator {
     private long campaignStartNanos;
 
     /** Non-null while this member holds the allocator key. */
-    private Term term;
+    private LeaderTerm term;
 
     private LeaseReplacer keeper;
     private TimestampWindow window;
     private boolean serving;
 
     /** The last logged reason for not serving. */
-    private String reasonTold = "";
+    private String lastLoggedReason = "";
 
     /**
      * @param publish receives the state for serving clients, or null when the allocator stops
      */
-    LocalAllocator(AllocatorTools tools, String name, Consumer<LocalOffice> publish) {
+    LocalAllocator(AllocatorContext tools, String name, Consumer<LocalServingTerm> publish) {
         this.tools = tools;
         this.name = name;
         this.publish = publish;
@@ -99,7 +99,7 @@ final class LocalAllocator {
     }
 
     /** Updates the datacentre's state, as read from the KV store at {@code revision}. */
-    void know(Datacentre datacentre, long revision) {
+    void update(Datacentre datacentre, long revision) {
         known = datacentre;
         knownRevision = revision;
         tick();
@@ -112,7 +112,7 @@ final class LocalAllocator {
 
     /** Returns whether this member holds the allocator key and its lease is still valid. */
     boolean holds() {
-        return term != null && LocalOffice.holds(term, tools.time());
+        return term != null && LocalServingTerm.holds(term, tools.time());
     }
 
     void tick() {
@@ -126,7 +126,7 @@ final class LocalAllocator {
 
     private void termTick(long now) {
         boolean newer = knownRevision > term.revision();
-        if (!LocalOffice.holds(term, tools.time())) {
+        if (!LocalServingTerm.holds(term, tools.time())) {
             stepDown(StepDownReason.LEASE_LOST);
         } else if (newer && known.holderRevision() != term.revision()) {
             stepDown(StepDownReason.LEADER_KEY_LOST);
@@ -165,7 +165,7 @@ final class LocalAllocator {
             return known.next() == tools.memberId();
         }
         return known.members().contains(tools.memberId())
-                || now - freeSinceNanos >= STRANGERS_WAIT_NANOS;
+                || now - freeSinceNanos >= REMOTE_CAMPAIGN_DELAY_NANOS;
     }
 
     /** Deletes this member's allocator key left over from an earlier term. */
@@ -184,8 +184,8 @@ final class LocalAllocator {
     private void askForSuffix() {
         pause(UNKNOWN_NANOS);
         var unused =
-                tools.introducer()
-                        .introduce(name)
+                tools.registrar()
+                        .register(name)
                         .exceptionally(
                                 failure -> {
                                     notReady(reason(failure));
@@ -228,7 +228,7 @@ final class LocalAllocator {
         return Bytes.utf8(Long.toUnsignedString(number));
     }
 
-    private void enter(Term won, int suffix) {
+    private void enter(LeaderTerm won, int suffix) {
         term = won;
         keeper = leadership.replacer(won, () -> lost(won, StepDownReason.LEADER_KEY_LOST));
         window =
@@ -241,28 +241,28 @@ final class LocalAllocator {
                         tools.config(),
                         tools.events(),
                         this::lost);
-        window.enter(
+        window.startTerm(
                 won,
                 reason -> {
                     if (term != won) {
                         return;
                     }
                     if (reason == null) {
-                        introduce(won);
+                        register(won);
                     } else {
                         fail(reason);
                     }
                 });
     }
 
-    private void introduce(Term won) {
+    private void register(LeaderTerm won) {
         var unused =
-                tools.introducer()
-                        .introduce(name)
+                tools.registrar()
+                        .register(name)
                         .thenCompose(
                                 leader ->
                                         term == won
-                                                ? window.pass(leader.timestamp())
+                                                ? window.advancePast(leader.timestamp())
                                                 : CompletableFuture.completedFuture(0L))
                         .whenComplete(
                                 (passed, failure) -> {
@@ -277,10 +277,10 @@ final class LocalAllocator {
                                 });
     }
 
-    private void serve(Term won) {
+    private void serve(LeaderTerm won) {
         serving = true;
-        reasonTold = "";
-        publish.accept(new LocalOffice(name, won, window.oracle(), tools.time()));
+        lastLoggedReason = "";
+        publish.accept(new LocalServingTerm(name, won, window.oracle(), tools.time()));
         long tookMillis = (tools.time().monotonicNanos() - campaignStartNanos) / NANOS_PER_MILLI;
         tools.events()
                 .accept(new PlacementEvent.AllocatorElected(name, won.revision(), tookMillis));
@@ -296,7 +296,7 @@ final class LocalAllocator {
         }
     }
 
-    private void lost(Term of, StepDownReason reason) {
+    private void lost(LeaderTerm of, StepDownReason reason) {
         if (term == of) {
             stepDown(reason);
         }
@@ -313,8 +313,8 @@ final class LocalAllocator {
      * Logs the reason unless it is unchanged, as it may be for as long as there is no PD leader.
      */
     private void notReady(String reason) {
-        if (!reason.equals(reasonTold)) {
-            reasonTold = reason;
+        if (!reason.equals(lastLoggedReason)) {
+            lastLoggedReason = reason;
             tools.events().accept(new PlacementEvent.AllocatorNotReady(name, reason));
         }
     }
@@ -330,12 +330,12 @@ final class LocalAllocator {
         if (term == null) {
             return;
         }
-        Term ended = term;
+        LeaderTerm ended = term;
         leadership.release(ended);
         publish.accept(null);
         term = null;
         keeper = null;
-        window.leave();
+        window.endTerm();
         window = null;
         if (serving) {
             serving = false;

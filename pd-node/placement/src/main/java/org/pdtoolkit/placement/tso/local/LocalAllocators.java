@@ -17,7 +17,7 @@ import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.WatchListener;
 import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.kv.group.Member;
-import org.pdtoolkit.placement.PdDatacentres.Passed;
+import org.pdtoolkit.placement.PdDatacentres.SyncResult;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.election.KeyWatch;
@@ -43,9 +43,9 @@ public final class LocalAllocators {
     private static final long AWAY_NANOS = 10_000 * NANOS_PER_MILLI;
 
     /** TTL of a transfer request. Until it expires, only the target may take over the allocator. */
-    private static final long ORDER_SECONDS = 10;
+    private static final long TRANSFER_TTL_SECONDS = 10;
 
-    private final AllocatorTools tools;
+    private final AllocatorContext tools;
     private final Consensus consensus;
     private final Datacentres.Reader reader;
     private final KeyWatch registered;
@@ -64,9 +64,9 @@ public final class LocalAllocators {
     private volatile Datacentres known = Datacentres.NONE;
 
     /** The serving allocators, by datacentre. Copy-on-write; single writer: the owner. */
-    private volatile Map<String, LocalOffice> offices = Map.of();
+    private volatile Map<String, LocalServingTerm> servingTerms = Map.of();
 
-    public LocalAllocators(AllocatorTools tools, Consensus consensus) {
+    public LocalAllocators(AllocatorContext tools, Consensus consensus) {
         this.tools = tools;
         this.consensus = consensus;
         this.reader = new Datacentres.Reader(tools.kv(), tools.keys(), tools.config().memberIdOf());
@@ -154,7 +154,7 @@ public final class LocalAllocators {
                         allocator.stop();
                         unused.add(name);
                     } else {
-                        allocator.know(datacentre, known.revision());
+                        allocator.update(datacentre, known.revision());
                     }
                 });
         unused.forEach(allocators::remove);
@@ -170,7 +170,7 @@ public final class LocalAllocators {
                         (name, each) ->
                                 all.put(
                                         name,
-                                        each.of(
+                                        each.withMembers(
                                                 each.members().stream()
                                                         .filter(ids::contains)
                                                         .toList())));
@@ -181,14 +181,14 @@ public final class LocalAllocators {
         return new LocalAllocator(tools, name, office -> publish(name, office));
     }
 
-    private void publish(String name, LocalOffice office) {
-        Map<String, LocalOffice> changed = new TreeMap<>(offices);
+    private void publish(String name, LocalServingTerm office) {
+        Map<String, LocalServingTerm> changed = new TreeMap<>(servingTerms);
         if (office == null) {
             changed.remove(name);
         } else {
             changed.put(name, office);
         }
-        offices = changed;
+        servingTerms = changed;
     }
 
     /** Runs periodic work. Called about every 25 ms. */
@@ -201,11 +201,11 @@ public final class LocalAllocators {
         if (now >= nextReadNanos) {
             read();
         }
-        bringHome(now);
+        reclaimIfRemote(now);
     }
 
     /** Requests this datacentre's allocator back if a member of another datacentre holds it. */
-    private void bringHome(long now) {
+    private void reclaimIfRemote(long now) {
         Datacentre home = known.byName().get(tools.config().datacentre());
         boolean away =
                 home != null
@@ -220,7 +220,7 @@ public final class LocalAllocators {
         } else if (now - awaySinceNanos >= AWAY_NANOS) {
             awaySinceNanos = now;
             // Ignore a conflict: another member of this datacentre may have requested it first.
-            var unused = order(home.name(), tools.memberId());
+            var unused = requestTransfer(home.name(), tools.memberId());
         }
     }
 
@@ -248,7 +248,7 @@ public final class LocalAllocators {
 
     /** See {@link org.pdtoolkit.placement.PdDatacentres#allocateTimestamps}. Thread: any. */
     public long allocate(String datacentre, long count) {
-        LocalOffice office = offices.get(datacentre);
+        LocalServingTerm office = servingTerms.get(datacentre);
         if (office != null) {
             return office.allocate(count);
         }
@@ -259,8 +259,8 @@ public final class LocalAllocators {
                 datacentre);
     }
 
-    /** See {@link org.pdtoolkit.placement.PdDatacentres#passTimestamp}. */
-    public CompletableFuture<Passed> pass(long timestamp) {
+    /** See {@link org.pdtoolkit.placement.PdDatacentres#syncMaxTimestamp}. */
+    public CompletableFuture<SyncResult> pass(long timestamp) {
         List<CompletableFuture<Long>> passed = new ArrayList<>();
         List<LocalAllocator> asked = new ArrayList<>();
         List<String> names = new ArrayList<>();
@@ -268,19 +268,19 @@ public final class LocalAllocators {
                 (name, allocator) -> {
                     TimestampWindow window = allocator.window();
                     if (window != null) {
-                        passed.add(window.pass(timestamp));
+                        passed.add(window.advancePast(timestamp));
                         asked.add(allocator);
                         names.add(name);
                     }
                 });
         return CompletableFuture.allOf(passed.toArray(CompletableFuture<?>[]::new))
-                .thenApply(all -> answer(passed, asked, names));
+                .thenApply(all -> toSyncResult(passed, asked, names));
     }
 
     /**
      * Builds the response from the allocators that this member still holds; others may have moved.
      */
-    private static Passed answer(
+    private static SyncResult toSyncResult(
             List<CompletableFuture<Long>> passed, List<LocalAllocator> asked, List<String> names) {
         OptionalLong largest = OptionalLong.empty();
         List<String> held = new ArrayList<>();
@@ -290,7 +290,7 @@ public final class LocalAllocators {
                 largest = OptionalLong.of(Math.max(largest.orElse(0), passed.get(i).join()));
             }
         }
-        return new Passed(largest, held);
+        return new SyncResult(largest, held);
     }
 
     // --- transfers
@@ -315,7 +315,7 @@ public final class LocalAllocators {
                     } else if (asked.holder() == target.id()) {
                         answer.complete(null);
                     } else {
-                        pass(order(datacentre, target.id()), answer);
+                        pass(requestTransfer(datacentre, target.id()), answer);
                     }
                 });
         return answer;
@@ -334,13 +334,13 @@ public final class LocalAllocators {
     }
 
     /** Writes the next-leader key. The current holder sees the key and steps down. */
-    private CompletableFuture<Void> order(String datacentre, long memberId) {
+    private CompletableFuture<Void> requestTransfer(String datacentre, long memberId) {
         CompletableFuture<Void> answer = new CompletableFuture<>();
         Bytes key = tools.keys().nextAllocator(datacentre);
         Bytes value = Bytes.utf8(Long.toUnsignedString(memberId));
         tools.kv()
                 .leaseGrant(
-                        ORDER_SECONDS,
+                        TRANSFER_TTL_SECONDS,
                         (lease, refused) -> {
                             if (refused != null) {
                                 answer.completeExceptionally(store(refused));

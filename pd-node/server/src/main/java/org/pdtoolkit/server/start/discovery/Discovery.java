@@ -44,7 +44,9 @@ public final class Discovery {
      */
     public List<String> peerUrls() {
         Map<String, List<String>> initialMembers =
-                config.discovery().map(this::lookOn).orElseGet(config::initialCluster);
+                config.discovery()
+                        .map(this::discoverWithoutRegistering)
+                        .orElseGet(config::initialCluster);
         return initialMembers.values().stream().flatMap(List::stream).toList();
     }
 
@@ -72,16 +74,16 @@ public final class Discovery {
         }
         String token = token(settings);
         try (Registry registry = open(settings)) {
-            return new InitialCluster(rendezvous(registry, token).meet(), token);
+            return new InitialCluster(protocol(registry, token).registerAndWait(), token);
         }
     }
 
-    private Map<String, List<String>> lookOn(DiscoverySettings settings) {
+    private Map<String, List<String>> discoverWithoutRegistering(DiscoverySettings settings) {
         if (settings instanceof DiscoverySettings.Srv srv) {
-            return new SrvDiscovery(srv).named(config.name(), List.of());
+            return new SrvDiscovery(srv).lookUpMembers(config.name(), List.of());
         }
         try (Registry registry = open(settings)) {
-            return rendezvous(registry, token(settings)).lookOn();
+            return protocol(registry, token(settings)).waitForMembers();
         }
     }
 
@@ -99,13 +101,13 @@ public final class Discovery {
         return new TokenUrlRegistry(tokenUrl.url(), tokenUrl.proxy());
     }
 
-    private Rendezvous rendezvous(Registry registry, String token) {
+    private DiscoveryProtocol protocol(Registry registry, String token) {
         List<String> urls = config.advertisePeerUrls().stream().map(URI::toString).toList();
-        Rendezvous.Self self =
-                new Rendezvous.Self(
+        DiscoveryProtocol.Self self =
+                new DiscoveryProtocol.Self(
                         Long.toHexString(ClusterIdentity.memberId(urls, token)),
                         config.name(),
                         urls);
-        return new Rendezvous(registry, self, Backoff.real());
+        return new DiscoveryProtocol(registry, self, Backoff.real());
     }
 }

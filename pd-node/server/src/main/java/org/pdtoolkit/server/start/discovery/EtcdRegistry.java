@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.pdtoolkit.config.DiscoverySettings;
 import org.pdtoolkit.config.DiscoverySettings.Login;
-import org.pdtoolkit.net.errors.Reasons;
+import org.pdtoolkit.net.errors.CauseChain;
 import org.pdtoolkit.wire.ErrorCatalogue;
 import org.pdtoolkit.wire.etcdserverpb.AuthGrpc;
 import org.pdtoolkit.wire.etcdserverpb.AuthenticateRequest;
@@ -91,7 +91,7 @@ final class EtcdRegistry implements Registry {
     }
 
     @Override
-    public void signIn(Entry entry) throws RegistryUnavailableException {
+    public void register(Entry entry) throws RegistryUnavailableException {
         ByteString key = ByteString.copyFromUtf8(members + entry.id());
         PutRequest put =
                 PutRequest.newBuilder()
@@ -191,8 +191,8 @@ final class EtcdRegistry implements Registry {
             try {
                 return rpc.apply(authenticated(endpoint.channel()));
             } catch (StatusRuntimeException e) {
-                refuseIfFinal(endpoint, e.getStatus());
-                failures.add(endpoint + ": " + Reasons.of(e));
+                throwIfPermanent(endpoint, e.getStatus());
+                failures.add(endpoint + ": " + CauseChain.describe(e));
                 current = (current + 1) % endpoints.size();
             }
         }
@@ -232,13 +232,13 @@ final class EtcdRegistry implements Registry {
     }
 
     /** Throws if a retry cannot help: the credentials are wrong, or the server is not etcd v3. */
-    private static void refuseIfFinal(RegistryEndpoint endpoint, Status status) {
+    private static void throwIfPermanent(RegistryEndpoint endpoint, Status status) {
         switch (status.getCode()) {
             case UNIMPLEMENTED ->
-                    throw Rendezvous.refused(
+                    throw DiscoveryProtocol.failure(
                             status.getDescription(), endpoint + " does not serve the etcd v3 API");
             case UNAUTHENTICATED, PERMISSION_DENIED, INVALID_ARGUMENT ->
-                    throw Rendezvous.refused(
+                    throw DiscoveryProtocol.failure(
                             status.getDescription(),
                             endpoint
                                     + " rejected the request; check --discovery-user and"

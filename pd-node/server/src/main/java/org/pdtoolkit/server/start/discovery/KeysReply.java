@@ -93,15 +93,16 @@ record KeysReply(Node node, long index, int errorCode, String message) {
     }
 
     /** Returns the node, or throws if the response is an error. */
-    Node orRefuse() {
+    Node nodeOrThrow() {
         if (node == null) {
-            throw Rendezvous.refused(message, "the discovery service returned error " + errorCode);
+            throw DiscoveryProtocol.failure(
+                    message, "the discovery service returned error " + errorCode);
         }
         return node;
     }
 
     private static RuntimeException badEndpoint(String detail) {
-        return Rendezvous.refused(
+        return DiscoveryProtocol.failure(
                 "discovery: bad discovery endpoint",
                 "the URL does not serve the etcd v2 keys API: " + detail);
     }

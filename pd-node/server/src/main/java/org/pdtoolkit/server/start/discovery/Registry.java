@@ -37,7 +37,7 @@ interface Registry extends AutoCloseable {
      * Adds an entry unless its ID is already registered. The caller checks the outcome with {@link
      * #list}.
      */
-    void signIn(Entry entry) throws RegistryUnavailableException;
+    void register(Entry entry) throws RegistryUnavailableException;
 
     /** Blocks until the registry may have changed after {@code index}. */
     void awaitChange(long index) throws RegistryUnavailableException;

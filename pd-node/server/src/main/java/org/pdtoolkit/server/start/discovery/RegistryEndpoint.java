@@ -7,7 +7,7 @@ import io.netty.handler.ssl.SslContext;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.pdtoolkit.config.DiscoverySettings;
-import org.pdtoolkit.config.DiscoverySettings.Times;
+import org.pdtoolkit.config.DiscoverySettings.Timeouts;
 import org.pdtoolkit.config.DiscoverySettings.Transport;
 import org.pdtoolkit.kv.group.MemberUrl;
 import org.pdtoolkit.member.start.NodeStartException;
@@ -31,7 +31,7 @@ final class RegistryEndpoint implements AutoCloseable {
                 .toList();
     }
 
-    private static RegistryEndpoint open(String text, Transport transport, Times times) {
+    private static RegistryEndpoint open(String text, Transport transport, Timeouts times) {
         String scheme = transport.plainText() ? "http://" : "https://";
         MemberUrl url = MemberUrl.of(text.contains("://") ? text : scheme + text);
         NettyChannelBuilder builder =

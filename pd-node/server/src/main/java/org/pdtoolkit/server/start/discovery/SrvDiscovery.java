@@ -42,7 +42,7 @@ final class SrvDiscovery {
      * @throws NodeStartException if there are no records, or none matches this node
      */
     Map<String, List<String>> members(String ownName, List<URI> ownUrls) {
-        named(ownName, ownUrls);
+        lookUpMembers(ownName, ownUrls);
         if (!members.containsKey(ownName)) {
             throw new NodeStartException(
                     "cannot find local etcd member \""
@@ -61,7 +61,7 @@ final class SrvDiscovery {
      *
      * @throws NodeStartException if there are no records
      */
-    Map<String, List<String>> named(String ownName, List<URI> ownUrls) {
+    Map<String, List<String>> lookUpMembers(String ownName, List<URI> ownUrls) {
         String suffix = settings.service().map(name -> "-" + name).orElse("");
         for (String scheme : List.of("https", "http")) {
             String service = (scheme.equals("https") ? "etcd-server-ssl" : "etcd-server") + suffix;

@@ -49,12 +49,12 @@ final class TokenUrlRegistry implements Registry {
      *
      * @param poll a long poll is restarted after this time, because its connection may be dead
      */
-    record Patience(Duration answer, Duration poll) {
-        static final Patience DEFAULT = new Patience(Duration.ofSeconds(10), Duration.ofMinutes(5));
+    record Timeouts(Duration answer, Duration poll) {
+        static final Timeouts DEFAULT = new Timeouts(Duration.ofSeconds(10), Duration.ofMinutes(5));
     }
 
     private final String url;
-    private final Patience timeouts;
+    private final Timeouts timeouts;
     private final LazyHttpClient client;
 
     /** Whether a registration request got no response and so may have succeeded. */
@@ -66,10 +66,10 @@ final class TokenUrlRegistry implements Registry {
      * @param proxy the HTTP proxy to use, if any
      */
     TokenUrlRegistry(URI url, Optional<URI> proxy) {
-        this(url, proxy, Patience.DEFAULT);
+        this(url, proxy, Timeouts.DEFAULT);
     }
 
-    TokenUrlRegistry(URI url, Optional<URI> proxy, Patience timeouts) {
+    TokenUrlRegistry(URI url, Optional<URI> proxy, Timeouts timeouts) {
         this.timeouts = timeouts;
         this.url = url.toString().replaceAll("/+$", "");
         client =
@@ -92,14 +92,14 @@ final class TokenUrlRegistry implements Registry {
         if (reply.errorCode() == NO_SUCH_KEY) {
             return Optional.empty();
         }
-        return Optional.of(reply.orRefuse().value());
+        return Optional.of(reply.nodeOrThrow().value());
     }
 
     @Override
     public Listing list() throws RegistryUnavailableException {
         KeysReply reply = get("");
         List<Entry> entries =
-                reply.orRefuse().children().stream()
+                reply.nodeOrThrow().children().stream()
                         .filter(node -> !lastPart(node.key()).equals("_config"))
                         .sorted(Comparator.comparingLong(Node::createdIndex))
                         .map(node -> new Entry(lastPart(node.key()), node.value()))
@@ -108,7 +108,7 @@ final class TokenUrlRegistry implements Registry {
     }
 
     @Override
-    public void signIn(Entry entry) throws RegistryUnavailableException {
+    public void register(Entry entry) throws RegistryUnavailableException {
         String form = "value=" + URLEncoder.encode(entry.text(), StandardCharsets.UTF_8);
         HttpRequest request =
                 HttpRequest.newBuilder(Outbound.http(url + "/" + entry.id() + "?prevExist=false"))
@@ -123,9 +123,9 @@ final class TokenUrlRegistry implements Registry {
             throw e;
         }
         if (reply.errorCode() != KEY_EXISTS) {
-            reply.orRefuse();
+            reply.nodeOrThrow();
         } else if (!unanswered) {
-            throw Rendezvous.refused(
+            throw DiscoveryProtocol.failure(
                     "discovery: found duplicate id",
                     entry.id()
                             + " is already registered: another node has the same peer URLs, or"
@@ -144,7 +144,7 @@ final class TokenUrlRegistry implements Registry {
         KeysReply reply;
         try {
             reply = send(request, timeouts.poll());
-        } catch (EmptyAnswerException e) {
+        } catch (EmptyResponseException e) {
             // Servers and load balancers end an idle long poll with an empty response.
             if (System.nanoTime() - begin < POLL_NANOS_MIN) {
                 throw e;
@@ -152,7 +152,7 @@ final class TokenUrlRegistry implements Registry {
             return;
         }
         if (reply.errorCode() != HISTORY_GONE) {
-            reply.orRefuse();
+            reply.nodeOrThrow();
         }
     }
 
@@ -166,7 +166,7 @@ final class TokenUrlRegistry implements Registry {
                 client.get().sendAsync(request, HttpResponse.BodyHandlers.ofInputStream());
         // The HTTP client's own timeout covers only the headers; the body might never arrive.
         CompletableFuture.delayedExecutor(within.toMillis(), TimeUnit.MILLISECONDS)
-                .execute(() -> giveUp(exchange));
+                .execute(() -> abort(exchange));
         try {
             HttpResponse<InputStream> response = exchange.get();
             byte[] body;
@@ -177,7 +177,7 @@ final class TokenUrlRegistry implements Registry {
                 throw new RegistryUnavailableException(url + ": HTTP " + response.statusCode());
             }
             if (new String(body, StandardCharsets.UTF_8).isBlank()) {
-                throw new EmptyAnswerException(url + ": empty response");
+                throw new EmptyResponseException(url + ": empty response");
             }
             return KeysReply.parse(
                     body, response.headers().firstValueAsLong("X-Etcd-Index").orElse(0));
@@ -195,7 +195,7 @@ final class TokenUrlRegistry implements Registry {
         }
     }
 
-    private static void giveUp(CompletableFuture<HttpResponse<InputStream>> exchange) {
+    private static void abort(CompletableFuture<HttpResponse<InputStream>> exchange) {
         if (exchange.cancel(true) || exchange.isCompletedExceptionally()) {
             return;
         }
@@ -217,10 +217,10 @@ final class TokenUrlRegistry implements Registry {
     }
 
     /** Thrown for a response with an empty body. */
-    private static final class EmptyAnswerException extends RegistryUnavailableException {
+    private static final class EmptyResponseException extends RegistryUnavailableException {
         private static final long serialVersionUID = 1;
 
-        EmptyAnswerException(String message) {
+        EmptyResponseException(String message) {
             super(message);
         }
     }

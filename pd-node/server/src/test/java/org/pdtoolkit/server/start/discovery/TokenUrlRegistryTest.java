@@ -61,7 +61,7 @@ class TokenUrlRegistryTest {
         return new TokenUrlRegistry(
                 URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/t"),
                 Optional.empty(),
-                new TokenUrlRegistry.Patience(patience, patience));
+                new TokenUrlRegistry.Timeouts(patience, patience));
     }
 
     @Test
@@ -79,7 +79,7 @@ class TokenUrlRegistryTest {
 
     /** Otherwise a server that always sends empty responses would be polled in a tight loop. */
     @Test
-    void anEmptyAnswerAtOnceIsTrouble() {
+    void anImmediateEmptyResponseIsAnError() {
         TokenUrlRegistry registry =
                 registry(Duration.ofSeconds(30), call -> call.sendResponseHeaders(200, -1));
 

@@ -34,7 +34,7 @@ final class ClockWeaver {
     private static final class Shift {
         @Advice.OnMethodExit
         static void exit(@Advice.Return(readOnly = false) long millis) {
-            millis += WrongClock.offMillis();
+            millis += WrongClock.offsetMillis();
         }
     }
 }

@@ -10,17 +10,17 @@ public final class WrongClock {
     /** System property with the path of the control file. Without it, the offset is 0. */
     static final String CONTROL_FILE = "clock.control";
 
-    private static volatile long offMillis;
+    private static volatile long offsetMillis;
 
     static {
         ControlFile.follow(
-                CONTROL_FILE, text -> offMillis = text.isEmpty() ? 0 : Long.parseLong(text));
+                CONTROL_FILE, text -> offsetMillis = text.isEmpty() ? 0 : Long.parseLong(text));
     }
 
     private WrongClock() {}
 
     /** Returns the current offset. Called by the instrumented clock. */
-    public static long offMillis() {
-        return offMillis;
+    public static long offsetMillis() {
+        return offsetMillis;
     }
 }

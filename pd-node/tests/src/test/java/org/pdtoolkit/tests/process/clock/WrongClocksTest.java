@@ -39,7 +39,7 @@ class WrongClocksTest {
     void timestampsNeitherRepeatNorStepBack() throws IOException {
         Path jar = directory.resolve("woven.jar");
         ClockWeaver.writeJar(jar);
-        List<String> woven = NodeClasses.flagsBehind(jar);
+        List<String> woven = NodeClasses.flagsWithOverrides(jar);
         try (LocalCluster cluster =
                 new LocalCluster(
                         List.of("file", "file", "file"),

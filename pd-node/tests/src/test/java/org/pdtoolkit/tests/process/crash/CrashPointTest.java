@@ -29,7 +29,7 @@ import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeClasses;
 import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.process.TsoClient;
-import org.pdtoolkit.tests.process.crash.CrashPoint.Scene;
+import org.pdtoolkit.tests.process.crash.CrashPoint.Scenario;
 import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
 import org.pdtoolkit.wire.etcdserverpb.CompactionRequest;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
@@ -56,21 +56,21 @@ class CrashPointTest {
     @TempDir Path directory;
 
     @Test
-    void nothingIsLostWhereAMemberUnderLoadEnds() throws IOException {
-        nothingIsLost(EnumSet.of(Scene.LEADER, Scene.FOLLOWER));
+    void nothingIsLostWhenAMemberCrashesUnderLoad() throws IOException {
+        nothingIsLost(EnumSet.of(Scenario.LEADER, Scenario.FOLLOWER));
     }
 
     @Test
     @Tag("long")
-    void nothingIsLostWhereAMemberEndsAtARareEvent() throws IOException {
-        nothingIsLost(EnumSet.complementOf(EnumSet.of(Scene.LEADER, Scene.FOLLOWER)));
+    void nothingIsLostWhenAMemberCrashesDuringARareEvent() throws IOException {
+        nothingIsLost(EnumSet.complementOf(EnumSet.of(Scenario.LEADER, Scenario.FOLLOWER)));
     }
 
     /** Checks that no acknowledged write is lost and no timestamp is allocated twice. */
-    private void nothingIsLost(Set<Scene> scenes) throws IOException {
+    private void nothingIsLost(Set<Scenario> scenes) throws IOException {
         Path jar = directory.resolve("woven.jar");
         CrashWeaver.writeJar(jar);
-        List<String> woven = NodeClasses.flagsBehind(jar);
+        List<String> woven = NodeClasses.flagsWithOverrides(jar);
         try (LocalCluster cluster =
                 new LocalCluster(
                         List.of("file", "file", "file"),

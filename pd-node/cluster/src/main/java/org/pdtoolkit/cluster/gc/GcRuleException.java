@@ -1,0 +1,43 @@
+package org.pdtoolkit.cluster.gc;
+
+import java.util.List;
+
+/** Thrown if a request is invalid or would violate an invariant of {@link GcRules}. */
+public final class GcRuleException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    /** The violated rule. Each constant documents its {@link #arguments} in order. */
+    public enum Reason {
+        /** Arguments: current txn safe point, target. */
+        TXN_SAFE_POINT_DECREASES,
+        /** Arguments: current GC safe point, target. */
+        GC_SAFE_POINT_DECREASES,
+        /** Arguments: current GC safe point, target, txn safe point. */
+        GC_SAFE_POINT_BEYOND_TXN,
+        /** Arguments: barrier timestamp, txn safe point. */
+        BARRIER_TOO_LATE,
+        /** Arguments: barrier timestamp, txn safe point, keyspace of that safe point. */
+        GLOBAL_BARRIER_TOO_LATE,
+        /** Argument: the barrier id. */
+        BARRIER_ID_RESERVED,
+        /** Arguments: name and value of the invalid parameter. */
+        ARGUMENT
+    }
+
+    private final Reason reason;
+    private final List<String> arguments;
+
+    GcRuleException(Reason reason, String... arguments) {
+        super(reason + " " + List.of(arguments), null, false, false);
+        this.reason = reason;
+        this.arguments = List.of(arguments);
+    }
+
+    public Reason reason() {
+        return reason;
+    }
+
+    public List<String> arguments() {
+        return arguments;
+    }
+}

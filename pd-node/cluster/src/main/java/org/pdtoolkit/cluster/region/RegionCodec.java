@@ -1,0 +1,288 @@
+package org.pdtoolkit.cluster.region;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.WireFormat;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.schedule.region.Epoch;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.RegionValidator;
+import org.pdtoolkit.wire.metapb.Region;
+import org.pdtoolkit.wire.metapb.RegionEpoch;
+
+/**
+ * Decodes and encodes a {@link Region} without generated protobuf objects. {@link
+ * RegionHeartbeatDecoder} explains why.
+ */
+public final class RegionCodec {
+    private static final int NUMBER = WireFormat.WIRETYPE_VARINT;
+    private static final int BYTES = WireFormat.WIRETYPE_LENGTH_DELIMITED;
+
+    /** The buffer that the key offsets refer to. */
+    private byte[] message;
+
+    private long id;
+    private int startFrom;
+    private int startUntil;
+    private int endFrom;
+    private int endUntil;
+    private long version;
+    private long confVer;
+    private int peerCount;
+
+    /** All other fields, concatenated in their encoded form. */
+    private Bytes rest = Bytes.EMPTY;
+
+    /** Accumulates {@link #rest}; null until the first such field. */
+    private ByteArrayOutputStream copied;
+
+    private PeerCodec[] peers = {new PeerCodec(), new PeerCodec(), new PeerCodec()};
+
+    /**
+     * Resets the decoder.
+     *
+     * @param source the buffer that contains the next region
+     */
+    void clear(byte[] source) {
+        message = source;
+        id = 0;
+        startFrom = startUntil = 0;
+        endFrom = endUntil = 0;
+        version = 0;
+        confVer = 0;
+        peerCount = 0;
+        rest = Bytes.EMPTY;
+        copied = null;
+    }
+
+    /**
+     * Decodes a stored region, which has no leader or statistics.
+     *
+     * @throws IOException if the bytes are not a valid region
+     */
+    public org.pdtoolkit.schedule.region.Region decode(Bytes encoded) throws IOException {
+        clear(encoded.toArray());
+        read(CodedInputStream.newInstance(message));
+        finish();
+        return region(null).build();
+    }
+
+    /** Reads fields up to the current limit of {@code in}. */
+    void read(CodedInputStream in) throws IOException {
+        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+            switch (tag) {
+                case Region.ID_FIELD_NUMBER << 3 | NUMBER -> id = in.readUInt64();
+                case Region.START_KEY_FIELD_NUMBER << 3 | BYTES -> {
+                    int size = in.readRawVarint32();
+                    startFrom = in.getTotalBytesRead();
+                    in.skipRawBytes(size);
+                    startUntil = startFrom + size;
+                }
+                case Region.END_KEY_FIELD_NUMBER << 3 | BYTES -> {
+                    int size = in.readRawVarint32();
+                    endFrom = in.getTotalBytesRead();
+                    in.skipRawBytes(size);
+                    endUntil = endFrom + size;
+                }
+                case Region.REGION_EPOCH_FIELD_NUMBER << 3 | BYTES -> {
+                    int outer = in.pushLimit(in.readRawVarint32());
+                    readEpoch(in);
+                    in.popLimit(outer);
+                }
+                case Region.PEERS_FIELD_NUMBER << 3 | BYTES -> {
+                    int outer = in.pushLimit(in.readRawVarint32());
+                    nextPeer().read(in);
+                    in.popLimit(outer);
+                }
+                default -> copyField(tag, in);
+            }
+        }
+    }
+
+    /**
+     * Validates the fields that were copied without parsing. Call this after the last {@link
+     * #read}.
+     */
+    void finish() throws InvalidProtocolBufferException {
+        if (copied != null) {
+            byte[] fields = copied.toByteArray();
+            // RegionMessages parses these fields for every response and must not fail there.
+            Region.parseFrom(fields);
+            rest = Bytes.wrap(fields);
+        }
+    }
+
+    private void copyField(int tag, CodedInputStream in) throws IOException {
+        if (copied == null) {
+            copied = new ByteArrayOutputStream();
+        }
+        byte[] encodedTag = new byte[CodedOutputStream.computeUInt32SizeNoTag(tag)];
+        CodedOutputStream.newInstance(encodedTag).writeUInt32NoTag(tag);
+        copied.writeBytes(encodedTag);
+        int from = in.getTotalBytesRead();
+        in.skipField(tag);
+        copied.write(message, from, in.getTotalBytesRead() - from);
+    }
+
+    /** Throws if a peer list of the given size is already at the limit. */
+    static void checkRoomForPeer(int size) throws InvalidProtocolBufferException {
+        if (size >= RegionValidator.PEERS_MAX) {
+            throw new InvalidProtocolBufferException(
+                    "more than " + RegionValidator.PEERS_MAX + " peers in a region");
+        }
+    }
+
+    private void readEpoch(CodedInputStream in) throws IOException {
+        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+            switch (tag) {
+                case RegionEpoch.VERSION_FIELD_NUMBER << 3 | NUMBER -> version = in.readUInt64();
+                case RegionEpoch.CONF_VER_FIELD_NUMBER << 3 | NUMBER -> confVer = in.readUInt64();
+                default -> in.skipField(tag);
+            }
+        }
+    }
+
+    private PeerCodec nextPeer() throws InvalidProtocolBufferException {
+        checkRoomForPeer(peerCount);
+        if (peerCount == peers.length) {
+            peers = Arrays.copyOf(peers, 2 * peerCount);
+            for (int i = peerCount; i < peers.length; i++) {
+                peers[i] = new PeerCodec();
+            }
+        }
+        PeerCodec peer = peers[peerCount++];
+        peer.clear();
+        return peer;
+    }
+
+    long id() {
+        return id;
+    }
+
+    int peerCount() {
+        return peerCount;
+    }
+
+    /**
+     * Returns a builder with the decoded metadata.
+     *
+     * @param known the cached region, whose equal keys and peers are reused; may be null
+     */
+    org.pdtoolkit.schedule.region.Region.Builder region(
+            org.pdtoolkit.schedule.region.Region known) {
+        Bytes start = key(startFrom, startUntil, known == null ? null : known.startKey());
+        Bytes end = key(endFrom, endUntil, known == null ? null : known.endKey());
+        return org.pdtoolkit.schedule.region.Region.builder(id)
+                .span(new KeySpan(start, end))
+                .epoch(new Epoch(version, confVer))
+                .peers(peers(known))
+                .rest(known != null && rest.equals(known.rest()) ? known.rest() : rest);
+    }
+
+    private Bytes key(int from, int until, Bytes known) {
+        return known != null && same(from, until, known)
+                ? known
+                : Bytes.copyOf(message, from, until);
+    }
+
+    private boolean same(int from, int until, Bytes known) {
+        if (until - from != known.size()) {
+            return false;
+        }
+        // Compare from the end, because neighbouring keys share a prefix.
+        for (int i = until - from - 1; i >= 0; i--) {
+            if (message[from + i] != known.at(i)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private List<Peer> peers(org.pdtoolkit.schedule.region.Region known) {
+        if (known != null && known.peers().size() == peerCount) {
+            int at = 0;
+            while (at < peerCount && peers[at].matches(known.peers().get(at))) {
+                at++;
+            }
+            if (at == peerCount) {
+                return known.peers();
+            }
+        }
+        Peer[] all = new Peer[peerCount];
+        for (int i = 0; i < peerCount; i++) {
+            all[i] = peers[i].peer(known);
+        }
+        return List.of(all);
+    }
+
+    /**
+     * Encodes a region for storage: its id, keys, epoch and peers, and the fields that were copied.
+     */
+    public static byte[] encode(org.pdtoolkit.schedule.region.Region region) {
+        Epoch epoch = region.epoch();
+        int epochSize =
+                size(RegionEpoch.CONF_VER_FIELD_NUMBER, epoch.confVer())
+                        + size(RegionEpoch.VERSION_FIELD_NUMBER, epoch.version());
+        int size =
+                size(Region.ID_FIELD_NUMBER, region.id())
+                        + size(region.startKey())
+                        + size(region.endKey())
+                        + delimitedSize(epochSize);
+        for (Peer peer : region.peers()) {
+            size += delimitedSize(PeerCodec.size(peer));
+        }
+        size += region.rest().size();
+        byte[] encoded = new byte[size];
+        CodedOutputStream out = CodedOutputStream.newInstance(encoded);
+        try {
+            write(out, Region.ID_FIELD_NUMBER, region.id());
+            write(out, Region.START_KEY_FIELD_NUMBER, region.startKey());
+            write(out, Region.END_KEY_FIELD_NUMBER, region.endKey());
+            out.writeTag(Region.REGION_EPOCH_FIELD_NUMBER, BYTES);
+            out.writeUInt32NoTag(epochSize);
+            write(out, RegionEpoch.CONF_VER_FIELD_NUMBER, epoch.confVer());
+            write(out, RegionEpoch.VERSION_FIELD_NUMBER, epoch.version());
+            for (Peer peer : region.peers()) {
+                out.writeTag(Region.PEERS_FIELD_NUMBER, BYTES);
+                out.writeUInt32NoTag(PeerCodec.size(peer));
+                PeerCodec.write(out, peer);
+            }
+            out.writeRawBytes(region.rest().toArray());
+        } catch (IOException e) {
+            throw new IllegalStateException("the encoded region does not fit its computed size", e);
+        }
+        return encoded;
+    }
+
+    /** Returns the encoded size of a varint field. Zero values are omitted. */
+    static int size(int field, long value) {
+        return value == 0 ? 0 : CodedOutputStream.computeUInt64Size(field, value);
+    }
+
+    private static int size(Bytes key) {
+        return key.isEmpty() ? 0 : delimitedSize(key.size());
+    }
+
+    /** Returns the encoded size of a length-delimited field with a one-byte tag. */
+    private static int delimitedSize(int size) {
+        return 1 + CodedOutputStream.computeUInt32SizeNoTag(size) + size;
+    }
+
+    static void write(CodedOutputStream out, int field, long value) throws IOException {
+        if (value != 0) {
+            out.writeUInt64(field, value);
+        }
+    }
+
+    private static void write(CodedOutputStream out, int field, Bytes key) throws IOException {
+        if (!key.isEmpty()) {
+            out.writeByteBuffer(field, key.asByteBuffer());
+        }
+    }
+}

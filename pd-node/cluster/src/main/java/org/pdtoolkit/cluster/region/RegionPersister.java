@@ -1,0 +1,301 @@
+package org.pdtoolkit.cluster.region;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.schedule.RegionChange;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionValidator;
+import org.pdtoolkit.storage.RegionStore;
+import org.pdtoolkit.storage.RegionStore.Write;
+import org.pdtoolkit.storage.StorageException;
+
+/**
+ * Persists region metadata on the local disk, so that a restarted member can serve region lookups
+ * before the stores have sent heartbeats. The data is only a cache, so a slow or broken disk never
+ * blocks a caller. Writes that fail on a full disk are retried every second.
+ *
+ * <p>Thread: any; all I/O runs on the dedicated "region-disk" thread.
+ */
+public final class RegionPersister {
+    private static final Logger LOG = LogManager.getLogger(RegionPersister.class);
+    private static final long FLUSH_INTERVAL_MILLIS = 1_000;
+    private static final int LOAD_BATCH = 100_000;
+    private static final int WRITE_BATCH = 4_096;
+    private static final int HEAP_CHECK_EVERY = 10_000;
+
+    /**
+     * Heap needed per region: about 550 live bytes, plus 50 % headroom for the garbage collector.
+     */
+    private static final long REGION_BYTES = 850;
+
+    private final RegionStore store;
+    private final Thread thread = new Thread(this::run, "region-disk");
+    private final CompletableFuture<Void> loaded = new CompletableFuture<>();
+
+    /**
+     * The latest pending write per region id; an empty value deletes the region. Guarded by this.
+     */
+    private Map<Long, Optional<Region>> waiting = new LinkedHashMap<>();
+
+    /** Guarded by this. */
+    private boolean stopping;
+
+    /**
+     * The number of regions loaded so far. This field and the next are confined to the I/O thread.
+     */
+    private long loadedCount;
+
+    private boolean heapWarned;
+
+    /** Changes taken from {@link #waiting} that are not written yet. Confined to the I/O thread. */
+    private Map<Long, Optional<Region>> unwritten = new LinkedHashMap<>();
+
+    /** Whether the last write failed on a full disk. Confined to the I/O thread. */
+    private boolean full;
+
+    /** Receives the loaded regions. Set before the I/O thread starts. */
+    private Consumer<List<Region>> found = regions -> {};
+
+    public RegionPersister(RegionStore store) {
+        this.store = store;
+        thread.setDaemon(true);
+    }
+
+    /** Returns a future that completes when loading has finished or failed. */
+    public CompletableFuture<Void> loaded() {
+        return loaded;
+    }
+
+    /**
+     * Starts the I/O thread, which loads the stored regions and then writes changes.
+     *
+     * @param regions receives the loaded regions in batches; their key ranges may overlap
+     */
+    public void start(Consumer<List<Region>> regions) {
+        found = regions;
+        thread.start();
+    }
+
+    /** Queues the writes for a change of a region's metadata. Other changes are ignored. */
+    public void onChange(RegionChange change) {
+        if (change.metadataChanged()) {
+            change.displaced().forEach(this::delete);
+            put(change.region());
+        }
+    }
+
+    public synchronized void put(Region region) {
+        if (!stopping) {
+            waiting.put(region.id(), Optional.of(region));
+        }
+    }
+
+    public synchronized void delete(Region region) {
+        if (!stopping) {
+            waiting.put(region.id(), Optional.empty());
+        }
+    }
+
+    /** Flushes the pending writes and stops the I/O thread, waiting at most {@code millis}. */
+    public void stop(long millis) {
+        synchronized (this) {
+            stopping = true;
+            notifyAll();
+        }
+        try {
+            thread.join(millis);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void run() {
+        try {
+            load();
+            loaded.complete(null);
+            boolean last = false;
+            while (!last) {
+                last = pause();
+                write();
+            }
+        } catch (StorageException e) {
+            LOG.warn(
+                    "stopped persisting regions after a storage error: {}; after a"
+                            + " restart, the region cache is rebuilt from heartbeats",
+                    e.getMessage());
+            synchronized (this) {
+                stopping = true;
+                waiting.clear();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            loaded.complete(null);
+        }
+    }
+
+    private void load() {
+        List<Region> some = new ArrayList<>();
+        RegionCodec fields = new RegionCodec();
+        RegionStore.Loaded result =
+                store.load(
+                        (id, value) -> {
+                            Region region = decode(id, value, fields);
+                            if (region == null) {
+                                return;
+                            }
+                            some.add(region);
+                            if (++loadedCount % HEAP_CHECK_EVERY == 0) {
+                                checkHeap(loadedCount);
+                            }
+                            if (some.size() == LOAD_BATCH) {
+                                deliver(some);
+                            }
+                        });
+        deliver(some);
+        result.damage()
+                .ifPresent(
+                        damage ->
+                                LOG.warn(
+                                        "skipped damaged data in the region files: {};"
+                                                + " the missing regions are restored from"
+                                                + " heartbeats",
+                                        damage));
+        if (result.regions() > 0) {
+            LOG.info("loaded regions from disk count={}", result.regions());
+        }
+    }
+
+    /** Delivers a batch in key order, which makes insertion into the index CPU-cache friendly. */
+    private void deliver(List<Region> some) {
+        some.sort(Comparator.comparing(Region::startKey));
+        found.accept(List.copyOf(some));
+        some.clear();
+    }
+
+    private void checkHeap(long count) {
+        long heapMib = Runtime.getRuntime().maxMemory() >> 20;
+        if (!heapWarned && heapMibFor(count) > heapMib) {
+            heapWarned = true;
+            LOG.warn(
+                    "heap is too small: {} regions need {} MiB, but the maximum is {}"
+                            + " MiB; set PD_NODE_JAVA_OPTS='-Xmx{}m -XX:+UseG1GC'",
+                    count,
+                    heapMibFor(count),
+                    heapMib,
+                    heapMibFor(2 * count));
+        }
+    }
+
+    /**
+     * Estimates the heap for a number of regions, including garbage from heartbeats and the rest of
+     * the node.
+     */
+    static long heapMibFor(long regions) {
+        return 256 + (regions * REGION_BYTES >> 20);
+    }
+
+    /**
+     * Returns null for an invalid region, and queues its deletion unless a newer write is pending.
+     */
+    private Region decode(long id, Bytes value, RegionCodec fields) {
+        String problem;
+        try {
+            Region region = fields.decode(value);
+            problem = RegionValidator.problem(region);
+            if (problem == null) {
+                return region;
+            }
+        } catch (IOException e) {
+            problem = e.getMessage();
+        }
+        LOG.warn(
+                "dropped invalid region {} from the region files: {}",
+                Long.toUnsignedString(id),
+                problem);
+        synchronized (this) {
+            waiting.putIfAbsent(id, Optional.empty());
+        }
+        return null;
+    }
+
+    /**
+     * Waits for changes to accumulate. Returns true if the thread must stop after the next write.
+     */
+    private synchronized boolean pause() throws InterruptedException {
+        if (!stopping) {
+            wait(FLUSH_INTERVAL_MILLIS);
+        }
+        return stopping;
+    }
+
+    private void write() {
+        Map<Long, Optional<Region>> mine;
+        synchronized (this) {
+            mine = waiting;
+            waiting = new LinkedHashMap<>();
+        }
+        if (unwritten.isEmpty()) {
+            unwritten = mine;
+        } else {
+            unwritten.putAll(mine);
+        }
+        if (unwritten.isEmpty()) {
+            return;
+        }
+        try {
+            while (!unwritten.isEmpty()) {
+                writeBatch();
+            }
+            if (full) {
+                LOG.info(
+                        "disk space is available again; all pending region metadata has"
+                                + " been written");
+            }
+            full = false;
+        } catch (StorageException.Full e) {
+            if (!full) {
+                LOG.warn(
+                        "cannot write {} changes of region metadata, retrying every second: {}",
+                        unwritten.size(),
+                        e.getMessage());
+            }
+            full = true;
+        }
+        store.sync();
+        checkHeap(store.usage().regions());
+    }
+
+    /**
+     * Writes one batch. Batching keeps a retry on a full disk cheap, however many changes are
+     * pending.
+     */
+    private void writeBatch() {
+        List<Write> writes = new ArrayList<>();
+        for (Map.Entry<Long, Optional<Region>> change : unwritten.entrySet()) {
+            writes.add(
+                    new Write(
+                            change.getKey(),
+                            change.getValue().map(RegionPersister::encoded).orElse(null)));
+            if (writes.size() == WRITE_BATCH) {
+                break;
+            }
+        }
+        store.write(writes);
+        writes.forEach(written -> unwritten.remove(written.id()));
+    }
+
+    private static Bytes encoded(Region region) {
+        return Bytes.wrap(RegionCodec.encode(region));
+    }
+}

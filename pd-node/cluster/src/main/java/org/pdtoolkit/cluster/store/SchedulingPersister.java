@@ -1,0 +1,142 @@
+package org.pdtoolkit.cluster.store;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.operator.SchedulerRecords;
+import org.pdtoolkit.cluster.record.ConfigDocument;
+import org.pdtoolkit.cluster.rule.AffinityRecords;
+import org.pdtoolkit.cluster.rule.LabelRecords;
+import org.pdtoolkit.placement.Change;
+import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.placement.keys.KeyPath;
+import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.cluster.DrainCheck;
+import org.pdtoolkit.schedule.cluster.StoreLifecycle;
+import org.pdtoolkit.wire.metapb.NodeState;
+import org.pdtoolkit.wire.metapb.Store;
+import org.pdtoolkit.wire.metapb.StoreState;
+
+/**
+ * Persists the changes that scheduling makes on its own: store state transitions, scheduler
+ * configurations, expired label rules and affinity groups. A store transition whose write fails is
+ * detected again on a later call.
+ *
+ * <p>Thread: any; never blocks.
+ */
+public final class SchedulingPersister {
+    private static final Logger LOG = LogManager.getLogger(SchedulingPersister.class);
+
+    private final PdScheduling cluster;
+    private final StoreDirectory stores;
+
+    /** The last logged reason for which each store stays Offline. Thread: "regions". */
+    private Map<Long, DrainCheck.Result> held = Map.of();
+
+    public SchedulingPersister(PdScheduling cluster, StoreDirectory stores) {
+        this.cluster = cluster;
+        this.stores = stores;
+    }
+
+    /**
+     * Persists due store state transitions. Call about once a second; the stores are checked every
+     * {@link StoreLifecycle#TICK_MILLIS}.
+     */
+    public CompletableFuture<Void> stores() {
+        return cluster.change(this::stores);
+    }
+
+    private Change<Void> stores(Scheduling state) {
+        if (!state.storeLifecycle().due()) {
+            return Change.none(null);
+        }
+        List<StoreLifecycle.Due> due =
+                state.storeLifecycle()
+                        .tick(state.patrol().prepared(), state.patrol().lastRoundMillis());
+        logHeld(state);
+        Change.Writes writes = new Change.Writes();
+        ConfigDocument before = ConfigDocument.of(cluster.records());
+        ConfigDocument config = before;
+        for (StoreLifecycle.Due one : due) {
+            Store store = stores.stored(one.storeId());
+            switch (one.step()) {
+                case SERVE -> put(writes, moved(store, StoreState.Up, NodeState.Serving));
+                case BURY -> {
+                    Store gone = moved(store, StoreState.Tombstone, NodeState.Removed);
+                    put(writes, gone);
+                    config = config.withStoreLimit(store.getId(), null);
+                    config = StoreRegistration.withVersion(config, stores, gone);
+                }
+                case FORGET -> StoreRecords.delete(writes, store.getId());
+            }
+            LOG.info("store {} {}", Long.toUnsignedString(one.storeId()), describe(one));
+        }
+        if (config != before) {
+            writes.put(KeyPath.CONFIG, config.encode());
+        }
+        return writes.returning(null);
+    }
+
+    /** Logs, once per reason, why a store that shows no peers stays Offline. */
+    private void logHeld(Scheduling state) {
+        Map<Long, DrainCheck.Result> before = held;
+        held = state.storeLifecycle().held();
+        held.forEach(
+                (id, reason) -> {
+                    if (reason == before.get(id)) {
+                        return;
+                    }
+                    if (reason == DrainCheck.Result.REPORTS_REGIONS) {
+                        LOG.warn(
+                                "store {} stays Offline: no known region has a peer on it, but its"
+                                        + " heartbeat has region_count={}; it becomes Tombstone"
+                                        + " when that is 0, or after it is stopped",
+                                Long.toUnsignedString(id),
+                                stores.stats(id).getRegionCount());
+                    } else if (reason == DrainCheck.Result.CACHE_INCOMPLETE) {
+                        LOG.warn(
+                                "store {} stays Offline: it has not confirmed that it is empty, and"
+                                        + " not every key range has sent a region heartbeat to this"
+                                        + " leader ({} of {} known regions have); start the store,"
+                                        + " or check for range holes and regions without a leader",
+                                Long.toUnsignedString(id),
+                                state.cluster().regions().reported(),
+                                state.cluster().regions().size());
+                    }
+                });
+    }
+
+    private static String describe(StoreLifecycle.Due due) {
+        return switch (due.step()) {
+            case SERVE -> "changes from Preparing to Serving";
+            case BURY -> "holds no more peers and becomes Tombstone";
+            case FORGET -> "is an expired Tombstone; deleting its record";
+        };
+    }
+
+    private static Store moved(Store store, StoreState state, NodeState nodeState) {
+        return store.toBuilder().setState(state).setNodeState(nodeState).build();
+    }
+
+    private static void put(Change.Writes writes, Store store) {
+        writes.put(KeyPath.storePath(store.getId()), Bytes.wrap(store.toByteArray()));
+    }
+
+    /**
+     * Persists changes to label rules, schedulers and affinity groups. Call often: a change that is
+     * not yet persisted is lost with the leadership.
+     */
+    public CompletableFuture<Void> persistChanges() {
+        return cluster.change(
+                state -> {
+                    Change.Writes writes = new Change.Writes();
+                    LabelRecords.removeExpired(state.cluster(), writes);
+                    SchedulerRecords.writes(state.schedulers().takeChanges(), writes);
+                    return AffinityRecords.write(state.cluster().affinity().unstored(), writes)
+                            .returning(null);
+                });
+    }
+}

@@ -1,0 +1,166 @@
+package org.pdtoolkit.cluster.region;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.support.ScriptedScheduling;
+import org.pdtoolkit.schedule.region.Epoch;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.storage.RegionStore;
+import org.pdtoolkit.storage.RegionStore.Write;
+import org.pdtoolkit.storage.StorageException;
+
+class RegionPersisterTest {
+    private static Region region(long id, String start, String end, long version) {
+        return Region.builder(id)
+                .span(new KeySpan(Bytes.utf8(start), Bytes.utf8(end)))
+                .epoch(new Epoch(version, 1))
+                .peers(List.of(Peer.voter(10 * id, 1)))
+                .leader(Peer.voter(10 * id, 1))
+                .reported(true)
+                .build();
+    }
+
+    /** An in-memory region store. */
+    private static class MemoryRegionStore implements RegionStore {
+        final TreeMap<Long, Bytes> regions = new TreeMap<>();
+        int written;
+
+        @Override
+        public Loaded load(Visitor visitor) {
+            regions.forEach(visitor::region);
+            return new Loaded(regions.size(), java.util.Optional.empty());
+        }
+
+        @Override
+        public void write(List<Write> writes) {
+            written += writes.size();
+            for (Write write : writes) {
+                if (write.value() == null) {
+                    regions.remove(write.id());
+                } else {
+                    regions.put(write.id(), write.value());
+                }
+            }
+        }
+
+        @Override
+        public void sync() {
+            // An in-memory store has nothing to sync.
+        }
+
+        @Override
+        public Usage usage() {
+            return new Usage(regions.size(), 0, 0);
+        }
+    }
+
+    private static List<Region> stored(RegionStore shelf) throws Exception {
+        List<Region> found = new ArrayList<>();
+        RegionPersister disk = new RegionPersister(shelf);
+        disk.start(found::addAll);
+        disk.loaded().get(10, TimeUnit.SECONDS);
+        disk.stop(10_000);
+        return found;
+    }
+
+    @Test
+    void onlyChangesOfKeysAndPeersReachTheDisk() throws Exception {
+        MemoryRegionStore shelf = new MemoryRegionStore();
+        RegionPersister disk = new RegionPersister(shelf);
+        disk.start(regions -> {});
+        disk.loaded().get(10, TimeUnit.SECONDS);
+        ScriptedScheduling cluster = new ScriptedScheduling();
+        cluster.listener = disk::onChange;
+        cluster.submitHeartbeat(region(1, "", "", 1));
+        cluster.submitHeartbeat(region(2, "", "m", 2));
+        cluster.submitHeartbeat(region(3, "m", "", 2));
+        for (int i = 0; i < 10_000; i++) {
+            cluster.submitHeartbeat(region(3, "m", "", 2));
+        }
+        disk.stop(10_000);
+        assertEquals(List.of(2L, 3L), List.copyOf(shelf.regions.keySet()));
+        assertTrue(shelf.written <= 4, "writes: " + shelf.written);
+        Region back = stored(shelf).get(0);
+        assertEquals(region(2, "", "m", 2).span(), back.span());
+        assertEquals(new Epoch(2, 1), back.epoch());
+        assertEquals(List.of(Peer.voter(20, 1)), back.peers());
+    }
+
+    @Test
+    void changesThatAFullDiskRefusedAreWrittenWhenThereIsRoom() throws Exception {
+        CountDownLatch refused = new CountDownLatch(1);
+        CountDownLatch room = new CountDownLatch(1);
+        MemoryRegionStore shelf =
+                new MemoryRegionStore() {
+                    @Override
+                    public void write(List<Write> writes) {
+                        if (room.getCount() > 0) {
+                            super.write(writes.subList(0, writes.size() / 2));
+                            refused.countDown();
+                            throw new StorageException.Full("no space left on device", null);
+                        }
+                        super.write(writes);
+                    }
+                };
+        RegionPersister disk = new RegionPersister(shelf);
+        for (int id = 1; id <= 10_000; id++) {
+            disk.put(region(id, "k" + id, "k" + id + "z", 1));
+        }
+        disk.start(regions -> {});
+        assertTrue(refused.await(60, TimeUnit.SECONDS));
+        disk.put(region(1, "k1", "k1z", 2));
+        disk.delete(region(2, "k2", "k2z", 1));
+        room.countDown();
+        disk.stop(60_000);
+        assertEquals(9_999, shelf.regions.size());
+        assertEquals(new Epoch(2, 1), stored(shelf).get(0).epoch(), "the later change wins");
+    }
+
+    @Test
+    void malformedRegionsOnDiskAreDroppedAndDeleted() throws Exception {
+        MemoryRegionStore shelf = new MemoryRegionStore();
+        for (Region region :
+                List.of(region(1, "", "a", 3), region(2, "c", "a", 3), region(3, "d", "d", 3))) {
+            shelf.regions.put(region.id(), Bytes.wrap(RegionCodec.encode(region)));
+        }
+        shelf.regions.put(4L, Bytes.wrap(new byte[] {0x08, 4, 0x32, 1, 0x0a}));
+        assertEquals(List.of(1L), stored(shelf).stream().map(Region::id).toList());
+        assertEquals(List.of(1L), List.copyOf(shelf.regions.keySet()));
+    }
+
+    /**
+     * The default heap in scripts/lib.sh is 1,536 MiB; the JVM reports it minus one survivor space.
+     */
+    @Test
+    void aMillionRegionsFitIntoTheDefaultHeapAndTwoMillionDoNot() {
+        assertTrue(RegionPersister.heapMibFor(1_000_000) < 1_400);
+        assertTrue(RegionPersister.heapMibFor(2_000_000) > 1_536);
+    }
+
+    @Test
+    void aBrokenDiskDoesNotBlockCallers() throws Exception {
+        MemoryRegionStore broken =
+                new MemoryRegionStore() {
+                    @Override
+                    public Loaded load(Visitor visitor) {
+                        throw new StorageException.Failed("regions.log: broken", null);
+                    }
+                };
+        RegionPersister disk = new RegionPersister(broken);
+        disk.start(regions -> {});
+        disk.loaded().get(10, TimeUnit.SECONDS);
+        disk.put(region(1, "", "", 1));
+        disk.stop(10_000);
+        assertEquals(0, broken.written);
+    }
+}

@@ -1,0 +1,199 @@
+package org.pdtoolkit.etcdapi.grpc;
+
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.SSLSession;
+import org.pdtoolkit.kv.AuthControl;
+import org.pdtoolkit.kv.AuthView;
+import org.pdtoolkit.kv.Caller;
+import org.pdtoolkit.kv.Identity;
+import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.net.auth.TokenService;
+import org.pdtoolkit.net.tls.CommonName;
+import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
+import org.pdtoolkit.wire.etcdserverpb.MaintenanceGrpc;
+
+/**
+ * Identifies the caller, and authorizes the cluster and maintenance calls that require root or any
+ * authenticated user. The store checks all other permissions, using {@link CallIdentity}.
+ *
+ * <p>A token takes precedence over the certificate's common name. Source: etcd's {@code
+ * server/auth/store.go}. Runs on the event loops, or on the apply thread if the call had to wait
+ * for its login to be applied.
+ */
+final class AuthInterceptor implements ServerInterceptor {
+    private enum RequiredRole {
+        USER,
+        ROOT
+    }
+
+    private static final Map<String, RequiredRole> RULES =
+            Map.of(
+                    ClusterGrpc.getMemberListMethod().getFullMethodName(), RequiredRole.USER,
+                    ClusterGrpc.getMemberAddMethod().getFullMethodName(), RequiredRole.ROOT,
+                    ClusterGrpc.getMemberRemoveMethod().getFullMethodName(), RequiredRole.ROOT,
+                    ClusterGrpc.getMemberUpdateMethod().getFullMethodName(), RequiredRole.ROOT,
+                    ClusterGrpc.getMemberPromoteMethod().getFullMethodName(), RequiredRole.ROOT);
+
+    private static final Map<String, RequiredRole> MAINTENANCE_RULES =
+            Map.of(
+                    MaintenanceGrpc.getStatusMethod().getFullMethodName(), RequiredRole.USER,
+                    MaintenanceGrpc.getDefragmentMethod().getFullMethodName(), RequiredRole.ROOT,
+                    MaintenanceGrpc.getSnapshotMethod().getFullMethodName(), RequiredRole.ROOT,
+                    MaintenanceGrpc.getHashMethod().getFullMethodName(), RequiredRole.ROOT,
+                    MaintenanceGrpc.getHashKVMethod().getFullMethodName(), RequiredRole.ROOT,
+                    MaintenanceGrpc.getMoveLeaderMethod().getFullMethodName(), RequiredRole.ROOT,
+                    MaintenanceGrpc.getDowngradeMethod().getFullMethodName(), RequiredRole.ROOT);
+
+    private static final Metadata.Key<String> TOKEN = text("token");
+    private static final Metadata.Key<String> AUTHORIZATION = text("authorization");
+    private static final String BEARER = "Bearer ";
+
+    /**
+     * Set by a gateway, which connects with the server's certificate. That certificate does not
+     * identify the user.
+     */
+    private static final Metadata.Key<String> GATEWAY = text("grpcgateway-accept");
+
+    private final AuthControl auth;
+    private final TokenService tokens;
+    private final boolean certificateNames;
+
+    /**
+     * Creates the interceptor.
+     *
+     * @param certificateNames whether a client certificate's common name is used as the user name
+     */
+    AuthInterceptor(AuthControl auth, TokenService tokens, boolean certificateNames) {
+        this.auth = auth;
+        this.tokens = tokens;
+        this.certificateNames = certificateNames;
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
+        String token = token(metadata);
+        Context context = CallIdentity.with(identity(call, metadata, token));
+        if (token != null && auth.local().enabled()) {
+            CompletableFuture<Void> settled = tokens.awaitLoginApplied(token);
+            if (!settled.isDone()) {
+                Delayed<Q> delayed = new Delayed<>();
+                settled.whenComplete(
+                        (done, failure) -> delayed.start(start(context, call, metadata, next)));
+                return delayed;
+            }
+        }
+        return start(context, call, metadata, next);
+    }
+
+    private <Q, A> ServerCall.Listener<Q> start(
+            Context context,
+            ServerCall<Q, A> call,
+            Metadata metadata,
+            ServerCallHandler<Q, A> next) {
+        try {
+            context.run(() -> require(call.getMethodDescriptor().getFullMethodName()));
+        } catch (KvException e) {
+            return EtcdErrors.refuse(call, EtcdErrors.status(e));
+        }
+        return Contexts.interceptCall(context, call, metadata, next);
+    }
+
+    private void require(String method) {
+        RequiredRole who = RULES.getOrDefault(method, MAINTENANCE_RULES.get(method));
+        AuthView view = auth.local();
+        if (who == null || !view.enabled()) {
+            return;
+        }
+        Caller caller = CallIdentity.current().caller();
+        switch (who) {
+            case USER -> view.requireUser(caller);
+            case ROOT -> view.requireRoot(caller);
+        }
+    }
+
+    private Identity identity(ServerCall<?, ?> call, Metadata metadata, String token) {
+        if (token != null) {
+            return () -> tokens.authenticate(token);
+        }
+        boolean ownCertificate =
+                !metadata.containsKey(GATEWAY) && !ForwardedCallInterceptor.isForwarded(metadata);
+        if (certificateNames && ownCertificate) {
+            SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+            if (session != null) {
+                return () -> new Caller(CommonName.ofPeer(session), auth.local().revision());
+            }
+        }
+        return Identity.ANONYMOUS;
+    }
+
+    private static String token(Metadata metadata) {
+        String token = metadata.get(TOKEN);
+        if (token == null) {
+            token = metadata.get(AUTHORIZATION);
+        }
+        return token != null && token.startsWith(BEARER) ? token.substring(BEARER.length()) : token;
+    }
+
+    private static Metadata.Key<String> text(String name) {
+        return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+    }
+
+    /**
+     * Buffers the events, such as cancellation or readiness, that arrive before the call is
+     * started.
+     */
+    private static final class Delayed<Q> extends ServerCall.Listener<Q> {
+        private final List<Runnable> early = new ArrayList<>();
+        private ServerCall.Listener<Q> service;
+
+        synchronized void start(ServerCall.Listener<Q> listener) {
+            service = listener;
+            early.forEach(Runnable::run);
+            early.clear();
+        }
+
+        @Override
+        public void onMessage(Q message) {
+            orLater(() -> service.onMessage(message));
+        }
+
+        @Override
+        public void onHalfClose() {
+            orLater(() -> service.onHalfClose());
+        }
+
+        @Override
+        public void onCancel() {
+            orLater(() -> service.onCancel());
+        }
+
+        @Override
+        public void onComplete() {
+            orLater(() -> service.onComplete());
+        }
+
+        @Override
+        public void onReady() {
+            orLater(() -> service.onReady());
+        }
+
+        private synchronized void orLater(Runnable event) {
+            if (service == null) {
+                early.add(event);
+            } else {
+                event.run();
+            }
+        }
+    }
+}

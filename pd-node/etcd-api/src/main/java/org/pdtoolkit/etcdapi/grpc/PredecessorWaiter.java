@@ -1,0 +1,98 @@
+package org.pdtoolkit.etcdapi.grpc;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.kv.EtcdKv;
+import org.pdtoolkit.kv.KeyRange;
+import org.pdtoolkit.kv.OpResult;
+import org.pdtoolkit.kv.ReplicatedKv;
+import org.pdtoolkit.kv.WatchListener;
+import org.pdtoolkit.kv.WatchRequest;
+
+/**
+ * Waits asynchronously until all keys created before the caller's are deleted. Each waiter watches
+ * only its immediate predecessor, so a release wakes a single waiter.
+ *
+ * <p>Thread-safe. {@link #done} completes on the thread of the read or the watch.
+ */
+final class PredecessorWaiter {
+    private final EtcdKv kv;
+    private final ReadPool reads;
+    private final QueueKeys keys;
+    private final long createRevision;
+    private final CompletableFuture<Void> done = new CompletableFuture<>();
+    private ReplicatedKv.Watch watch;
+
+    /** Creates a waiter. {@code createRevision} is the create revision of the caller's key. */
+    PredecessorWaiter(EtcdKv kv, ReadPool reads, QueueKeys keys, long createRevision) {
+        this.kv = kv;
+        this.reads = reads;
+        this.keys = keys;
+        this.createRevision = createRevision;
+    }
+
+    /** Completes when no earlier key remains, or fails if a read fails. */
+    CompletableFuture<Void> await() {
+        poll();
+        return done;
+    }
+
+    /** Stops waiting and cancels the future returned by {@link #await}. */
+    synchronized void cancel() {
+        done.cancel(false);
+        stopWatch();
+    }
+
+    private void poll() {
+        reads.range(keys.lastUpTo(createRevision - 1))
+                .whenComplete(
+                        (found, failure) -> {
+                            if (failure != null) {
+                                done.completeExceptionally(failure);
+                            } else if (found.first() == null) {
+                                done.complete(null);
+                            } else {
+                                follow(found);
+                            }
+                        });
+    }
+
+    private synchronized void follow(OpResult.Range found) {
+        if (done.isDone()) {
+            return;
+        }
+        Bytes ahead = found.first().key();
+        WatchRequest deletion =
+                new WatchRequest(KeyRange.single(ahead), found.revision() + 1, false, true, false);
+        watch =
+                kv.watch(
+                        deletion,
+                        new WatchListener() {
+                            @Override
+                            public void onEvents(long revision, List<Event> events) {
+                                recheck();
+                            }
+
+                            @Override
+                            public void onCompacted(long compactRevision) {
+                                recheck();
+                            }
+                        });
+    }
+
+    /** Reads again after the predecessor was deleted or the watch was compacted. */
+    private void recheck() {
+        synchronized (this) {
+            stopWatch();
+        }
+        poll();
+    }
+
+    private void stopWatch() {
+        if (watch != null) {
+            watch.cancel();
+            watch = null;
+        }
+    }
+}

@@ -1,0 +1,87 @@
+package org.pdtoolkit.net.port;
+
+import io.netty.util.concurrent.EventExecutor;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The low-priority tasks of one event loop, such as decoding a batch of region heartbeats. The loop
+ * polls its sockets after each task, so a request waits for at most one task.
+ *
+ * <p>After {@link #throttle}, the loop also pauses between tasks. The tasks, and the work that they
+ * cause on other threads, then leave CPU time for timestamps.
+ *
+ * <p>Thread: the event loop; {@link #add} from any.
+ */
+final class LowPriorityQueue implements Runnable {
+    /** A pause lasts this many times as long as the preceding task. */
+    private static final int PAUSE_FACTOR = 5;
+
+    /** Bounds the slowdown on a slow machine or after a GC pause. */
+    private static final long PAUSE_NANOS_MAX = 750_000;
+
+    /** Pauses per urgent request. An occasional request therefore causes little delay. */
+    private static final int PAUSES = 8;
+
+    private static final ThreadLocal<LowPriorityQueue> OF_LOOP = new ThreadLocal<>();
+
+    private final EventExecutor loop;
+    private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private int pauses;
+
+    private LowPriorityQueue(EventExecutor loop) {
+        this.loop = loop;
+    }
+
+    /** Must be called on that event loop. */
+    static LowPriorityQueue of(EventExecutor loop) {
+        if (OF_LOOP.get() == null) {
+            OF_LOOP.set(new LowPriorityQueue(loop));
+        }
+        return OF_LOOP.get();
+    }
+
+    /** Pauses between the next tasks, because more urgent requests are likely to follow. */
+    void throttle() {
+        pauses = PAUSES;
+    }
+
+    static void add(EventExecutor loop, Runnable piece) {
+        if (!loop.inEventLoop()) {
+            loop.execute(() -> add(loop, piece));
+            return;
+        }
+        LowPriorityQueue backlog = of(loop);
+        backlog.tasks.add(piece);
+        if (backlog.tasks.size() == 1) {
+            backlog.schedule(0);
+        }
+    }
+
+    /** Schedules the task, because Netty drains all plain tasks before it polls the sockets. */
+    private void schedule(long restNanos) {
+        loop.schedule(this, restNanos, TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public void run() {
+        long begin = System.nanoTime();
+        try {
+            tasks.element().run();
+        } finally {
+            tasks.remove();
+            if (!tasks.isEmpty()) {
+                schedule(pauseAfter(System.nanoTime() - begin));
+            }
+        }
+    }
+
+    long pauseAfter(long pieceNanos) {
+        if (pauses == 0) {
+            return 0;
+        }
+        pauses--;
+        return Math.min(PAUSE_FACTOR * pieceNanos, PAUSE_NANOS_MAX);
+    }
+}

@@ -1,0 +1,163 @@
+package org.pdtoolkit.net.tls;
+
+import java.math.BigInteger;
+import java.net.Socket;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.Set;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509ExtendedTrustManager;
+
+/**
+ * A trust manager that adds the checks of {@link TlsRules} to the JDK's certificate validation.
+ *
+ * <p>It also accepts server names with an underscore, which containers use and Go clients accept.
+ * The JDK rejects every certificate for such a name.
+ */
+final class RuleCheckingTrustManager extends X509ExtendedTrustManager {
+    private final X509ExtendedTrustManager java;
+    private final TlsRules rules;
+    private final Set<BigInteger> revoked;
+
+    private RuleCheckingTrustManager(
+            X509ExtendedTrustManager java, TlsRules rules, Set<BigInteger> revoked) {
+        this.java = java;
+        this.rules = rules;
+        this.revoked = revoked;
+    }
+
+    /**
+     * Wraps the JDK's trust managers.
+     *
+     * @param revoked serial numbers of revoked client certificates
+     */
+    static TrustManager[] of(TrustManager[] managers, TlsRules rules, Set<BigInteger> revoked) {
+        return Arrays.stream(managers)
+                .map(
+                        one ->
+                                one instanceof X509ExtendedTrustManager x
+                                        ? new RuleCheckingTrustManager(x, rules, revoked)
+                                        : one)
+                .toArray(TrustManager[]::new);
+    }
+
+    /**
+     * Checks the allowed common names and hosts. As in etcd, both ends of a peer connection do
+     * this.
+     */
+    private void requireAllowed(X509Certificate leaf) throws CertificateException {
+        String name = rules.names().isEmpty() ? "" : CommonName.of(leaf);
+        if (!rules.names().isEmpty() && !rules.names().contains(name)) {
+            throw new CertificateException(
+                    "certificate common name \""
+                            + name
+                            + "\" is not allowed; expected one of "
+                            + rules.names());
+        }
+        if (!rules.hosts().isEmpty()) {
+            for (String host : rules.hosts()) {
+                if (HostNames.include(leaf, host)) {
+                    return;
+                }
+            }
+            throw new CertificateException(
+                    "the certificate is not for "
+                            + rules.hosts()
+                            + "; its subject alternative names are "
+                            + HostNames.all(leaf));
+        }
+    }
+
+    /**
+     * Validates a client's chain. As in etcd, revocation applies only to clients and compares only
+     * serial numbers, for the whole chain.
+     */
+    private void requireClient(X509Certificate[] chain) throws CertificateException {
+        for (X509Certificate one : chain) {
+            if (revoked.contains(one.getSerialNumber())) {
+                throw new CertificateException(
+                        "certificate serial " + one.getSerialNumber().toString(16) + " revoked");
+            }
+        }
+        requireAllowed(chain[0]);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+            throws CertificateException {
+        if (hasUnderscore(engine.getPeerHost())) {
+            java.checkServerTrusted(chain, authType);
+            requireName(chain[0], engine.getPeerHost());
+        } else {
+            java.checkServerTrusted(chain, authType, engine);
+        }
+        requireAllowed(chain[0]);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
+            throws CertificateException {
+        String host =
+                socket instanceof SSLSocket secure && secure.getHandshakeSession() != null
+                        ? secure.getHandshakeSession().getPeerHost()
+                        : null;
+        if (hasUnderscore(host)) {
+            java.checkServerTrusted(chain, authType);
+            requireName(chain[0], host);
+        } else {
+            java.checkServerTrusted(chain, authType, socket);
+        }
+        requireAllowed(chain[0]);
+    }
+
+    private static boolean hasUnderscore(String host) {
+        return host != null && host.indexOf('_') >= 0;
+    }
+
+    private static void requireName(X509Certificate certificate, String host)
+            throws CertificateException {
+        if (!HostNames.include(certificate, host)) {
+            throw new CertificateException(
+                    "the certificate is not for "
+                            + host
+                            + "; its subject alternative names are "
+                            + HostNames.all(certificate));
+        }
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+            throws CertificateException {
+        java.checkClientTrusted(chain, authType, engine);
+        requireClient(chain);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
+            throws CertificateException {
+        java.checkClientTrusted(chain, authType, socket);
+        requireClient(chain);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType)
+            throws CertificateException {
+        java.checkClientTrusted(chain, authType);
+        requireClient(chain);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType)
+            throws CertificateException {
+        java.checkServerTrusted(chain, authType);
+        requireAllowed(chain[0]);
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return java.getAcceptedIssuers();
+    }
+}

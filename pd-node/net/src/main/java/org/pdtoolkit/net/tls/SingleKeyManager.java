@@ -1,0 +1,117 @@
+package org.pdtoolkit.net.tls;
+
+import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.security.Principal;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.RSAKey;
+import java.util.Arrays;
+import java.util.List;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedKeyManager;
+
+/** A key manager that presents one certificate chain to every peer. */
+final class SingleKeyManager extends X509ExtendedKeyManager {
+    private static final String ALIAS = "node";
+    private static final byte[] SAMPLE = {1, 2, 3};
+
+    private final X509Certificate[] chain;
+    private final PrivateKey key;
+
+    private SingleKeyManager(X509Certificate[] chain, PrivateKey key) {
+        this.chain = chain;
+        this.key = key;
+    }
+
+    /**
+     * Loads a certificate chain and its private key.
+     *
+     * @throws TlsFileException if a file is invalid or the key does not match the certificate
+     */
+    static SingleKeyManager of(PemFile certificates, PemFile keys) {
+        List<X509Certificate> chain = certificates.certificates();
+        PrivateKey key = keys.privateKey();
+        if (!belongTogether(chain.get(0).getPublicKey(), key)) {
+            throw new TlsFileException(
+                    "private key does not match public key: the key in "
+                            + keys.name()
+                            + " does not belong to the first certificate in "
+                            + certificates.name());
+        }
+        return new SingleKeyManager(chain.toArray(X509Certificate[]::new), key);
+    }
+
+    private static boolean belongTogether(PublicKey open, PrivateKey secret) {
+        if (!open.getAlgorithm().equals(secret.getAlgorithm())) {
+            return false;
+        }
+        if (open instanceof RSAKey one && secret instanceof RSAKey other) {
+            return one.getModulus().equals(other.getModulus());
+        }
+        String algorithm =
+                switch (secret.getAlgorithm()) {
+                    case "EC" -> "SHA256withECDSA";
+                    case "DSA" -> "SHA256withDSA";
+                    default -> secret.getAlgorithm();
+                };
+        try {
+            Signature signature = Signature.getInstance(algorithm);
+            signature.initSign(secret);
+            signature.update(SAMPLE);
+            byte[] signed = signature.sign();
+            signature.initVerify(open);
+            signature.update(SAMPLE);
+            return signature.verify(signed);
+        } catch (GeneralSecurityException e) {
+            return false;
+        }
+    }
+
+    private String aliasFor(String... keyTypes) {
+        return Arrays.asList(keyTypes).contains(key.getAlgorithm()) ? ALIAS : null;
+    }
+
+    @Override
+    public String[] getClientAliases(String keyType, Principal[] issuers) {
+        return getServerAliases(keyType, issuers);
+    }
+
+    @Override
+    public String[] getServerAliases(String keyType, Principal[] issuers) {
+        return aliasFor(keyType) == null ? null : new String[] {ALIAS};
+    }
+
+    @Override
+    public String chooseClientAlias(String[] keyTypes, Principal[] issuers, Socket socket) {
+        return aliasFor(keyTypes);
+    }
+
+    @Override
+    public String chooseServerAlias(String keyType, Principal[] issuers, Socket socket) {
+        return aliasFor(keyType);
+    }
+
+    @Override
+    public String chooseEngineClientAlias(
+            String[] keyTypes, Principal[] issuers, SSLEngine engine) {
+        return aliasFor(keyTypes);
+    }
+
+    @Override
+    public String chooseEngineServerAlias(String keyType, Principal[] issuers, SSLEngine engine) {
+        return aliasFor(keyType);
+    }
+
+    @Override
+    public X509Certificate[] getCertificateChain(String alias) {
+        return chain.clone();
+    }
+
+    @Override
+    public PrivateKey getPrivateKey(String alias) {
+        return key;
+    }
+}

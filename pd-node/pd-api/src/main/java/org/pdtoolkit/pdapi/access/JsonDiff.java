@@ -1,0 +1,92 @@
+package org.pdtoolkit.pdapi.access;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.access.AuditRecord.FieldChange;
+import org.pdtoolkit.wire.JsonTree;
+
+/** Compares two JSON values field by field. */
+final class JsonDiff {
+    /**
+     * Fields that identify an array element. Matching by them keeps an insertion from showing up as
+     * a change to every later element.
+     */
+    private static final List<String> NAMES =
+            List.of("id", "name", "key", "group_id", "service_id");
+
+    private JsonDiff() {}
+
+    /** Parses a body as JSON, or returns it as a string if it is not valid JSON. */
+    static Object parsed(byte[] body) {
+        try {
+            return JsonTree.parse(Bytes.wrap(body));
+        } catch (IllegalArgumentException noJson) {
+            return new String(body, StandardCharsets.UTF_8).strip();
+        }
+    }
+
+    static List<FieldChange> between(Object before, Object after) {
+        List<FieldChange> found = new ArrayList<>();
+        compare("", before, after, found);
+        return found;
+    }
+
+    private static void compare(
+            String field, Object before, Object after, List<FieldChange> found) {
+        if (Objects.equals(before, after)) {
+            return;
+        }
+        Map<?, ?> old = children(before);
+        Map<?, ?> now = children(after);
+        if (old == null || now == null) {
+            found.add(new FieldChange(field, before, after));
+            return;
+        }
+        Set<Object> names = new LinkedHashSet<>(old.keySet());
+        names.addAll(now.keySet());
+        for (Object name : names) {
+            compare(
+                    field.isEmpty() ? name.toString() : field + "." + name,
+                    old.get(name),
+                    now.get(name),
+                    found);
+        }
+    }
+
+    /**
+     * Returns the children of an object or array by name, or null for a value that is compared as a
+     * whole.
+     */
+    private static Map<?, ?> children(Object value) {
+        if (value == null) {
+            return Map.of();
+        }
+        if (!(value instanceof List<?> items)) {
+            return value instanceof Map<?, ?> fields ? fields : null;
+        }
+        Map<String, Object> named = new LinkedHashMap<>();
+        for (Object item : items) {
+            if (!(item instanceof Map<?, ?> fields)) {
+                return null;
+            }
+            String name =
+                    NAMES.stream()
+                            .map(fields::get)
+                            .filter(Objects::nonNull)
+                            .map(Object::toString)
+                            .findFirst()
+                            .orElse(Integer.toString(named.size()));
+            if (named.put(name, item) != null) {
+                return null;
+            }
+        }
+        return named;
+    }
+}

@@ -1,0 +1,114 @@
+package org.pdtoolkit.pdapi.access;
+
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.cluster.access.RateLimit;
+import org.pdtoolkit.cluster.access.ServiceMiddlewareConfig;
+import org.pdtoolkit.cluster.access.ServiceMiddlewareConfig.Section;
+import org.pdtoolkit.cluster.access.ServiceMiddlewareStore;
+
+/**
+ * Enforces the configured rate limits on this member. Each member polls the replicated
+ * configuration and counts its own requests.
+ *
+ * <p>Thread: any; never blocks.
+ */
+public final class RateLimiter {
+    private static final Logger LOG = LogManager.getLogger(RateLimiter.class);
+
+    private static final Runnable NOTHING = () -> {};
+
+    private final ServiceMiddlewareStore store;
+    private final LongSupplier nanos;
+    private final Map<Section, Map<String, Limiter>> limiters = new EnumMap<>(Section.class);
+
+    /** Written only by {@link #apply}. */
+    private volatile ServiceMiddlewareConfig settings = ServiceMiddlewareConfig.DEFAULT;
+
+    /** The revision of {@link #settings}. */
+    private long revision;
+
+    /**
+     * Starts with the default configuration.
+     *
+     * @param nanos a monotonic clock
+     */
+    public RateLimiter(ServiceMiddlewareStore store, LongSupplier nanos) {
+        this.store = store;
+        this.nanos = nanos;
+        for (Section section : Section.values()) {
+            limiters.put(section, new ConcurrentHashMap<>());
+        }
+    }
+
+    public ServiceMiddlewareConfig settings() {
+        return settings;
+    }
+
+    /**
+     * Admits a request unless it exceeds the limit of its service label.
+     *
+     * @return a callback to run when the request completes, or null if it is rejected
+     */
+    public Runnable tryAcquire(Section section, String name) {
+        Limiter limiter = settings.limits(section).on() ? limiters.get(section).get(name) : null;
+        if (limiter == null) {
+            return NOTHING;
+        }
+        return limiter.tryAcquire(nanos.getAsLong()) ? limiter::release : null;
+    }
+
+    /**
+     * Updates the configuration and applies it at once; see {@link ServiceMiddlewareStore#update}.
+     */
+    public CompletableFuture<ServiceMiddlewareConfig> change(
+            UnaryOperator<ServiceMiddlewareConfig> edit) {
+        return store.update(edit)
+                .thenApply(
+                        updated -> {
+                            apply(updated);
+                            return updated.config();
+                        });
+    }
+
+    /** Applies changes made through other members. Must be called every few seconds. */
+    public void tick() {
+        CompletableFuture<Void> unused =
+                store.readLocal()
+                        .thenAccept(this::apply)
+                        .exceptionally(
+                                failure -> {
+                                    LOG.debug(
+                                            "cannot refresh the rate limits: {}",
+                                            failure.toString());
+                                    return null;
+                                });
+    }
+
+    private synchronized void apply(ServiceMiddlewareStore.Versioned stored) {
+        if (stored.revision() < revision) {
+            return;
+        }
+        revision = stored.revision();
+        ServiceMiddlewareConfig next = stored.config();
+        for (Section section : Section.values()) {
+            Map<String, Limiter> mine = limiters.get(section);
+            Map<String, RateLimit> wanted = next.limits(section).byName();
+            mine.keySet().retainAll(wanted.keySet());
+            wanted.forEach(
+                    (name, limit) -> {
+                        Limiter known = mine.get(name);
+                        if (known == null || !known.limit().equals(limit)) {
+                            mine.put(name, new Limiter(limit, nanos.getAsLong()));
+                        }
+                    });
+        }
+        settings = next;
+    }
+}

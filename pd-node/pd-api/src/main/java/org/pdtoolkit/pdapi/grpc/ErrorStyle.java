@@ -1,0 +1,62 @@
+package org.pdtoolkit.pdapi.grpc;
+
+import io.grpc.Status;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.pdapi.errors.PlacementErrorRows;
+import org.pdtoolkit.placement.PlacementException;
+import org.pdtoolkit.wire.ApiException;
+import org.pdtoolkit.wire.ErrorCatalogue;
+import org.pdtoolkit.wire.pdpb.ErrorType;
+
+/**
+ * Overrides how a call reports errors, to match PD. Some of PD's older calls return every error as
+ * a gRPC status, and others use a single header error type for all errors.
+ */
+public final class ErrorStyle {
+    private final Function<String, RuntimeException> error;
+
+    private ErrorStyle(Function<String, RuntimeException> error) {
+        this.error = error;
+    }
+
+    /** Reports every error in the response header, with this type. */
+    public static ErrorStyle header(ErrorType type) {
+        return new ErrorStyle(text -> new HeaderError(type, text));
+    }
+
+    /** Reports every error as a gRPC status with this code. */
+    public static ErrorStyle status(Status.Code code) {
+        return new ErrorStyle(text -> code.toStatus().withDescription(text).asRuntimeException());
+    }
+
+    /** Wraps a handler so that its errors are reported in this style. */
+    public <Q, A> Function<Q, CompletionStage<A>> of(Function<Q, CompletionStage<A>> call) {
+        return request -> {
+            try {
+                return call.apply(request)
+                        .exceptionallyCompose(
+                                failure -> CompletableFuture.failedFuture(converted(failure)));
+            } catch (ApiException refused) {
+                throw error.apply(refused.getMessage());
+            }
+        };
+    }
+
+    /**
+     * Converts a failure. Loss of leadership is left as it is, because all calls report it the same
+     * way.
+     */
+    private Throwable converted(Throwable failure) {
+        Throwable cause = KvException.unwrapped(failure);
+        if (cause instanceof ApiException refused) {
+            return error.apply(refused.getMessage());
+        }
+        return cause instanceof PlacementException refused
+                        && PlacementErrorRows.of(refused.error()) != ErrorCatalogue.NOT_LEADER
+                ? error.apply(PlacementErrorRows.text(refused))
+                : cause;
+    }
+}

@@ -1,0 +1,123 @@
+package org.pdtoolkit.pdapi.grpc.region;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import org.pdtoolkit.cluster.operator.CommandMessages;
+import org.pdtoolkit.cluster.region.RegionMessages;
+import org.pdtoolkit.cluster.store.StoreDirectory;
+import org.pdtoolkit.placement.PdCluster;
+import org.pdtoolkit.schedule.operator.Command;
+import org.pdtoolkit.wire.ClusterErrors;
+import org.pdtoolkit.wire.GoText;
+import org.pdtoolkit.wire.metapb.Peer;
+import org.pdtoolkit.wire.pdpb.ErrorType;
+import org.pdtoolkit.wire.pdpb.RegionHeartbeatResponse;
+import org.pdtoolkit.wire.pdpb.ResponseHeader;
+
+/**
+ * Sends commands to stores. PD never connects to a store; it writes to the region heartbeat stream
+ * that the store has opened. If a store has several streams, the most recently bound one is used.
+ *
+ * <p>Thread: any; never blocks. A message is dropped if the store is not reading, and operators
+ * resend their commands.
+ */
+public final class HeartbeatStreams {
+    /**
+     * Interval of keepalive messages, which prevent either side from treating an idle stream as
+     * dead.
+     */
+    public static final long KEEP_ALIVE_MILLIS = 60_000;
+
+    private final PdCluster cluster;
+    private final StoreDirectory stores;
+    private final Map<Long, RegionHeartbeatStream> byStore = new ConcurrentHashMap<>();
+    private final LongAdder dropped = new LongAdder();
+    private volatile Listener listener = (storeId, taken) -> {};
+
+    /** Receives a callback for each message addressed to a store. */
+    public interface Listener {
+        /**
+         * @param taken false if the message was dropped because the store has no stream or is not
+         *     reading
+         */
+        void sent(long storeId, boolean taken);
+    }
+
+    public HeartbeatStreams(PdCluster cluster, StoreDirectory stores) {
+        this.cluster = cluster;
+        this.stores = stores;
+    }
+
+    public void listener(Listener heard) {
+        listener = heard;
+    }
+
+    void bind(long storeId, RegionHeartbeatStream stream) {
+        byStore.put(storeId, stream);
+    }
+
+    void unbind(RegionHeartbeatStream stream) {
+        byStore.values().remove(stream);
+    }
+
+    /** Returns the number of dropped messages. */
+    public long dropped() {
+        return dropped.sum();
+    }
+
+    /** Sends a command to the store that leads its region. */
+    public void sendCommand(Command command) {
+        if (command.region().leader() != null) {
+            send(CommandMessages.message(command));
+        }
+    }
+
+    /** Notifies a store that its heartbeat was rejected as stale. */
+    public void sendError(
+            org.pdtoolkit.schedule.region.Region reported,
+            org.pdtoolkit.schedule.region.Region known) {
+        sendError(
+                RegionMessages.peer(reported.leader()),
+                ClusterErrors.REGION_STALE.text(
+                        GoText.of(RegionMessages.region(reported)),
+                        GoText.of(RegionMessages.region(known))));
+    }
+
+    void sendError(Peer leader, String text) {
+        RegionHeartbeatResponse.Builder message =
+                RegionHeartbeatResponse.newBuilder().setTargetPeer(leader);
+        message.getHeaderBuilder().getErrorBuilder().setType(ErrorType.UNKNOWN).setMessage(text);
+        send(message);
+    }
+
+    private void send(RegionHeartbeatResponse.Builder message) {
+        long storeId = message.getTargetPeer().getStoreId();
+        RegionHeartbeatStream stream = byStore.get(storeId);
+        message.getHeaderBuilder().setClusterId(cluster.clusterId());
+        boolean taken = stream != null && stream.send(message.build());
+        if (!taken) {
+            dropped.increment();
+        }
+        listener.sent(storeId, taken);
+    }
+
+    /**
+     * Sends every store a message with only the cluster id, which stores ignore, and unbinds
+     * removed stores.
+     */
+    public void keepAlive() {
+        RegionHeartbeatResponse message =
+                RegionHeartbeatResponse.newBuilder()
+                        .setHeader(ResponseHeader.newBuilder().setClusterId(cluster.clusterId()))
+                        .build();
+        byStore.forEach(
+                (storeId, stream) -> {
+                    if (!stores.contains(storeId) || stores.removed(storeId)) {
+                        byStore.remove(storeId, stream);
+                    } else {
+                        stream.send(message);
+                    }
+                });
+    }
+}

@@ -1,0 +1,198 @@
+package org.pdtoolkit.pdapi.grpc.region;
+
+import io.grpc.stub.ClientCallStreamObserver;
+import io.grpc.stub.ClientResponseObserver;
+import java.util.List;
+import java.util.Optional;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.cluster.region.RegionHistory;
+import org.pdtoolkit.cluster.region.SyncMessages;
+import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.net.grpc.MemberChannels;
+import org.pdtoolkit.placement.PdCluster;
+import org.pdtoolkit.placement.PdLeadership;
+import org.pdtoolkit.placement.cluster.RunningCluster;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionValidator;
+import org.pdtoolkit.wire.pdpb.PDGrpc;
+import org.pdtoolkit.wire.pdpb.RequestHeader;
+import org.pdtoolkit.wire.pdpb.SyncRegionRequest;
+import org.pdtoolkit.wire.pdpb.SyncRegionResponse;
+
+/**
+ * Synchronizes the region cache from the PD leader while this member is a follower. The member can
+ * then serve clients that allow follower reads, and has all regions as soon as it becomes the
+ * leader.
+ *
+ * <p>Source: PD's {@code pkg/syncer/client.go}.
+ *
+ * <p>Thread: {@link #tick} must be called from a single thread; other methods from any.
+ */
+public final class RegionSyncClient implements AutoCloseable {
+    /** Interval for checking whether the leader has changed. */
+    public static final long TICK_MILLIS = 1_000;
+
+    private static final Logger LOG = LogManager.getLogger(RegionSyncClient.class);
+
+    private final PdLeadership leadership;
+    private final PdCluster identity;
+    private final RunningCluster cluster;
+    private final RegionHistory history;
+    private final String name;
+    private final List<String> clientUrls;
+    private final MemberChannels channels;
+
+    private long followed;
+
+    /** The stream from the leader, or null if there is none. */
+    private volatile Stream stream;
+
+    /**
+     * @param name this member's name
+     * @param clientUrls this member's client URLs
+     */
+    public RegionSyncClient(
+            PdLeadership leadership,
+            PdCluster identity,
+            RunningCluster cluster,
+            RegionHistory history,
+            String name,
+            List<String> clientUrls,
+            MemberChannels channels) {
+        this.leadership = leadership;
+        this.identity = identity;
+        this.cluster = cluster;
+        this.history = history;
+        this.name = name;
+        this.clientUrls = clientUrls;
+        this.channels = channels;
+    }
+
+    /** Returns whether this member has caught up with the leader and is receiving its changes. */
+    public boolean isInSync() {
+        Stream current = stream;
+        return current != null && current.inSync;
+    }
+
+    /** Opens a stream to the leader if the leader has changed or the previous stream has ended. */
+    public void tick() {
+        Optional<Member> leader = leadership.serving() ? Optional.empty() : leadership.leader();
+        long wanted = leader.map(Member::id).orElse(0L);
+        Stream current = stream;
+        if (current != null && (wanted != followed || current.ended)) {
+            current.cancel();
+            stream = null;
+        }
+        if (wanted != 0 && stream == null && !leader.get().clientUrls().isEmpty()) {
+            followed = wanted;
+            Stream opened = new Stream();
+            stream = opened;
+            PDGrpc.newStub(channels.to(leader.get().clientUrls().get(0))).syncRegions(opened);
+            opened.sendRequest();
+        }
+    }
+
+    /** Discards the sync position, so that the next stream performs a full sync. Thread: any. */
+    public void restart() {
+        history.restart(0);
+        Stream current = stream;
+        if (current != null) {
+            current.cancel();
+        }
+    }
+
+    @Override
+    public void close() {
+        Stream current = stream;
+        if (current != null) {
+            current.cancel();
+        }
+        channels.close();
+    }
+
+    private final class Stream
+            implements ClientResponseObserver<SyncRegionRequest, SyncRegionResponse> {
+        private ClientCallStreamObserver<SyncRegionRequest> server;
+
+        /** True during a full sync, in which the start index counts regions rather than changes. */
+        private boolean everything;
+
+        private volatile boolean inSync;
+        private volatile boolean ended;
+
+        @Override
+        public void beforeStart(ClientCallStreamObserver<SyncRegionRequest> leader) {
+            server = leader;
+        }
+
+        void sendRequest() {
+            SyncRegionRequest.Builder request =
+                    SyncRegionRequest.newBuilder()
+                            .setHeader(
+                                    RequestHeader.newBuilder().setClusterId(identity.clusterId()))
+                            .setStartIndex(history.next());
+            request.getMemberBuilder().setName(name).addAllClientUrls(clientUrls);
+            server.onNext(request.build());
+        }
+
+        void cancel() {
+            ended = true;
+            server.cancel("the follower closed the region sync stream", null);
+        }
+
+        @Override
+        public void onNext(SyncRegionResponse message) {
+            if (ended || message.getHeader().hasError()) {
+                ended = true;
+                return;
+            }
+            List<Region> regions = SyncMessages.regions(message);
+            boolean first = !inSync && !everything && message.getStartIndex() == 0;
+            everything = !regions.isEmpty() && (everything || first);
+            // A leader that runs an earlier release may forward malformed regions.
+            List<Region> valid =
+                    regions.stream().filter(one -> RegionValidator.problem(one) == null).toList();
+            valid.forEach(identity.idPool()::observe);
+            if (everything) {
+                cluster.applySyncedRegions(valid, () -> {});
+            } else {
+                cluster.applySyncedRegions(
+                        valid, () -> onApplied(message.getStartIndex(), regions));
+            }
+        }
+
+        /**
+         * Records applied changes in the history. Runs on the "regions" thread, and only while this
+         * member is a follower.
+         */
+        private void onApplied(long from, List<Region> regions) {
+            if (history.next() != from) {
+                history.restart(from);
+            }
+            regions.forEach(history::add);
+            if (!inSync && !ended) {
+                inSync = true;
+                LOG.info("region cache is in sync with the leader next={}", history.next());
+            }
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            if (!ended) {
+                LOG.debug("region sync from the leader failed: {}", failure.toString());
+            }
+            stopped();
+        }
+
+        @Override
+        public void onCompleted() {
+            stopped();
+        }
+
+        private void stopped() {
+            inSync = false;
+            ended = true;
+        }
+    }
+}

@@ -1,0 +1,221 @@
+package org.pdtoolkit.placement.cluster;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.kv.Compare;
+import org.pdtoolkit.kv.KeyValue;
+import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.kv.Op;
+import org.pdtoolkit.kv.OpResult;
+import org.pdtoolkit.placement.EventSink;
+import org.pdtoolkit.placement.PlacementError;
+import org.pdtoolkit.placement.PlacementEvent;
+import org.pdtoolkit.placement.PlacementException;
+import org.pdtoolkit.placement.StepDownReason;
+import org.pdtoolkit.placement.TimeSource;
+import org.pdtoolkit.placement.election.LeaderService;
+import org.pdtoolkit.placement.election.LeaderTerm;
+import org.pdtoolkit.placement.election.OwnerThreadKv;
+import org.pdtoolkit.placement.keys.KeyPath;
+
+/**
+ * Tracks whether the cluster is bootstrapped: loads the state at the start of a term and handles
+ * the Bootstrap request. Starts and stops the service that needs a bootstrapped cluster.
+ *
+ * <p>Thread: owner; the two getters may be called from any thread.
+ */
+public final class ClusterBootstrap implements LeaderService {
+    private static final long NANOS_PER_MILLI = 1_000_000L;
+
+    private final OwnerThreadKv kv;
+    private final TimeSource time;
+    private final KeyPath keys;
+    private final EventSink events;
+    private final LeaderService body;
+    private final BiConsumer<LeaderTerm, StepDownReason> resign;
+
+    private LeaderTerm term;
+
+    /** Future of a bootstrap request that waits for the cluster to start; otherwise completed. */
+    private CompletableFuture<Void> founding = CompletableFuture.completedFuture(null);
+
+    /** Single writer: the owner. */
+    private volatile boolean running;
+
+    private volatile long bootstrapTimeNanos;
+
+    /**
+     * @param body runs while the cluster is bootstrapped and this member is leader
+     * @param resign ends the term if {@code body} fails to start
+     */
+    public ClusterBootstrap(
+            OwnerThreadKv kv,
+            TimeSource time,
+            KeyPath keys,
+            EventSink events,
+            LeaderService body,
+            BiConsumer<LeaderTerm, StepDownReason> resign) {
+        this.kv = kv;
+        this.time = time;
+        this.keys = keys;
+        this.events = events;
+        this.body = body;
+        this.resign = resign;
+    }
+
+    @Override
+    public String name() {
+        return "cluster";
+    }
+
+    /** Returns whether the cluster is bootstrapped and this member is leader. */
+    public boolean running() {
+        return running;
+    }
+
+    /** Returns the bootstrap time in Unix nanoseconds, or 0 if the cluster is not running. */
+    public long bootstrapTimeNanos() {
+        return bootstrapTimeNanos;
+    }
+
+    @Override
+    public void startTerm(LeaderTerm entered, Consumer<String> done) {
+        term = entered;
+        // A local read suffices: this member has applied all writes of earlier terms.
+        load(entered, Op.Range::asSerializable, done);
+    }
+
+    @Override
+    public void endTerm() {
+        term = null;
+        running = false;
+        bootstrapTimeNanos = 0;
+        body.endTerm();
+        founding.complete(null);
+    }
+
+    private void load(LeaderTerm mine, UnaryOperator<Op.Range> how, Consumer<String> done) {
+        kv.txn(
+                List.of(),
+                List.of(
+                        how.apply(Op.Range.of(keys.cluster())),
+                        how.apply(Op.Range.of(keys.bootstrapTime()))),
+                List.of(),
+                (result, error) -> {
+                    if (term != mine) {
+                        return;
+                    }
+                    if (error != null) {
+                        done.accept(error.getMessage());
+                    } else if (pair(result, 0) == null) {
+                        done.accept(null);
+                    } else {
+                        KeyValue at = pair(result, 1);
+                        boolean readable = at != null && at.value().size() == Long.BYTES;
+                        run(mine, readable ? at.value().toLong() : 0, done);
+                    }
+                });
+    }
+
+    private static KeyValue pair(OpResult.Txn result, int index) {
+        return ((OpResult.Range) result.responses().get(index)).first();
+    }
+
+    private void run(LeaderTerm mine, long sinceNanos, Consumer<String> done) {
+        body.startTerm(
+                mine,
+                failure -> {
+                    if (term != mine) {
+                        return;
+                    }
+                    if (failure == null) {
+                        bootstrapTimeNanos = sinceNanos;
+                        running = true;
+                    }
+                    done.accept(failure);
+                });
+    }
+
+    /** See {@link org.pdtoolkit.placement.PdCluster#bootstrap}. */
+    public CompletableFuture<Void> bootstrap(
+            Bytes cluster, long storeId, Bytes store, long regionId, Bytes region) {
+        if (term == null) {
+            return failed(PlacementError.NOT_LEADER, "not leader");
+        }
+        if (running) {
+            return failed(PlacementError.ALREADY_BOOTSTRAPPED, "cluster is already bootstrapped");
+        }
+        LeaderTerm mine = term;
+        long nowNanos = time.wallMillis() * NANOS_PER_MILLI;
+        CompletableFuture<Void> answer = new CompletableFuture<>();
+        kv.txn(
+                mine,
+                List.of(Compare.absent(keys.cluster())),
+                List.of(
+                        Op.Put.of(keys.cluster(), cluster),
+                        Op.Put.of(keys.bootstrapTime(), Bytes.ofLong(nowNanos)),
+                        Op.Put.of(keys.store(storeId), store),
+                        Op.Put.of(keys.region(regionId), region)),
+                List.of(),
+                (result, error) -> {
+                    if (error != null) {
+                        bootstrapUnknown(mine, error, answer);
+                    } else if (!result.succeeded()) {
+                        answer.completeExceptionally(
+                                new PlacementException(
+                                        PlacementError.TXN_CONFLICT,
+                                        "bootstrap conflict: the leader changed or the"
+                                                + " cluster is already bootstrapped"));
+                    } else {
+                        events.accept(new PlacementEvent.ClusterBootstrapped(storeId, regionId));
+                        onBootstrapped(mine, nowNanos, answer);
+                    }
+                });
+        return answer;
+    }
+
+    /**
+     * Starts the cluster and then completes the request. If this member steps down first, the
+     * request still succeeds, and the next leader starts the cluster.
+     */
+    private void onBootstrapped(LeaderTerm mine, long atNanos, CompletableFuture<Void> answer) {
+        if (term != mine) {
+            answer.complete(null);
+            return;
+        }
+        founding = answer;
+        run(
+                mine,
+                atNanos,
+                failure -> {
+                    answer.complete(null);
+                    if (failure != null) {
+                        resign.accept(mine, StepDownReason.PROMOTION_FAILED);
+                    }
+                });
+    }
+
+    /** Fails a bootstrap with an unknown outcome, and reloads the keys in case it was applied. */
+    private void bootstrapUnknown(
+            LeaderTerm mine, KvException error, CompletableFuture<Void> answer) {
+        PlacementException failure =
+                new PlacementException(
+                        PlacementError.STORE,
+                        "failed to bootstrap the cluster: " + error.getMessage(),
+                        error);
+        if (term != mine) {
+            answer.completeExceptionally(failure);
+            return;
+        }
+        answer.completeExceptionally(failure);
+        load(mine, UnaryOperator.identity(), ignored -> {});
+    }
+
+    private static CompletableFuture<Void> failed(PlacementError error, String message) {
+        return CompletableFuture.failedFuture(new PlacementException(error, message));
+    }
+}

@@ -1,0 +1,274 @@
+package org.pdtoolkit.placement.cluster;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.kv.KeyRange;
+import org.pdtoolkit.kv.KeyValue;
+import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.placement.Change;
+import org.pdtoolkit.placement.PlacementError;
+import org.pdtoolkit.placement.PlacementException;
+import org.pdtoolkit.placement.RecordReader;
+import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.election.LeaderTerm;
+import org.pdtoolkit.placement.election.LeaderWriter;
+import org.pdtoolkit.placement.election.OwnerThreadKv;
+import org.pdtoolkit.placement.keys.KeyPath;
+import org.pdtoolkit.schedule.Scheduling;
+
+/**
+ * Manages the cluster's records during one term: loads them, persists changes one at a time, and
+ * applies them to the scheduling state. Memory only ever reflects durable writes.
+ *
+ * <p>After a write with an unknown outcome, all records are reloaded before the next change runs.
+ *
+ * <p>Thread: "regions".
+ */
+final class RecordStore {
+    static final int WAITING_MAX = 10_000;
+
+    /** Size limit of a transaction: the largest record plus its key and the compares. */
+    static final int TRANSACTION_BYTES_MAX = RecordBatch.RECORD_BYTES_MAX + (64 << 10);
+
+    private final OwnerThreadKv kv;
+    private final KeyPath keys;
+    private final RecordWriter writer;
+    private final RecordReaders readers;
+    private final Scheduling scheduling;
+    private final Consumer<Records> publish;
+    private final Deque<PendingChange<?>> waiting = new ArrayDeque<>();
+
+    private Records records = Records.NONE;
+    private boolean closed;
+
+    /** Whether a read or write is in flight. */
+    private boolean busy;
+
+    /** Whether the outcome of the last write is unknown. */
+    private boolean doubtful;
+
+    /**
+     * A queued change.
+     *
+     * @param checked whether its writes must pass the readers' validation and the quota
+     */
+    private record PendingChange<T>(
+            Function<Scheduling, Change<T>> decision,
+            CompletableFuture<T> answer,
+            boolean checked) {}
+
+    RecordStore(
+            OwnerThreadKv kv,
+            KeyPath keys,
+            LeaderTerm term,
+            List<RecordReader> readers,
+            Scheduling scheduling,
+            Consumer<Records> publish) {
+        this.kv = kv;
+        this.keys = keys;
+        this.writer = new RecordWriter(kv, keys, term);
+        this.readers = new RecordReaders(readers, scheduling);
+        this.scheduling = scheduling;
+        this.publish = publish;
+    }
+
+    /**
+     * Loads all records at the start of the term, when this member has applied all earlier writes.
+     * Calls {@code done} with null on success, or with the error message.
+     */
+    void load(Consumer<String> done) {
+        read(
+                failure -> {
+                    if (failure == null) {
+                        writeMissing(done);
+                    } else {
+                        done.accept(failure);
+                    }
+                });
+    }
+
+    private void writeMissing(Consumer<String> done) {
+        Map<String, Optional<Bytes>> missing = readers.missing(records);
+        if (missing.isEmpty()) {
+            done.accept(null);
+            return;
+        }
+        CompletableFuture<Void> written = new CompletableFuture<>();
+        waiting.add(
+                new PendingChange<>(state -> new Change<>(missing, after -> null), written, false));
+        kv.deliver(written, (any, error) -> done.accept(error == null ? null : error.getMessage()));
+    }
+
+    /**
+     * Loads the records, including a committed change that is still in the journal. {@code loaded}
+     * is called without waiting for the journal to be replayed; later changes do wait.
+     */
+    private void read(Consumer<String> loaded) {
+        busy = true;
+        RecordWriter.Journal journal;
+        try {
+            journal = reload();
+        } catch (CompletionException e) {
+            loaded.accept(KvException.unwrapped(e).getMessage());
+            proceed(false);
+            return;
+        }
+        loaded.accept(null);
+        writer.recover(journal, failure -> proceed(failure == null));
+    }
+
+    private RecordWriter.Journal reload() {
+        Map<String, Bytes> found = new HashMap<>();
+        for (KeyRange range : readers.ranges(keys)) {
+            kv.local().forEach(range, pair -> add(pair, found));
+        }
+        RecordWriter.Journal journal =
+                writer.open(e -> scheduling.cluster().failures().report("records", e));
+        Records now = Records.of(found);
+        for (RecordWriter.Staged staged : journal.batches()) {
+            now = now.with(staged.batch().writes());
+        }
+        Records before = records;
+        Records after = now;
+        Set<String> changed = new HashSet<>(after.paths());
+        changed.addAll(before.paths());
+        changed.removeIf(path -> Objects.equals(before.get(path), after.get(path)));
+        applyToMemory(changed, after);
+        return journal;
+    }
+
+    private void add(KeyValue pair, Map<String, Bytes> found) {
+        String path = keys.path(pair.key());
+        if (keys.of(path).equals(pair.key())) {
+            found.put(path, pair.value());
+        } else {
+            scheduling
+                    .cluster()
+                    .failures()
+                    .invalidRecord(path, "the key is not UTF-8; delete it with etcdctl");
+        }
+    }
+
+    private void applyToMemory(Set<String> changed, Records now) {
+        records = now;
+        publish.accept(now);
+        readers.apply(changed, now);
+    }
+
+    <T> void change(Function<Scheduling, Change<T>> decision, CompletableFuture<T> answer) {
+        if (waiting.size() >= WAITING_MAX) {
+            answer.completeExceptionally(
+                    new PlacementException(
+                            PlacementError.STORE,
+                            "too many metadata changes are queued; retry later"));
+            return;
+        }
+        waiting.add(new PendingChange<>(decision, answer, true));
+        next();
+    }
+
+    /**
+     * Finishes a read or write and runs the next change.
+     *
+     * @param known whether memory is known to match the KV store
+     */
+    private void proceed(boolean known) {
+        busy = false;
+        doubtful = !known;
+        next();
+    }
+
+    private void next() {
+        while (!busy && !doubtful && !closed && !waiting.isEmpty()) {
+            decide(waiting.poll());
+        }
+    }
+
+    private <T> void decide(PendingChange<T> next) {
+        Change<T> change;
+        try {
+            change = next.decision().apply(scheduling);
+            if (next.checked()) {
+                check(change.writes());
+            }
+        } catch (RuntimeException | StackOverflowError e) {
+            next.answer().completeExceptionally(e);
+            return;
+        }
+        if (change.writes().isEmpty()) {
+            finish(change, next.answer());
+            return;
+        }
+        busy = true;
+        writer.write(
+                change.writes(),
+                failure -> {
+                    if (failure == null) {
+                        finish(change, next.answer());
+                    } else {
+                        next.answer().completeExceptionally(failure);
+                    }
+                    proceed(failure == null);
+                });
+    }
+
+    private void check(Map<String, Optional<Bytes>> writes) {
+        for (Map.Entry<String, Optional<Bytes>> write : writes.entrySet()) {
+            int size = RecordBatch.encodedSize(write);
+            if (size > RecordBatch.RECORD_BYTES_MAX) {
+                throw new PlacementException(
+                        PlacementError.STORE,
+                        "a record of %d bytes exceeds the limit of %d; split it into several"
+                                .formatted(size, RecordBatch.RECORD_BYTES_MAX));
+            }
+        }
+        readers.validate(writes);
+        kv.requireSpace(writer.ops(writes));
+    }
+
+    private <T> void finish(Change<T> change, CompletableFuture<T> answer) {
+        try {
+            if (!closed && !change.writes().isEmpty()) {
+                applyToMemory(change.writes().keySet(), records.with(change.writes()));
+            }
+            answer.complete(change.result().apply(scheduling));
+        } catch (RuntimeException | StackOverflowError e) {
+            answer.completeExceptionally(e);
+        }
+    }
+
+    /** Reloads the records after a write with an unknown outcome. Must be called periodically. */
+    void tick() {
+        if (doubtful && !busy) {
+            busy = true;
+            writer.fence(
+                    fenced -> {
+                        if (fenced && !closed) {
+                            read(failure -> {});
+                        } else {
+                            proceed(false);
+                        }
+                    });
+        }
+    }
+
+    /** Fails all queued changes. Called when the term ends. */
+    void close() {
+        closed = true;
+        List<PendingChange<?>> left = List.copyOf(waiting);
+        waiting.clear();
+        left.forEach(change -> change.answer().completeExceptionally(LeaderWriter.steppedDown()));
+    }
+}

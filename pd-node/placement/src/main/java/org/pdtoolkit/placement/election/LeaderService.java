@@ -1,0 +1,68 @@
+package org.pdtoolkit.placement.election;
+
+import java.util.function.Consumer;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.kv.KeyValue;
+
+/**
+ * A service that must be ready before the PD leader serves. All services start concurrently when
+ * the leader key is acquired, so none may depend on another. They stop in reverse order.
+ *
+ * <p>Thread: owner.
+ */
+public interface LeaderService {
+    /** A service that does nothing and is always ready. */
+    LeaderService NONE =
+            new LeaderService() {
+                @Override
+                public String name() {
+                    return "none";
+                }
+
+                @Override
+                public void startTerm(LeaderTerm term, Consumer<String> done) {
+                    done.accept(null);
+                }
+
+                @Override
+                public void endTerm() {
+                    // Nothing to stop.
+                }
+            };
+
+    /** Returns the name used in log messages. */
+    String name();
+
+    /**
+     * Returns the key that this service writes at the start of every term, or {@code null}. The
+     * value from {@link #firstValue} is written in the transaction that acquires the leader key,
+     * which saves the new leader a Raft round trip.
+     */
+    default Bytes firstKey() {
+        return null;
+    }
+
+    /**
+     * Returns the value to write to {@link #firstKey} if this member becomes leader now.
+     *
+     * @param stored the current key-value pair, or {@code null}; the write requires it to be
+     *     unchanged
+     * @return the value, which {@link #startTerm} then finds in {@link LeaderTerm#written}, or
+     *     {@code null} to leave the write to {@link #startTerm}
+     */
+    default Bytes firstValue(KeyValue stored) {
+        return null;
+    }
+
+    /**
+     * Starts the service for {@code term}, then calls {@code done} once on the owner thread, with
+     * {@code null} on success or with the error message. {@link #endTerm} may be called earlier.
+     */
+    void startTerm(LeaderTerm term, Consumer<String> done);
+
+    /**
+     * Stops the service and discards its per-term state. Also called if the start failed or is
+     * pending.
+     */
+    void endTerm();
+}

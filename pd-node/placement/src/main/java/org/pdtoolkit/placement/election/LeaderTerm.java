@@ -1,0 +1,101 @@
+package org.pdtoolkit.placement.election;
+
+import java.util.List;
+import java.util.Map;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.kv.Compare;
+
+/**
+ * One term as PD leader, from acquiring the leader key until stepping down. Never reused.
+ *
+ * <p>Thread: the owner thread renews the term; any thread may read it.
+ */
+public final class LeaderTerm {
+    private final Bytes leaderKey;
+    private final long raftTerm;
+    private final long revision;
+    private final List<Compare> guard;
+
+    /** The values written in the same transaction as the leader key, by key. */
+    private final Map<Bytes, Bytes> written;
+
+    /** The lease attached to the leader key. Single writer: the owner. */
+    private volatile long lease;
+
+    /**
+     * Only increases, until a reset sets it to {@link Long#MIN_VALUE}. Single writer: the owner.
+     */
+    private volatile long leaseDeadlineNanos;
+
+    LeaderTerm(
+            Bytes leaderKey,
+            Bytes memberValue,
+            long raftTerm,
+            long lease,
+            long revision,
+            long leaseDeadlineNanos,
+            Map<Bytes, Bytes> written) {
+        this.leaderKey = leaderKey;
+        this.raftTerm = raftTerm;
+        this.lease = lease;
+        this.revision = revision;
+        this.leaseDeadlineNanos = leaseDeadlineNanos;
+        this.written = Map.copyOf(written);
+        // PD compares only the value, which is the same in every term of a member. Comparing the
+        // create revision too rejects a delayed write from an earlier term.
+        this.guard =
+                List.of(
+                        Compare.valueEquals(leaderKey, memberValue),
+                        Compare.createRevision(leaderKey, revision));
+    }
+
+    public Bytes leaderKey() {
+        return leaderKey;
+    }
+
+    /** Returns the Raft term in which this member campaigned. */
+    public long raftTerm() {
+        return raftTerm;
+    }
+
+    public long lease() {
+        return lease;
+    }
+
+    /** Returns the create revision of the leader key, which identifies this term. */
+    public long revision() {
+        return revision;
+    }
+
+    /** Returns the compares that {@link LeaderWriter} adds to every write in this term. */
+    List<Compare> guard() {
+        return guard;
+    }
+
+    /**
+     * Returns the value written to {@code key} together with the leader key, at {@link #revision},
+     * or {@code null} if there is none.
+     */
+    public Bytes written(Bytes key) {
+        return written.get(key);
+    }
+
+    public long leaseDeadlineNanos() {
+        return leaseDeadlineNanos;
+    }
+
+    /** Records that the leader key is now attached to another lease. */
+    void movedTo(long newLease) {
+        lease = newLease;
+    }
+
+    void renew(long deadlineNanos) {
+        if (leaseDeadlineNanos != Long.MIN_VALUE && deadlineNanos > leaseDeadlineNanos) {
+            leaseDeadlineNanos = deadlineNanos;
+        }
+    }
+
+    void reset() {
+        leaseDeadlineNanos = Long.MIN_VALUE;
+    }
+}

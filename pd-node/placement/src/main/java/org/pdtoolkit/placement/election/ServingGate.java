@@ -1,0 +1,11 @@
+package org.pdtoolkit.placement.election;
+
+/**
+ * Starts and stops serving clients. Opened after all leader services have started, and closed
+ * before they stop. Thread: owner.
+ */
+public interface ServingGate {
+    void open(LeaderTerm term);
+
+    void close();
+}

@@ -1,0 +1,120 @@
+package org.pdtoolkit.schedule.cluster;
+
+import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.region.StoreRegions;
+import org.pdtoolkit.schedule.store.Store;
+
+/** Computes the store scores that balancing compares. A higher score means a fuller store. */
+public final class StoreScores {
+    private static final double WEIGHT_MIN = 1e-6;
+    private static final double MIB = 1L << 20;
+    private static final double GIB = 1L << 30;
+
+    /** v1: the score of a full store, which exceeds any total region size. */
+    private static final double FULL_V1 = 1L << 30;
+
+    /** v2: the minimum low-space threshold in GiB, which applies to small disks. */
+    private static final double FREE_GIB_MIN = 50;
+
+    /** v2: how strongly decreasing free space amplifies the region size. */
+    private static final double SPACE_EFFECT = 256;
+
+    /** v2: the penalty added when no space is left. */
+    private static final double FULL_V2 = 1e10;
+
+    private StoreScores() {}
+
+    /**
+     * Returns the store's leader score.
+     *
+     * @param delta a hypothetical change in the leader count, or in MiB if {@code
+     *     leader-schedule-policy} is {@code size}
+     */
+    public static double leader(Cluster cluster, Store store, double delta) {
+        StoreRegions regions = cluster.regions().onStore(store.id());
+        boolean bySize = cluster.settings().text(Setting.LEADER_SCHEDULE_POLICY).equals("size");
+        double leaders =
+                bySize
+                        ? regions.sizeMib(StoreRegions.Part.LEADER)
+                        : regions.count(StoreRegions.Part.LEADER);
+        return (leaders + delta) / Math.max(store.leaderWeight(), WEIGHT_MIN);
+    }
+
+    /**
+     * Returns the store's region score.
+     *
+     * @param deltaMib a hypothetical change in the total region size
+     */
+    public static double region(Cluster cluster, Store store, double deltaMib) {
+        boolean v2 = cluster.settings().text(Setting.REGION_SCORE_FORMULA_VERSION).equals("v2");
+        double size = cluster.regions().onStore(store.id()).sizeMib();
+        double score =
+                v2
+                        ? regionV2(cluster, store, size, deltaMib)
+                        : regionV1(cluster, store, size, deltaMib);
+        return score / Math.max(store.regionWeight(), WEIGHT_MIN);
+    }
+
+    private static double regionV1(Cluster cluster, Store store, double size, double delta) {
+        double capacity = store.stats().capacityBytes() / MIB;
+        double available = store.stats().availableBytes() / MIB;
+        double used = store.stats().usedBytes() / MIB;
+        double highSpace = (1 - cluster.settings().ratio(Setting.HIGH_SPACE_RATIO)) * capacity;
+        double lowSpace = (1 - cluster.settings().ratio(Setting.LOW_SPACE_RATIO)) * capacity;
+        // Stores compress data, so 1 MiB of region size uses less than 1 MiB of disk.
+        double compression = size == 0 || used == 0 ? 1 : size / used;
+        double availableThen = available - delta / compression;
+        if (availableThen >= highSpace) {
+            return size + delta;
+        }
+        if (availableThen <= lowSpace) {
+            return FULL_V1 - availableThen;
+        }
+        // Interpolate linearly between the two stages, so that the score is continuous.
+        double highSize = (used + available - highSpace) * compression;
+        double lowSize = (used + available - lowSpace) * compression;
+        double slope = (FULL_V1 - lowSpace - highSize) / (lowSize - highSize);
+        return highSize + slope * (size + delta - highSize);
+    }
+
+    /**
+     * Returns the moving average or the last reported free space, whichever discourages the move.
+     * The average lags by minutes, so a store that is being drained would otherwise appear full and
+     * lose too many regions.
+     */
+    private static double availableBytes(Store store, double delta) {
+        double smooth = store.smoothAvailableBytes();
+        double last = store.stats().availableBytes();
+        if (delta == 0) {
+            return smooth;
+        }
+        return delta < 0 ? Math.max(smooth, last) : Math.min(smooth, last);
+    }
+
+    private static double regionV2(Cluster cluster, Store store, double size, double delta) {
+        double capacity = store.stats().capacityBytes() / GIB;
+        double available = availableBytes(store, delta) / GIB;
+        double used = store.stats().usedBytes() / GIB;
+        double sizeThen = size + delta < 0 ? size : size + delta;
+        if (size != 0) {
+            double more = used * delta / size;
+            boolean believable = used + more < 2 * used && used + more > used / 2;
+            double availableThen = available - more;
+            if (believable && availableThen > 0 && availableThen < capacity) {
+                available = availableThen;
+            }
+        }
+        if (available >= capacity || capacity < 1) {
+            return sizeThen;
+        }
+        double lowSpaceRatio = cluster.settings().ratio(Setting.LOW_SPACE_RATIO);
+        double wanted = Math.max(FREE_GIB_MIN, capacity * (1 - lowSpaceRatio));
+        if (available > wanted) {
+            double free = available - wanted + 1;
+            double slope = (Math.log(capacity) - Math.log(free)) / (capacity - free);
+            return (1 + SPACE_EFFECT * slope) * sizeThen;
+        }
+        return (1 + SPACE_EFFECT * Math.log(capacity) / capacity) * sizeThen
+                + FULL_V2 * (wanted - available) / wanted;
+    }
+}

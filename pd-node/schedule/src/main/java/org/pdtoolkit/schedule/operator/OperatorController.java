@@ -1,0 +1,414 @@
+package org.pdtoolkit.schedule.operator;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.option.Feature;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.region.Region;
+
+/**
+ * Runs operators, at most one per region. An operator starts immediately ({@link #add}) or enters
+ * the waiting queue ({@link #offer}). Each region heartbeat then advances the operator, and the
+ * next command is sent in response. Commands are resent if no heartbeat arrives.
+ *
+ * <p>This corresponds to PD's operator controller (pkg/schedule/operator/operator_controller.go).
+ * Unlike PD, it also cancels an operator when a store needed by any remaining step is removed or
+ * unreachable, and when the next command is unsafe ({@link Hazards}).
+ *
+ * <p>Thread: confined to the thread that owns the cluster. Time comes from {@link Cluster#now()}.
+ */
+public final class OperatorController {
+    private final Cluster cluster;
+    private final Map<Long, Operator> running = new LinkedHashMap<>();
+    private final Map<OperatorKind, Integer> counts = new EnumMap<>(OperatorKind.class);
+    private final WaitingOperators waiting = new WaitingOperators();
+    private final OperatorRecords records = new OperatorRecords();
+    private final InfluenceSums influence = new InfluenceSums();
+    private final ResumableReplacements replacements;
+    private final OperatorAdmission admission;
+    private final StaleOperatorCheck staleCheck;
+    private final StoreCosts costs;
+    private final ResendQueue resends = new ResendQueue();
+    private OperatorListener watch = OperatorListener.NONE;
+    private List<Command> commands = new ArrayList<>();
+
+    public OperatorController(Cluster cluster) {
+        this.cluster = Objects.requireNonNull(cluster, "cluster");
+        admission = new OperatorAdmission(cluster, running, waiting);
+        replacements = new ResumableReplacements(cluster);
+        staleCheck = new StaleOperatorCheck(cluster);
+        costs = new StoreCosts(cluster);
+    }
+
+    /** Adds a listener for operator events. */
+    public void watch(OperatorListener another) {
+        watch = watch.and(another);
+    }
+
+    /** See {@link #add(List)}. */
+    public boolean add(Operator... operators) {
+        return add(List.of(operators));
+    }
+
+    /**
+     * Starts all of the operators immediately, or none of them. Rejected operators are canceled,
+     * with the reason in {@link Operator#info()}.
+     */
+    public boolean add(List<Operator> operators) {
+        if (exceedsLimits(operators)) {
+            refuse(operators, CancelReason.EXCEED_STORE_LIMIT, OperatorEvent.EXCEED_LIMIT);
+            return false;
+        }
+        CancelReason against = admission.rejectReason(operators, false, watch);
+        if (against != null) {
+            operators.forEach(operator -> cancelUnstarted(operator, against));
+            return false;
+        }
+        operators.forEach(this::start);
+        return true;
+    }
+
+    /** See {@link #offer(List)}. */
+    public int offer(Operator... operators) {
+        return offer(List.of(operators));
+    }
+
+    /**
+     * Adds operators to the waiting queue, then starts the same number of queued operators, which
+     * need not be the same ones. The two operators of a merge must be adjacent in the list. An
+     * operator may be substituted by one that resumes an interrupted replacement ({@link
+     * ResumableReplacements}).
+     *
+     * @return the number of operators added to the queue
+     */
+    public int offer(List<Operator> operators) {
+        int taken = 0;
+        int entries = 0;
+        for (int i = 0; i < operators.size(); i++) {
+            List<Operator> entry = List.of(replacements.resumeOrKeep(operators.get(i)));
+            Operator partner = operators.get(i).partner();
+            if (partner != null) {
+                boolean paired = i + 1 < operators.size() && operators.get(i + 1) == partner;
+                if (!paired) {
+                    throw new IllegalArgumentException(
+                            "a merge operator must be followed by its partner operator");
+                }
+                entry = List.of(operators.get(i), partner);
+                i++;
+            }
+            CancelReason against = admission.rejectReason(entry, false, watch);
+            if (against != null) {
+                entry.forEach(operator -> cancelUnstarted(operator, against));
+                continue;
+            }
+            waiting.put(entry);
+            watch.onEvent(entry.get(0), OperatorEvent.PUT);
+            watch.onEvent(entry.get(0), OperatorEvent.PROMOTE_ADD);
+            taken += entry.size();
+            entries++;
+        }
+        for (int i = 0; i < entries; i++) {
+            startWaiting();
+        }
+        return taken;
+    }
+
+    /** Starts the next admissible waiting operator, and cancels the rejected ones before it. */
+    private void startWaiting() {
+        for (List<Operator> next = waiting.take(cluster.random());
+                next != null;
+                next = waiting.take(cluster.random())) {
+            watch.onEvent(next.get(0), OperatorEvent.GET);
+            if (exceedsLimits(next)) {
+                refuse(next, CancelReason.EXCEED_STORE_LIMIT, OperatorEvent.EXCEED_LIMIT);
+                continue;
+            }
+            CancelReason against = admission.rejectReason(next, true, watch);
+            if (against == null) {
+                next.forEach(this::start);
+                return;
+            }
+            refuse(next, against, OperatorEvent.CHECK_FAILED);
+        }
+    }
+
+    private void refuse(List<Operator> operators, CancelReason reason, OperatorEvent event) {
+        for (Operator operator : operators) {
+            watch.onEvent(operator, event);
+            cancelUnstarted(operator, reason);
+        }
+    }
+
+    /** Returns whether the operators would exceed a store limit. Urgent operators are exempt. */
+    public boolean exceedsLimits(List<Operator> operators) {
+        return costs.exceedLimits(operators);
+    }
+
+    private void start(Operator operator) {
+        Operator partner = operator.partner();
+        if (partner != null && partner.status().ended()) {
+            cancelUnstarted(operator, CancelReason.RELATED_MERGE_REGION);
+            return;
+        }
+        Operator old = running.get(operator.regionId());
+        if (old != null) {
+            old.replace(cluster.now());
+            end(old);
+        }
+        running.put(operator.regionId(), operator);
+        operator.start(cluster.now());
+        count(operator, 1);
+        costs.take(operator);
+        watch.onEvent(operator, OperatorEvent.START);
+        dispatch(operator, cluster.regions().get(operator.regionId()), false);
+        watch.onEvent(operator, OperatorEvent.CREATE);
+    }
+
+    private void count(Operator operator, int more) {
+        if (operator.countedAs() != null) {
+            counts.merge(operator.countedAs(), more, Integer::sum);
+        }
+    }
+
+    /**
+     * Advances the region's operator. {@link Cluster#regions()} must already contain the heartbeat.
+     */
+    public void onHeartbeat(Region region) {
+        Operator operator = running.get(region.id());
+        if (operator != null) {
+            dispatch(operator, region, true);
+            if (operator.status().ended()) {
+                startWaiting();
+            }
+        }
+    }
+
+    /** Expires waiting operators and resends commands. Call this about every 500 ms. */
+    public void tick() {
+        long now = cluster.now();
+        waiting.takeExpired(now)
+                .forEach(operator -> cancelUnstarted(operator, CancelReason.EXPIRED));
+        for (Operator operator = resends.take(now);
+                operator != null;
+                operator = resends.take(now)) {
+            Region region = cluster.regions().get(operator.regionId());
+            if (region == null) {
+                watch.onEvent(operator, OperatorEvent.DISAPPEAR);
+                cancel(operator, CancelReason.REGION_NOT_FOUND);
+            } else if (operator.partner() != null
+                    && isOlder(operator, region)
+                    && !operator.mergePrepared(region)) {
+                // The region's key range has changed, so the planned merge is no longer valid.
+                watch.onEvent(operator, OperatorEvent.DISAPPEAR);
+                cancel(operator, CancelReason.EPOCH_NOT_MATCH);
+            } else {
+                dispatch(operator, region, false);
+            }
+            if (operator.status().ended()) {
+                startWaiting();
+            }
+        }
+        records.removeExpired(now);
+        replacements.removeExpired(now);
+    }
+
+    private static boolean isOlder(Operator operator, Region region) {
+        return Long.compareUnsigned(region.epoch().version(), operator.epoch().version()) > 0;
+    }
+
+    /**
+     * Skips finished steps, then sends the command of the current step.
+     *
+     * @param reported see {@link StaleOperatorCheck#cancelReason}
+     */
+    private void dispatch(Operator operator, Region region, boolean reported) {
+        int done = operator.currentStep();
+        long since = operator.stepStartedAt();
+        Step step = operator.advance(region, cluster.now());
+        for (int i = done; i < operator.currentStep(); i++) {
+            long millis = i == done ? cluster.now() - since : 0;
+            watch.onStepFinished(operator, operator.steps().get(i), millis);
+        }
+        if (operator.status() == Operator.Status.SUCCESS) {
+            influence.done(operator, region, cluster.now());
+            watch.onEvent(operator, OperatorEvent.PROMOTE_SUCCESS);
+            end(operator);
+        } else if (operator.status() == Operator.Status.TIMEOUT) {
+            watch.onEvent(operator, OperatorEvent.PROMOTE_TIMEOUT);
+            cancel(operator, CancelReason.TIMEOUT);
+        } else if (operator.mergePrepared(region)) {
+            // The source is about to disappear. Canceling would let its neighbors choose it as a
+            // merge target.
+            resends.schedule(operator, cluster.now());
+        } else {
+            watch.onEvent(operator, OperatorEvent.CHECK);
+            influence.update(operator, region);
+            CancelReason against = staleCheck.cancelReason(operator, step, region, reported);
+            if (against == null) {
+                send(operator, step, region);
+                resends.schedule(operator, cluster.now());
+            } else {
+                boolean away = against == CancelReason.STORE_UNAVAILABLE;
+                watch.onEvent(
+                        operator, away ? OperatorEvent.UNAVAILABLE : OperatorEvent.PROMOTE_STALE);
+                cancel(operator, against);
+            }
+        }
+    }
+
+    private void send(Operator operator, Step step, Region region) {
+        Command.Action action =
+                step.command(region, Feature.JOINT_CONSENSUS.supported(cluster.settings()));
+        if (action == null || region.leader() == null) {
+            return;
+        }
+        Hazards.Hazard hazard = Hazards.of(cluster, region, action, operator.votersMin());
+        if (hazard == null) {
+            commands.add(new Command(region, action));
+        } else {
+            operator.info("hazard", hazard.text());
+            watch.onEvent(operator, OperatorEvent.UNSAFE);
+            cancel(operator, CancelReason.UNSAFE);
+        }
+    }
+
+    /**
+     * Cancels the region's operator and its merge partner. Returns false if no operator was
+     * running.
+     */
+    public boolean cancel(long regionId, CancelReason reason) {
+        Operator operator = running.get(regionId);
+        if (operator == null) {
+            return false;
+        }
+        cancel(operator, reason);
+        startWaiting();
+        return true;
+    }
+
+    /** Cancels all running operators. */
+    public void cancelAll(CancelReason reason) {
+        for (Operator operator : List.copyOf(running.values())) {
+            if (!operator.status().ended()) {
+                cancel(operator, reason);
+            }
+        }
+    }
+
+    private void cancel(Operator operator, CancelReason reason) {
+        operator.cancel(reason, cluster.now());
+        end(operator);
+    }
+
+    /** Removes an operator whose status is final. */
+    private void end(Operator operator) {
+        running.remove(operator.regionId());
+        count(operator, -1);
+        influence.remove(operator);
+        costs.release(operator);
+        watch.onEvent(operator, OperatorEvent.REMOVE);
+        record(operator);
+        replacements.ended(operator);
+        Operator partner = operator.partner();
+        if (partner != null && running.get(partner.regionId()) == partner) {
+            cancel(partner, CancelReason.RELATED_MERGE_REGION);
+        }
+    }
+
+    /** Cancels and records an operator that never started. */
+    private void cancelUnstarted(Operator operator, CancelReason reason) {
+        operator.cancel(reason, cluster.now());
+        record(operator);
+    }
+
+    private void record(Operator operator) {
+        OperatorEvent event =
+                switch (operator.status()) {
+                    case CREATED, STARTED -> OperatorEvent.UNEXPECTED_STATUS;
+                    case SUCCESS -> OperatorEvent.FINISH;
+                    case CANCELED -> OperatorEvent.CANCEL;
+                    case REPLACED -> OperatorEvent.REPLACE;
+                    case EXPIRED -> OperatorEvent.EXPIRE;
+                    case TIMEOUT -> OperatorEvent.TIMEOUT;
+                };
+        watch.onEvent(operator, event);
+        records.put(operator);
+    }
+
+    /** Returns the region's running operator, or null if there is none. */
+    public Operator get(long regionId) {
+        return running.get(regionId);
+    }
+
+    /** Returns the running operators in start order. */
+    public Collection<Operator> running() {
+        return Collections.unmodifiableCollection(running.values());
+    }
+
+    /** Returns the operators in the waiting queue. */
+    public List<Operator> waiting() {
+        return waiting.all();
+    }
+
+    /**
+     * Returns the number of running operators of a kind. Each operator counts under one kind only.
+     */
+    public int count(OperatorKind kind) {
+        return counts.getOrDefault(kind, 0);
+    }
+
+    /** Returns the region's last operator that ended in the past ten minutes, or null. */
+    public Operator record(long regionId) {
+        return records.get(regionId, cluster.now());
+    }
+
+    /** Returns each region's last operator that ended at or after {@code from}, oldest first. */
+    public List<Operator> records(long from) {
+        return records.since(from, cluster.now());
+    }
+
+    /** Returns the remaining influence of the running operators on a store. */
+    public StoreInfluence influence(long storeId) {
+        return influence.running(storeId);
+    }
+
+    /**
+     * Like {@link #influence(long)}, but for all stores and only for regions inside {@code span}.
+     */
+    public Influence influence(KeySpan span) {
+        Influence sum = new Influence();
+        for (Operator operator : running.values()) {
+            Region region = cluster.regions().get(operator.regionId());
+            if (region != null && span.covers(region.span())) {
+                sum.add(operator.unfinishedInfluence(region));
+            }
+        }
+        return sum;
+    }
+
+    /** Returns the influence of operators that finished since the store's last heartbeat. */
+    public StoreInfluence recentInfluence(long storeId) {
+        return influence.recent(storeId, cluster.stores(), cluster.now());
+    }
+
+    /** Sends a command that temporarily disables size-based and load-based splits of the region. */
+    public void disableAutoSplit(Region region) {
+        if (region.leader() != null) {
+            commands.add(new Command(region, new Command.DisableAutoSplit()));
+        }
+    }
+
+    /** Removes and returns the pending commands, in the order in which they must be sent. */
+    public List<Command> takeCommands() {
+        List<Command> taken = commands;
+        commands = new ArrayList<>();
+        return taken;
+    }
+}

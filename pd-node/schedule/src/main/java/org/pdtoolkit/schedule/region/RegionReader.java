@@ -1,0 +1,78 @@
+package org.pdtoolkit.schedule.region;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
+import org.pdtoolkit.bytes.Bytes;
+
+/**
+ * Read-only region queries. The instance returned by {@link RegionIndex#snapshot()} is thread-safe
+ * and gives a consistent view of all regions.
+ */
+public interface RegionReader {
+    /** Returns the region with the id, or null if there is none. */
+    Region get(long id);
+
+    /** Returns the region that contains {@code key}, or null if no region does. */
+    Region at(Bytes key);
+
+    /** Returns the region that starts where {@code region} ends, or null if there is none. */
+    Region next(Region region);
+
+    /** Returns the region that ends where {@code region} starts, or null if there is none. */
+    Region previous(Region region);
+
+    /**
+     * Returns the regions that overlap {@code span}, in key order.
+     *
+     * @param limit the maximum number of regions; 0 or less for no limit
+     */
+    List<Region> scan(KeySpan span, int limit);
+
+    /** Returns whether the region has sent a heartbeat since this member became the leader. */
+    boolean reported(Region region);
+
+    /** Returns whether a heartbeat changes only the size and load of an already reported region. */
+    default boolean isRoutine(Region report) {
+        Region known = get(report.id());
+        return known != null
+                && reported(known)
+                && known.term() == report.term()
+                && known.sameButForLoad(report);
+    }
+
+    /** Returns whether the stores' configuration enables buckets. Clients get buckets only then. */
+    boolean bucketsEnabled();
+
+    /** Returns the number of regions that overlap {@code span}, without scanning them. */
+    int count(KeySpan span);
+
+    /** Returns the key ranges that no region covers, in key order. */
+    List<KeySpan> holes();
+
+    int size();
+
+    /** Visits all regions, in an order that depends only on their ids. */
+    void each(Consumer<Region> action);
+
+    /** Returns the top regions by {@code measure}, in descending order. Lower ids win ties. */
+    default List<Region> largest(ToLongFunction<Region> measure, int limit) {
+        Comparator<Region> rising =
+                Comparator.comparingLong(measure)
+                        .thenComparing(Region::id, (a, b) -> Long.compareUnsigned(b, a));
+        PriorityQueue<Region> best = new PriorityQueue<>(rising);
+        each(
+                region -> {
+                    best.add(region);
+                    if (best.size() > limit) {
+                        best.remove();
+                    }
+                });
+        List<Region> sorted = new ArrayList<>(best);
+        sorted.sort(rising.reversed());
+        return sorted;
+    }
+}

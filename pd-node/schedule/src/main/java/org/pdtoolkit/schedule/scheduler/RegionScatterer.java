@@ -1,0 +1,342 @@
+package org.pdtoolkit.schedule.scheduler;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.LongConsumer;
+import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.Replicas;
+import org.pdtoolkit.schedule.cluster.StoreFilter;
+import org.pdtoolkit.schedule.cluster.StoreFilter.Role;
+import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorController;
+import org.pdtoolkit.schedule.operator.OperatorFactory;
+import org.pdtoolkit.schedule.operator.OperatorKind;
+import org.pdtoolkit.schedule.operator.OperatorRefused;
+import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.rule.RegionFit;
+import org.pdtoolkit.schedule.scheduler.ScatterListener.ScatterOutcome;
+import org.pdtoolkit.schedule.store.Priority;
+import org.pdtoolkit.schedule.store.Store;
+
+/**
+ * Scatters regions across stores immediately, before they receive data. The regions of a group are
+ * spread evenly, regardless of the stores' other regions.
+ *
+ * <p>Thread: the owner of the cluster.
+ */
+public final class RegionScatterer {
+    static final String DESCRIPTION = "scatter-region";
+
+    /** The key in {@link Operator#info()} that holds the scatter group name. */
+    static final String GROUP = "group";
+
+    /** A group expires after this time without a new region. */
+    private static final long GROUP_MILLIS = 180_000;
+
+    private static final int GROUPS_MAX = 16_384;
+    private static final int GROUP_NAME_MAX = 1_024;
+
+    private final Cluster cluster;
+    private final OperatorController operators;
+    private final LongConsumer toCheck;
+
+    /** The groups by name, least recently used first. */
+    private final Map<String, ScatterGroup> groups = new LinkedHashMap<>(16, 0.75f, true);
+
+    private ScatterListener listener = ScatterListener.NONE;
+
+    /**
+     * @param toCheck receives the id of each region that is not fully replicated and needs repair
+     *     first
+     */
+    public RegionScatterer(Cluster cluster, OperatorController operators, LongConsumer toCheck) {
+        this.cluster = Objects.requireNonNull(cluster, "cluster");
+        this.operators = Objects.requireNonNull(operators, "operators");
+        this.toCheck = Objects.requireNonNull(toCheck, "toCheck");
+    }
+
+    public void setListener(ScatterListener listener) {
+        this.listener = listener;
+    }
+
+    /** Records a scatter request for an unknown region. */
+    void recordUnknownRegion() {
+        listener.ended(ScatterOutcome.UNKNOWN);
+    }
+
+    /**
+     * Chooses stores for the peers and the leader of a region.
+     *
+     * @param group the name of the group whose regions are spread evenly; may be empty
+     * @param freeRemovals whether removing peers is exempt from the store limit; adding peers
+     *     always is
+     * @return the operator, or null if the region needs no move or is already being scattered
+     * @throws OperatorRefused if the region cannot be moved now; a retry may succeed
+     */
+    public Operator scatter(Region region, String group, boolean freeRemovals) {
+        if (group.length() > GROUP_NAME_MAX) {
+            throw new OperatorRefused(
+                    "the group name has "
+                            + group.length()
+                            + " characters, expected at most "
+                            + GROUP_NAME_MAX);
+        }
+        expireGroups();
+        if (needsNoScatter(region, group, DESCRIPTION)) {
+            return null;
+        }
+        if (cluster.hot().hot(region.id())) {
+            listener.ended(ScatterOutcome.HOT);
+            throw refused(region, "is hot");
+        }
+        ScatterGroup counts = groups.computeIfAbsent(group, name -> new ScatterGroup());
+        counts.usedAt(cluster.now());
+        Plan plan = new Plan(region, counts, false);
+        plan.choose();
+        Operator operator = plan.operator(DESCRIPTION, freeRemovals, OperatorKind.ADMIN);
+        plan.count();
+        return operator == null ? null : operator.info(GROUP, group).priority(Priority.HIGH);
+    }
+
+    /**
+     * Starts the operator that {@link #scatter} has just returned. If the operator is rejected,
+     * usually by a store's remove-peer limit, removes its region from the group's counts.
+     */
+    public boolean start(Operator operator) {
+        if (operators.add(operator)) {
+            return true;
+        }
+        groups.get(operator.info().get(GROUP)).undoPlace();
+        return false;
+    }
+
+    /**
+     * Like {@link #scatter}, but moves the region only if that reduces the imbalance between
+     * stores.
+     *
+     * @param counts the group's current peer and leader counts per store
+     */
+    Operator scatterIfImproved(
+            Region region, String group, ScatterGroup counts, String description) {
+        if (needsNoScatter(region, group, description)) {
+            return null;
+        }
+        Plan plan = new Plan(region, counts, true);
+        plan.choose();
+        Operator operator = plan.operator(description, false, OperatorKind.SPLIT_SCATTER);
+        return operator == null ? null : operator.info(GROUP, group).priority(Priority.HIGH);
+    }
+
+    private void expireGroups() {
+        Iterator<ScatterGroup> oldest = groups.values().iterator();
+        while (oldest.hasNext()
+                && (cluster.now() - oldest.next().usedAt() > GROUP_MILLIS
+                        || groups.size() > GROUPS_MAX)) {
+            oldest.remove();
+        }
+    }
+
+    private boolean needsNoScatter(Region region, String group, String description) {
+        if (!Replicas.fullyReplicated(cluster, region)) {
+            toCheck.accept(region.id());
+            listener.ended(ScatterOutcome.NOT_REPLICATED);
+            throw refused(region, "is not fully replicated");
+        }
+        Operator running = operators.get(region.id());
+        if (running != null && running.priority().compareTo(Priority.HIGH) >= 0) {
+            boolean same =
+                    running.description().equals(description)
+                            && group.equals(running.info().get(GROUP));
+            if (same && running.epoch().equals(region.epoch())) {
+                listener.ended(ScatterOutcome.RUNS);
+                return true;
+            }
+            listener.ended(ScatterOutcome.BUSY);
+            throw new OperatorRefused(
+                    "the operator of region "
+                            + Long.toUnsignedString(region.id())
+                            + (same ? " already exist with different epoch" : " already exist"));
+        }
+        if (region.leader() == null) {
+            listener.ended(ScatterOutcome.LEADERLESS);
+            throw refused(region, "has no leader");
+        }
+        // A region in an affinity group stays in place, so a retry would not help.
+        boolean bound = cluster.affinity().excludesFromBalancing(region);
+        if (bound) {
+            listener.ended(ScatterOutcome.BOUND);
+        }
+        return bound;
+    }
+
+    private static OperatorRefused refused(Region region, String why) {
+        return new OperatorRefused("region " + Long.toUnsignedString(region.id()) + " " + why);
+    }
+
+    /** The target placement of one region. */
+    private final class Plan {
+        private final Region region;
+        private final ScatterGroup counts;
+        private final boolean onlyIfEvener;
+        private final RegionFit fit;
+        private final Map<Long, Peer> peers = new TreeMap<>(Long::compareUnsigned);
+        private final Set<Long> closed = new HashSet<>();
+        private final List<Long> mayLead = new ArrayList<>();
+        private long leader;
+
+        Plan(Region region, ScatterGroup counts, boolean onlyIfEvener) {
+            this.region = region;
+            this.counts = counts;
+            this.onlyIfEvener = onlyIfEvener;
+            fit = Replicas.fit(cluster, region);
+        }
+
+        void choose() {
+            Store led = cluster.stores().get(region.leader().storeId());
+            boolean leaderStays = onlyIfEvener && !isLeaderSource(led);
+            if (leaderStays) {
+                peers.put(led.id(), region.leader());
+                closed.add(led.id());
+            }
+            for (Peer peer : region.peers()) {
+                Store store = cluster.stores().get(peer.storeId());
+                if (store == null) {
+                    throw refused(region, "has a peer on an unknown store");
+                }
+                long place =
+                        peers.containsKey(peer.storeId()) ? peer.storeId() : place(peer, store);
+                if (!store.info().tiflash() && ruleAllowsLeader(peer)) {
+                    mayLead.add(place);
+                }
+            }
+            leader = leaderStays ? led.id() : chooseLeader();
+        }
+
+        private boolean isLeaderSource(Store store) {
+            return store != null
+                    && StoreFilter.check(cluster, store, Role.LEADER_SOURCE, Priority.LOW) == null;
+        }
+
+        private boolean ruleAllowsLeader(Peer peer) {
+            RegionFit.RuleFit rule = fit.on(peer.storeId());
+            return !peer.isLearner()
+                    && !peer.witness()
+                    && rule != null
+                    && rule.rule().role().mayLead();
+        }
+
+        /**
+         * Returns the target store of the peer. If the best store already holds another peer of the
+         * region, that peer stays there and the search continues.
+         */
+        private long place(Peer peer, Store from) {
+            while (true) {
+                long store = best(from);
+                Peer there = region.peerOn(store);
+                peers.put(store, there == null ? new Peer(0, store, peer.role(), false) : there);
+                closed.add(store);
+                if (store == from.id() || there == null) {
+                    closed.add(from.id());
+                    return store;
+                }
+            }
+        }
+
+        private long best(Store from) {
+            List<Store> sameEngine =
+                    cluster.stores().all().stream()
+                            .filter(store -> store.info().tiflash() == from.info().tiflash())
+                            .toList();
+            int most = sameEngine.stream().mapToInt(s -> counts.peers(s.id())).max().orElse(0);
+            int fewest = sameEngine.stream().mapToInt(s -> counts.peers(s.id())).min().orElse(0);
+            int here = counts.peers(from.id());
+            return sameEngine.stream()
+                    .filter(store -> counts.peers(store.id()) < most || most == fewest)
+                    .filter(store -> counts.peers(store.id()) < here - (onlyIfEvener ? 1 : 0))
+                    .filter(store -> !closed.contains(store.id()))
+                    .filter(this::isTarget)
+                    .filter(store -> fit.canReplace(from.id(), store))
+                    .min(
+                            Comparator.comparingInt((Store store) -> counts.peers(store.id()))
+                                    .thenComparingInt(
+                                            store -> cluster.regions().onStore(store.id()).count()))
+                    .map(Store::id)
+                    .orElse(from.id());
+        }
+
+        private boolean isTarget(Store store) {
+            return StoreFilter.check(cluster, store, Role.SCATTER_TARGET, Priority.HIGH) == null;
+        }
+
+        /**
+         * Returns the eligible store with the fewest leaders of the group. Ties go to the current
+         * leader's store.
+         */
+        private long chooseLeader() {
+            long now = region.leader().storeId();
+            Comparator<Long> fewest = Comparator.comparingInt(counts::leaders);
+            long best =
+                    mayLead.stream()
+                            .filter(store -> !onlyIfEvener || store == now || isLeaderTarget(store))
+                            .min(fewest.thenComparing(store -> store != now))
+                            .orElseThrow(this::leaderless);
+            boolean evener = counts.leaders(now) > counts.leaders(best) + 1;
+            return onlyIfEvener && !evener && mayLead.contains(now) ? now : best;
+        }
+
+        private OperatorRefused leaderless() {
+            listener.ended(ScatterOutcome.LEADERLESS);
+            return refused(region, "has no store that can hold its leader");
+        }
+
+        private boolean isLeaderTarget(long storeId) {
+            Store store = cluster.stores().get(storeId);
+            return StoreFilter.check(cluster, store, Role.LEADER_TARGET, Priority.HIGH) == null;
+        }
+
+        boolean unchanged() {
+            Set<Long> now = new HashSet<>();
+            region.peers().forEach(peer -> now.add(peer.storeId()));
+            return now.equals(peers.keySet()) && region.leader().storeId() == leader;
+        }
+
+        Operator operator(String description, boolean freeRemovals, OperatorKind kind) {
+            if (unchanged()) {
+                listener.ended(ScatterOutcome.STAYS);
+                return null;
+            }
+            Operator made = null;
+            try {
+                made =
+                        OperatorFactory.scatter(
+                                cluster, region, description, peers, leader, freeRemovals, kind);
+                return made;
+            } finally {
+                listener.ended(made == null ? ScatterOutcome.FAILS : ScatterOutcome.MOVES);
+            }
+        }
+
+        /** Adds the region's target placement to the group's counts. */
+        void count() {
+            counts.place(peers.keySet(), leader);
+            peers.keySet().forEach(storeId -> notifyPlaced(storeId, false));
+            notifyPlaced(leader, true);
+        }
+
+        private void notifyPlaced(long storeId, boolean leads) {
+            Store store = cluster.stores().get(storeId);
+            if (store != null && !store.removed()) {
+                listener.placed(store, leads);
+            }
+        }
+    }
+}

@@ -1,0 +1,434 @@
+package org.pdtoolkit.tools.simulator;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.pdtoolkit.wire.metapb.Peer;
+import org.pdtoolkit.wire.metapb.PeerRole;
+import org.pdtoolkit.wire.metapb.Region;
+import org.pdtoolkit.wire.pdpb.ChangePeer;
+import org.pdtoolkit.wire.pdpb.RegionHeartbeatResponse;
+import org.pdtoolkit.wire.pdpb.SplitID;
+
+/**
+ * The simulated stores and regions. Regions grow and split, elect a new leader when a store stops,
+ * and execute PD's commands.
+ *
+ * <p>Used only on the simulator thread.
+ */
+final class SimCluster {
+    private static final long REPORT_MILLIS = 60_000;
+
+    /**
+     * The heartbeat offset between consecutive region ids, chosen to spread any set of ids evenly
+     * over the interval.
+     */
+    private static final long REPORTS_APART_MILLIS = 37_081;
+
+    private static final long UNREPORTED = Long.MIN_VALUE / 2;
+    private static final long ELECTION_MILLIS = 10_000;
+    private static final long SPLIT_RETRY_MILLIS = 5_000;
+
+    /** The time after which a forced leader steps down if PD has not ended the recovery. */
+    private static final long FORCED_MILLIS = 60_000;
+
+    /** The rate at which a store receives snapshots. */
+    private static final double SNAPSHOT_MIB_PER_MILLI = 0.1;
+
+    /**
+     * The simulated workload.
+     *
+     * @param splitMib the size above which a region requests a split
+     * @param writeMibPerSecond the total write rate over all regions
+     */
+    record Load(double splitMib, double writeMibPerSecond) {}
+
+    /** Sends requests to PD. Responses arrive as calls to the methods of {@link SimCluster}. */
+    interface Pd {
+        /** Sends a region heartbeat and returns whether it could be sent. */
+        boolean report(SimRegion region);
+
+        /** Requests the ids for splitting the region at {@code keys}. */
+        void askSplit(SimRegion region, List<ByteString> keys);
+
+        void reportSplit(List<Region> regions);
+    }
+
+    final SimulationStats stats = new SimulationStats();
+
+    private final Load load;
+    private final Pd pd;
+    private final Map<Long, SimStore> stores = new TreeMap<>();
+    private final Map<Long, SimRegion> regions = new HashMap<>();
+    private final TreeMap<ByteString, SimRegion> byStart =
+            new TreeMap<>(ByteString.unsignedLexicographicalComparator());
+    private long lastTick;
+
+    /** True once a store has deleted a peer that is still in its region's configuration. */
+    private boolean peersDeleted;
+
+    SimCluster(Load load, Pd pd) {
+        this.load = load;
+        this.pd = pd;
+    }
+
+    void add(SimStore store) {
+        stores.put(store.id, store);
+    }
+
+    void add(SimRegion region) {
+        regions.put(region.id, region);
+        byStart.put(region.startKey, region);
+    }
+
+    /** Returns all stores except tombstones. */
+    Collection<SimStore> stores() {
+        return stores.values().stream().filter(store -> !store.removed).toList();
+    }
+
+    Collection<SimRegion> regions() {
+        return Collections.unmodifiableCollection(byStart.values());
+    }
+
+    SimStore store(long id) {
+        return stores.get(id);
+    }
+
+    SimRegion region(long id) {
+        return regions.get(id);
+    }
+
+    /** Removes a region whose data is lost, so that another region can take over its key range. */
+    void forget(SimRegion region) {
+        regions.remove(region.id);
+        byStart.remove(region.startKey);
+    }
+
+    /** Returns the leader and peer counts of each store as JSON. */
+    String distributionJson() {
+        StringBuilder text = new StringBuilder("[");
+        for (SimStore store : stores()) {
+            long led =
+                    regions.values().stream()
+                            .filter(region -> region.leader().getStoreId() == store.id)
+                            .count();
+            long held =
+                    regions.values().stream().filter(r -> r.peerOnStore(store.id) != null).count();
+            text.append(text.length() == 1 ? "" : ",")
+                    .append("{\"store\":")
+                    .append(store.number)
+                    .append(",\"leaders\":")
+                    .append(led)
+                    .append(",\"peers\":")
+                    .append(held)
+                    .append('}');
+        }
+        return text.append(']').toString();
+    }
+
+    /** Schedules a heartbeat for every region, for a new PD leader. */
+    void reportAll() {
+        regions.values().forEach(region -> region.reportedAt = UNREPORTED);
+    }
+
+    /**
+     * Returns whether PD has acknowledged every store and a heartbeat was sent for every region.
+     */
+    boolean allReported() {
+        return stores().stream().allMatch(store -> store.acknowledged)
+                && regions.values().stream().allMatch(region -> region.reportedAt != UNREPORTED);
+    }
+
+    void tick(long now) {
+        double seconds = lastTick == 0 ? 0 : (now - lastTick) / 1_000.0;
+        lastTick = now;
+        double heat = regions.values().stream().mapToDouble(region -> region.heat).sum();
+        boolean losses = peersDeleted || stores.values().stream().anyMatch(store -> !store.alive());
+        double mibForHeat = load.writeMibPerSecond() * seconds / Math.max(heat, 1e-9);
+        for (SimRegion region : List.copyOf(regions.values())) {
+            boolean changed = region.caughtUp(now) | (losses && elect(region, now));
+            if (region.forced && now - region.forcedAt >= FORCED_MILLIS) {
+                release(region, now);
+            }
+            if (!losses || isAvailable(region)) {
+                grow(region, region.heat * mibForHeat, now);
+            } else if (!region.forced) {
+                continue;
+            }
+            if (changed || heartbeatSlot(region, now) != heartbeatSlot(region, region.reportedAt)) {
+                report(region, now);
+            }
+        }
+    }
+
+    private void grow(SimRegion region, double mib, long now) {
+        region.write(mib);
+        for (Peer peer : region.peers()) {
+            stores.get(peer.getStoreId()).written += mib;
+        }
+        if (region.sizeMib > load.splitMib() && !region.splitting && now >= region.splitAfter) {
+            split(region, List.of());
+        }
+    }
+
+    boolean isPeerAlive(SimRegion region, Peer peer) {
+        return stores.get(peer.getStoreId()).alive() && !region.isDeleted(peer);
+    }
+
+    /** Returns whether the region has a live, regularly elected leader and a quorum. */
+    boolean isAvailable(SimRegion region) {
+        return !region.forced
+                && isPeerAlive(region, region.leader())
+                && region.majority(peer -> isPeerAlive(region, peer));
+    }
+
+    /** Makes a peer the forced leader of a region without a quorum, until {@link #release}. */
+    void force(SimRegion region, Peer peer, long now) {
+        region.lead(peer.getId());
+        region.forced = true;
+        region.forcedAt = now;
+        report(region, now);
+    }
+
+    /** Ends forced leadership. The region resumes if it now has a quorum. */
+    void release(SimRegion region, long now) {
+        region.forced = false;
+        if (isAvailable(region)) {
+            region.lead(region.leader().getId());
+            report(region, now);
+        }
+    }
+
+    void deletePeer(SimRegion region, Peer peer) {
+        region.markDeleted(peer);
+        peersDeleted = true;
+    }
+
+    /**
+     * Returns the index of the region's one-minute heartbeat interval. Each region has its own
+     * offset, so that heartbeats do not arrive in bursts.
+     */
+    private static long heartbeatSlot(SimRegion region, long time) {
+        return Math.floorDiv(time - region.id * REPORTS_APART_MILLIS, REPORT_MILLIS);
+    }
+
+    /** Sends a region heartbeat, or schedules a retry for the next tick if it cannot be sent. */
+    void report(SimRegion region, long now) {
+        if (pd.report(region)) {
+            region.reportedAt = now;
+            region.written = 0;
+        } else {
+            region.reportedAt = UNREPORTED;
+            stats.sendFailedAt = now;
+        }
+    }
+
+    /**
+     * Elects a new leader once the old leader has been down for the election timeout. Returns
+     * whether the leader changed.
+     */
+    private boolean elect(SimRegion region, long now) {
+        if (isPeerAlive(region, region.leader())) {
+            return false;
+        }
+        region.forced = false;
+        SimStore store = stores.get(region.leader().getStoreId());
+        if (!store.alive() && now - store.stoppedAt < ELECTION_MILLIS) {
+            return false;
+        }
+        List<Peer> pending = region.pending();
+        Predicate<Peer> able = peer -> isPeerAlive(region, peer) && !pending.contains(peer);
+        if (!region.majority(able)) {
+            return false;
+        }
+        List<Peer> voters = region.peers().stream().filter(SimRegion::votes).filter(able).toList();
+        region.lead(voters.get((int) (region.id % voters.size())).getId());
+        return true;
+    }
+
+    /** Executes a command from PD as the region's leader would. */
+    void execute(RegionHeartbeatResponse order, long now) {
+        stats.commands++;
+        SimRegion region = regions.get(order.getRegionId());
+        if (region == null
+                || region.splitting
+                || !region.epoch().equals(order.getRegionEpoch())
+                || !isAvailable(region)) {
+            return;
+        }
+        boolean changed = false;
+        if (order.hasTransferLeader()) {
+            changed = transfer(region, order.getTransferLeader().getPeer());
+        } else if (order.hasChangePeerV2()) {
+            changed = change(region, order.getChangePeerV2().getChangesList(), now);
+        } else if (order.hasChangePeer()) {
+            changed = change(region, List.of(order.getChangePeer()), now);
+        } else if (order.hasMerge()) {
+            changed = merge(region, order.getMerge().getTarget());
+        } else if (order.hasSplitRegion()) {
+            split(region, order.getSplitRegion().getKeysList());
+        }
+        if (changed) {
+            stats.changedAt = now;
+            if (regions.containsKey(region.id)) {
+                report(region, now);
+            }
+        }
+    }
+
+    private boolean transfer(SimRegion region, Peer to) {
+        Peer target = region.peer(to.getId());
+        if (target == null
+                || !SimRegion.votes(target)
+                || target.getRole() == PeerRole.DemotingVoter
+                || region.pending().contains(target)
+                || !stores.get(target.getStoreId()).alive()
+                || target.getId() == region.leader().getId()) {
+            return false;
+        }
+        region.lead(target.getId());
+        stats.leadersMoved++;
+        return true;
+    }
+
+    private boolean change(SimRegion region, List<ChangePeer> changes, long now) {
+        int before = region.peers().size();
+        List<Long> had = region.peers().stream().map(Peer::getId).toList();
+        if (!PeerChanges.apply(region, changes, to -> snapshotEnd(region, to, now))) {
+            return false;
+        }
+        int added = (int) region.peers().stream().filter(p -> !had.contains(p.getId())).count();
+        stats.peersAdded += added;
+        stats.peersRemoved += before + added - region.peers().size();
+        return true;
+    }
+
+    private long snapshotEnd(SimRegion region, long storeId, long now) {
+        SimStore store = stores.get(storeId);
+        if (store == null || !store.alive()) {
+            return Long.MAX_VALUE;
+        }
+        long millis = (long) (region.sizeMib / SNAPSHOT_MIB_PER_MILLI);
+        store.snapshotsUntil = Math.max(store.snapshotsUntil, now) + millis;
+        return store.snapshotsUntil;
+    }
+
+    private boolean merge(SimRegion source, Region wanted) {
+        SimRegion target = regions.get(wanted.getId());
+        if (target == null
+                || !target.epoch().equals(wanted.getRegionEpoch())
+                || !storeIds(source).equals(storeIds(target))) {
+            return false;
+        }
+        if (target.startKey.equals(source.endKey)) {
+            byStart.remove(target.startKey);
+            target.startKey = source.startKey;
+        } else if (target.endKey.equals(source.startKey)) {
+            target.endKey = source.endKey;
+        } else {
+            return false;
+        }
+        regions.remove(source.id);
+        byStart.remove(source.startKey);
+        byStart.put(target.startKey, target);
+        target.version = Math.max(source.version, target.version) + 1;
+        target.sizeMib += source.sizeMib;
+        target.heat += source.heat;
+        target.reportedAt = UNREPORTED;
+        stats.merges++;
+        return true;
+    }
+
+    private static List<Long> storeIds(SimRegion region) {
+        return region.peers().stream().map(Peer::getStoreId).sorted().toList();
+    }
+
+    private void split(SimRegion region, List<ByteString> asked) {
+        List<ByteString> keys = new ArrayList<>();
+        for (ByteString key : asked) {
+            if (inside(region, key)) {
+                keys.add(key);
+            }
+        }
+        if (asked.isEmpty()) {
+            ByteString middle = DecimalKeys.between(region.startKey, region.endKey);
+            if (!middle.isEmpty() && inside(region, middle)) {
+                keys.add(middle);
+            }
+        }
+        if (!keys.isEmpty()) {
+            region.splitting = true;
+            pd.askSplit(region, keys);
+        }
+    }
+
+    private static boolean inside(SimRegion region, ByteString key) {
+        var order = ByteString.unsignedLexicographicalComparator();
+        return order.compare(region.startKey, key) < 0
+                && (region.endKey.isEmpty() || order.compare(key, region.endKey) < 0);
+    }
+
+    /** Handles PD's rejection of a split request; the region retries later. */
+    void splitRefused(SimRegion region) {
+        region.splitting = false;
+        region.splitAfter = lastTick + SPLIT_RETRY_MILLIS;
+    }
+
+    /**
+     * Splits the region with the ids from PD. The region keeps its last range, and the other ranges
+     * become new regions.
+     */
+    void splitGranted(SimRegion region, List<ByteString> keys, List<SplitID> ids) {
+        region.splitting = false;
+        if (ids.size() != keys.size()) {
+            return;
+        }
+        byStart.remove(region.startKey);
+        double part = 1.0 / (keys.size() + 1);
+        region.version += keys.size();
+        List<SimRegion> parts = new ArrayList<>();
+        ByteString start = region.startKey;
+        for (int i = 0; i < keys.size(); i++) {
+            SimRegion made = part(region, ids.get(i), start, keys.get(i));
+            made.sizeMib = region.sizeMib * part;
+            made.heat = region.heat * part;
+            parts.add(made);
+            start = keys.get(i);
+        }
+        region.startKey = start;
+        region.sizeMib *= part;
+        region.heat *= part;
+        parts.add(region);
+        for (SimRegion each : parts) {
+            each.reportedAt = UNREPORTED;
+            add(each);
+        }
+        stats.splits += keys.size();
+        pd.reportSplit(parts.stream().map(SimRegion::meta).toList());
+    }
+
+    private static SimRegion part(SimRegion whole, SplitID ids, ByteString start, ByteString end) {
+        Region.Builder meta =
+                Region.newBuilder()
+                        .setId(ids.getNewRegionId())
+                        .setStartKey(start)
+                        .setEndKey(end)
+                        .setRegionEpoch(whole.epoch());
+        long leader = 0;
+        List<Peer> peers = whole.peers();
+        for (int i = 0; i < peers.size(); i++) {
+            Peer peer = Peer.newBuilder(peers.get(i)).setId(ids.getNewPeerIds(i)).build();
+            meta.addPeers(peer);
+            if (peers.get(i).getId() == whole.leader().getId()) {
+                leader = peer.getId();
+            }
+        }
+        return new SimRegion(meta.build(), leader, 0);
+    }
+}

@@ -1,0 +1,36 @@
+package org.pdtoolkit.tools.simulator;
+
+import java.util.Locale;
+
+/**
+ * Counts the scheduling changes that the simulated stores have executed. Used only on the simulator
+ * thread.
+ */
+final class SimulationStats {
+    /** The number of commands received from PD, including those that were ignored. */
+    long commands;
+
+    long leadersMoved;
+    long peersAdded;
+    long peersRemoved;
+    long splits;
+    long merges;
+
+    /** The time of the last change, or of the start of the run. */
+    long changedAt;
+
+    /** The last time at which a region heartbeat could not be sent. */
+    long sendFailedAt;
+
+    @Override
+    public String toString() {
+        return String.format(
+                Locale.ROOT,
+                "%d leaders moved, %d peers added, %d removed, %d splits, %d merges",
+                leadersMoved,
+                peersAdded,
+                peersRemoved,
+                splits,
+                merges);
+    }
+}

@@ -1,0 +1,148 @@
+package org.pdtoolkit.tools.snapshot;
+
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.kv.KeyValue;
+import org.pdtoolkit.kv.mvcc.StoredHistory;
+import org.pdtoolkit.member.content.ContentSink;
+import org.pdtoolkit.member.start.BootstrapState;
+import org.pdtoolkit.storage.AppliedState;
+import org.pdtoolkit.storage.LogRecord;
+import org.pdtoolkit.storage.OrderedStore.Pair;
+import org.pdtoolkit.storage.Space;
+import org.pdtoolkit.tools.storage.ExitCode;
+import org.pdtoolkit.tools.storage.OfflineException;
+
+/**
+ * Transforms a snapshot's content into the content of a member of a new cluster. Keeps the keys,
+ * leases, users and alarms, and replaces the identity, the log and the members. Not thread-safe.
+ */
+final class RestoreTransformer implements ContentSink {
+    private final ContentSink target;
+    private final BootstrapState group;
+    private final long bump;
+    private final RestoreMargins margins;
+
+    /**
+     * The new {@code META} pairs still to be merged into the stream in key order. Each replaces a
+     * snapshot pair with the same key.
+     */
+    private final TreeMap<Bytes, Bytes> newMetaPairs;
+
+    /** The key of the last new pair that was written. */
+    private Bytes replaced;
+
+    private Space last = Space.HISTORY;
+    private long revision = StoredHistory.FIRST_REVISION;
+
+    /**
+     * Creates the transformer.
+     *
+     * @param bump the amount to add to the revision, which also marks all history as compacted; 0
+     *     does neither
+     */
+    RestoreTransformer(
+            ContentSink target, BootstrapState group, long bump, RestoreMargins margins) {
+        this.margins = margins;
+        this.target = target;
+        this.group = group;
+        this.bump = bump;
+        this.newMetaPairs = new TreeMap<>(group.memberRecords());
+    }
+
+    @Override
+    public void log(LogHead head) throws IOException {
+        SnapshotSummary.requireSnapshot(head);
+        AppliedState base = group.applied();
+        target.log(
+                new LogHead(
+                        Optional.of(group.metadata()), group.hard(), base.index(), base.term()));
+    }
+
+    @Override
+    public void entry(LogRecord entry) {
+        // The decoder rejects entries in a stream without log metadata.
+    }
+
+    @Override
+    public void state(AppliedState applied) throws IOException {
+        target.state(group.applied());
+    }
+
+    @Override
+    public void pair(Space space, Pair pair) throws IOException {
+        if (space != Space.HISTORY && last == Space.HISTORY) {
+            endHistory();
+        }
+        last = space;
+        if (space == Space.HISTORY) {
+            KeyValue change = StoredHistory.change(pair);
+            revision = change.modRevision();
+            target.pair(space, margins.apply(change.key(), pair));
+            return;
+        } else if (BootstrapState.isMembership(space, pair.key())) {
+            return;
+        } else if (space == Space.META) {
+            writeMetaPairs(newMetaPairs.headMap(pair.key(), true));
+            if (pair.key().equals(replaced)) {
+                return;
+            }
+        } else {
+            writeMetaPairs(newMetaPairs);
+        }
+        target.pair(space, pair);
+    }
+
+    private void writeMetaPairs(Map<Bytes, Bytes> pairs) throws IOException {
+        for (Map.Entry<Bytes, Bytes> pair : pairs.entrySet()) {
+            target.pair(Space.META, new Pair(pair.getKey(), pair.getValue()));
+            replaced = pair.getKey();
+        }
+        pairs.clear();
+    }
+
+    private void endHistory() throws IOException {
+        if (bump == 0) {
+            return;
+        }
+        if (revision > Long.MAX_VALUE - bump) {
+            throw new OfflineException(
+                    ExitCode.USAGE,
+                    "revision "
+                            + revision
+                            + " would overflow if raised by "
+                            + bump
+                            + ": choose a smaller --bump-revision");
+        }
+        Pair compacted = StoredHistory.compacted(revision + bump);
+        newMetaPairs.put(compacted.key(), compacted.value());
+        target.pair(Space.HISTORY, StoredHistory.mark(revision + bump));
+    }
+
+    @Override
+    public void snapshot(long index, long term) {
+        // A cluster snapshot contains no Raft snapshot.
+    }
+
+    @Override
+    public void snapshotBytes(byte[] piece, int length) {
+        // A cluster snapshot contains no Raft snapshot.
+    }
+
+    @Override
+    public void region(long id, Bytes value) {
+        // A cluster snapshot contains no regions.
+    }
+
+    @Override
+    public void end() throws IOException {
+        if (last == Space.HISTORY) {
+            endHistory();
+        }
+        writeMetaPairs(newMetaPairs);
+        target.end();
+    }
+}

@@ -1,0 +1,289 @@
+package org.pdtoolkit.tools.simulator;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.pdtoolkit.wire.eraftpb.ConfChangeType;
+import org.pdtoolkit.wire.metapb.Peer;
+import org.pdtoolkit.wire.metapb.Region;
+import org.pdtoolkit.wire.metapb.RegionEpoch;
+import org.pdtoolkit.wire.pdpb.ChangePeer;
+import org.pdtoolkit.wire.pdpb.ChangePeerV2;
+import org.pdtoolkit.wire.pdpb.Merge;
+import org.pdtoolkit.wire.pdpb.RegionHeartbeatResponse;
+import org.pdtoolkit.wire.pdpb.SplitID;
+import org.pdtoolkit.wire.pdpb.TransferLeader;
+
+class SimClusterTest {
+    /** Records the requests sent to PD. */
+    private static final class RecordingPd implements SimCluster.Pd {
+        private final List<Long> reported = new ArrayList<>();
+        private final List<List<ByteString>> splits = new ArrayList<>();
+        private boolean busy;
+
+        @Override
+        public boolean report(SimRegion region) {
+            return !busy && reported.add(region.id);
+        }
+
+        @Override
+        public void askSplit(SimRegion region, List<ByteString> keys) {
+            splits.add(keys);
+        }
+
+        @Override
+        public void reportSplit(List<Region> regions) {
+            // The following heartbeats carry the same information.
+        }
+    }
+
+    private final RecordingPd pd = new RecordingPd();
+    private final SimCluster world = new SimCluster(new SimCluster.Load(96, 0), pd);
+
+    @BeforeEach
+    void fourStores() {
+        for (int store = 1; store <= 4; store++) {
+            world.add(new SimStore(store, store, 100_000));
+        }
+    }
+
+    private SimRegion region(long id, String start, String end, double sizeMib) {
+        Region.Builder meta =
+                Region.newBuilder()
+                        .setId(id)
+                        .setStartKey(ByteString.copyFromUtf8(start))
+                        .setEndKey(ByteString.copyFromUtf8(end))
+                        .setRegionEpoch(RegionEpoch.newBuilder().setVersion(5).setConfVer(3));
+        for (long store = 1; store <= 3; store++) {
+            meta.addPeers(Peer.newBuilder().setId(id * 10 + store).setStoreId(store));
+        }
+        SimRegion region = new SimRegion(meta.build(), id * 10 + 1, sizeMib);
+        world.add(region);
+        return region;
+    }
+
+    private static RegionHeartbeatResponse.Builder order(SimRegion region) {
+        return RegionHeartbeatResponse.newBuilder()
+                .setRegionId(region.id)
+                .setRegionEpoch(region.epoch());
+    }
+
+    private static String roles(SimRegion region) {
+        return region.peers().stream()
+                .map(peer -> peer.getStoreId() + ":" + peer.getRole())
+                .collect(Collectors.joining(" "));
+    }
+
+    /** Parses changes such as {@code add4 learner1 remove2}. */
+    private static ChangePeerV2 changes(String text) {
+        ChangePeerV2.Builder changes = ChangePeerV2.newBuilder();
+        for (String word : Arrays.asList(text.split(" ", -1))) {
+            if (word.isEmpty()) {
+                continue;
+            }
+            long store = word.charAt(word.length() - 1) - '0';
+            ConfChangeType type =
+                    switch (word.substring(0, word.length() - 1)) {
+                        case "add" -> ConfChangeType.AddNode;
+                        case "learner" -> ConfChangeType.AddLearnerNode;
+                        default -> ConfChangeType.RemoveNode;
+                    };
+            changes.addChanges(
+                    ChangePeer.newBuilder()
+                            .setChangeType(type)
+                            .setPeer(Peer.newBuilder().setId(10 + store).setStoreId(store)));
+        }
+        return changes.build();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            useHeadersInDisplayName = true,
+            delimiter = '|',
+            textBlock =
+                    """
+                    CHANGES       | PEERS                                        | CONF_VER
+                    learner4      | 1:Voter 2:Voter 3:Voter 4:Learner            | 4
+                    remove2       | 1:Voter 3:Voter                              | 4
+                    add4 learner2 | 1:Voter 2:DemotingVoter 3:Voter 4:IncomingVoter | 5
+                    # the leader never removes itself
+                    remove1       | 1:Voter 2:Voter 3:Voter                      | 3
+                    # there is no joint state to leave
+                    ''            | 1:Voter 2:Voter 3:Voter                      | 3
+                    """)
+    void peersChangeAsInTikv(String changes, String peers, long confVer) {
+        SimRegion region = region(1, "", "", 10);
+        world.execute(order(region).setChangePeerV2(changes(changes)).build(), 0);
+        assertEquals(peers, roles(region));
+        assertEquals(confVer, region.confVer);
+    }
+
+    @Test
+    void theJointStateIsLeftByAnEmptyChange() {
+        SimRegion region = region(1, "", "", 10);
+        world.execute(order(region).setChangePeerV2(changes("add4 learner2")).build(), 0);
+        world.execute(order(region).setChangePeerV2(changes("")).build(), 0);
+        assertEquals("1:Voter 2:Learner 3:Voter 4:Voter", roles(region));
+        assertEquals(7, region.confVer);
+    }
+
+    @Test
+    void aCommandForAnOlderEpochIsIgnored() {
+        SimRegion region = region(1, "", "", 10);
+        RegionHeartbeatResponse late = order(region).setChangePeerV2(changes("remove2")).build();
+        region.version++;
+        world.execute(late, 0);
+        assertEquals(3, region.peers().size());
+    }
+
+    @Test
+    void aNewPeerIsPendingUntilItHasTheData() {
+        SimRegion region = region(1, "", "", 50);
+        world.execute(order(region).setChangePeerV2(changes("learner4")).build(), 1_000);
+        assertEquals(List.of(4L), region.pending().stream().map(Peer::getStoreId).toList());
+        world.tick(1_499);
+        assertEquals(1, region.pending().size());
+        world.tick(1_500);
+        assertEquals(0, region.pending().size());
+    }
+
+    @Test
+    void aLargeRegionAsksToBeSplitAndKeepsItsLastPart() {
+        SimRegion region = region(1, "", "", 100);
+        world.tick(1);
+        world.tick(2);
+        assertEquals(1, pd.splits.size());
+        SplitID ids =
+                SplitID.newBuilder()
+                        .setNewRegionId(2)
+                        .addAllNewPeerIds(List.of(21L, 22L, 23L))
+                        .build();
+        world.splitGranted(region, pd.splits.get(0), List.of(ids));
+        List<SimRegion> regions = List.copyOf(world.regions());
+        assertEquals(List.of(2L, 1L), regions.stream().map(each -> each.id).toList());
+        assertEquals(regions.get(0).endKey, regions.get(1).startKey);
+        assertEquals(6, regions.get(0).version);
+        assertEquals(21, regions.get(0).leader().getId());
+        assertEquals(50, region.sizeMib);
+    }
+
+    @Test
+    void aMergedRegionIsGoneAndItsNeighbourHasItsKeys() {
+        SimRegion left = region(1, "", "k", 1);
+        SimRegion right = region(2, "k", "", 10);
+        world.execute(order(left).setMerge(Merge.newBuilder().setTarget(right.meta())).build(), 0);
+        assertEquals(List.of(right), List.copyOf(world.regions()));
+        assertEquals(ByteString.EMPTY, right.startKey);
+        assertEquals(6, right.version);
+        assertEquals(1, world.stats.merges);
+    }
+
+    @Test
+    void anotherPeerLeadsWhenTheLeadersStoreIsGone() {
+        SimRegion region = region(1, "", "", 10);
+        world.store(1).stoppedAt = 1_000;
+        world.tick(10_999);
+        assertEquals(1, region.leader().getStoreId());
+        world.tick(11_000);
+        assertEquals(3, region.leader().getStoreId());
+        assertEquals(List.of(1L), pd.reported);
+    }
+
+    @Test
+    void unsentHeartbeatIsRetried() {
+        region(1, "", "", 10);
+        world.store(1).stoppedAt = 1_000;
+        pd.busy = true;
+        world.tick(11_000);
+        assertEquals(11_000, world.stats.sendFailedAt);
+        pd.busy = false;
+        world.tick(11_100);
+        assertEquals(List.of(1L), pd.reported);
+        world.tick(11_200);
+        assertEquals(List.of(1L), pd.reported);
+    }
+
+    @Test
+    void regionsReportOnceAMinuteAndNotAllAtOnce() {
+        for (int id = 1; id <= 100; id++) {
+            region(id, String.format("%03d", id), String.format("%03d", id + 1), 10);
+        }
+        world.reportAll();
+        assertFalse(world.allReported());
+        world.tick(1_000_000);
+        assertFalse(world.allReported(), "PD has answered no store yet");
+        world.stores().forEach(store -> store.acknowledged = true);
+        assertTrue(world.allReported());
+        assertEquals(100, pd.reported.size());
+        for (int second = 1; second <= 30; second++) {
+            world.tick(1_000_000 + second * 1_000);
+        }
+        assertEquals(150, pd.reported.size(), 5);
+        world.tick(1_060_000);
+        assertEquals(200, pd.reported.size());
+    }
+
+    @Test
+    void whatPdHasChangedIsReportedAtOnce() {
+        SimRegion region = region(1, "", "", 10);
+        world.execute(order(region).setChangePeerV2(changes("remove2")).build(), 0);
+        assertEquals(List.of(1L), pd.reported);
+    }
+
+    @Test
+    void storeWritesAreTheSumOfItsPeers() {
+        SimCluster busy = new SimCluster(new SimCluster.Load(96, 4), pd);
+        for (int store = 1; store <= 4; store++) {
+            busy.add(new SimStore(store, store, 100_000));
+        }
+        SimRegion region = region(2, "", "", 10);
+        busy.add(region);
+        busy.tick(1_000);
+        busy.tick(2_000);
+        assertTrue(region.sizeMib > 10);
+        for (long store = 1; store <= 3; store++) {
+            assertEquals(region.sizeMib - 10, busy.store(store).written, 1e-6);
+        }
+        assertEquals(0, busy.store(4).written);
+    }
+
+    @Test
+    void everyCommandCountsWhetherItFitsOrNot() {
+        SimRegion region = region(1, "", "", 10);
+        RegionHeartbeatResponse order = order(region).setChangePeerV2(changes("remove2")).build();
+        world.execute(order, 0);
+        world.execute(order, 0);
+        assertEquals(2, world.stats.commands);
+        assertEquals(1, world.stats.peersRemoved);
+    }
+
+    @Test
+    void nobodyLeadsWithoutAMajority() {
+        SimRegion region = region(1, "", "", 10);
+        world.store(1).stoppedAt = 0;
+        world.store(2).stoppedAt = 0;
+        world.tick(20_000);
+        assertEquals(1, region.leader().getStoreId());
+        assertEquals(List.of(), pd.reported);
+    }
+
+    @Test
+    void leadershipMovesOnlyToAPeerWithAllData() {
+        SimRegion region = region(1, "", "", 10);
+        Peer follower = region.peerOnStore(2);
+        TransferLeader transfer = TransferLeader.newBuilder().setPeer(follower).build();
+        world.execute(order(region).setTransferLeader(transfer).build(), 0);
+        assertEquals(2, region.leader().getStoreId());
+        assertEquals(1, world.stats.leadersMoved);
+    }
+}

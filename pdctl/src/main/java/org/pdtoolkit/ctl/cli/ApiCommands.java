@@ -1,0 +1,86 @@
+package org.pdtoolkit.ctl.cli;
+
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Request;
+import org.pdtoolkit.ctl.client.Response;
+import org.pdtoolkit.ctl.render.Table;
+import org.pdtoolkit.ctl.render.View;
+
+/**
+ * Helpers for commands that call one PD endpoint and print the response, as most pd-ctl commands
+ * do.
+ */
+public final class ApiCommands {
+    public static final String CONFIG = "/pd/api/v1/config";
+
+    private ApiCommands() {}
+
+    /**
+     * Creates a command that prints the response of a GET request.
+     *
+     * @param what the action for error messages, such as "get the members"
+     */
+    public static CommandNode node(String name, String summary, String what, String path) {
+        return CommandNode.command(name, summary, call -> show(call, what, path));
+    }
+
+    public static void show(Invocation call, String what, String path) {
+        show(call, call.client().get(what, path));
+    }
+
+    public static void show(Invocation call, Request request) {
+        show(call, call.client().call(request));
+    }
+
+    public static void show(Invocation call, Response answer) {
+        call.show(View.body(answer.body() + "\n"));
+    }
+
+    /** Prints the response of a GET request, using {@code columns} for the table format. */
+    public static void show(
+            Invocation call, String what, String path, Function<Object, Table> columns) {
+        call.show(new TabularResponse(call.client().get(what, path).body() + "\n", columns));
+    }
+
+    /** Returns a copy of the JSON tree with all object keys sorted, as Go serializes maps. */
+    public static Object sorted(Object tree) {
+        if (tree instanceof Map<?, ?> map) {
+            Map<String, Object> all = new TreeMap<>();
+            map.forEach((name, value) -> all.put(name.toString(), sorted(value)));
+            return all;
+        }
+        return tree instanceof List<?> list
+                ? list.stream().map(ApiCommands::sorted).toList()
+                : tree;
+    }
+
+    /** Percent-encodes one URL path segment. */
+    public static String segment(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+
+    /**
+     * Returns the response of an endpoint that pd-node serves but pd-server does not.
+     *
+     * @param what a plural noun for the returned records, used in error messages
+     */
+    public static String getPdNodeOnly(Invocation call, String what, String path) {
+        try {
+            return call.client().get("get the " + what, path).body() + "\n";
+        } catch (CtlException e) {
+            throw e.getMessage().contains("404 page not found")
+                    ? new CtlException(
+                            ExitCode.FAILED,
+                            "this server does not record " + what,
+                            "only pd-node records them; on pd-server, search the log")
+                    : e;
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package org.pdtoolkit.ctl.cli;
+
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.pdtoolkit.ctl.render.Table;
+
+/**
+ * The parsed description of an operator. PD only exposes an operator as one line of human-readable
+ * text.
+ *
+ * @param region the region id; empty if the line has an unknown format
+ * @param deed the operator's name and summary, such as {@code admin-transfer-leader {transfer
+ *     leader: …}}
+ */
+public record OperatorText(String region, String description) {
+    private static final Pattern WORDS = Pattern.compile("(.*?) \\(kind:.*?region:(\\d+)\\(.*");
+    private static final Pattern END =
+            Pattern.compile(
+                    ".*?( finished| timeout)? \\(finishAt:(\\S+) (\\d+:\\d+:\\d+)\\S*"
+                            + " ([+-]\\d\\d)(\\d\\d).*duration:([^)]*)\\).*");
+
+    /** Matches PD's response for the latest operator of a region. */
+    private static final Pattern STATUS = Pattern.compile("status: (\\w+), operator: (.*)");
+
+    /**
+     * Returns the table for an operator response, which is a list of operators or one operator with
+     * its status.
+     */
+    public static Table table(Object page) {
+        List<?> texts =
+                page instanceof List<?> list ? list : page == null ? List.of() : List.of(page);
+        List<List<String>> rows = new ArrayList<>();
+        for (Object text : texts) {
+            Matcher status = STATUS.matcher(text.toString());
+            boolean told = status.matches();
+            String operator = told ? status.group(2) : text.toString();
+            String state = told ? status.group(1).toLowerCase(Locale.ROOT) : "running";
+            OperatorText words = of(operator);
+            boolean ended = END.matcher(operator).matches();
+            rows.add(List.of(words.region, words.description, ended ? outcome(operator) : state));
+        }
+        return new Table(List.of("REGION", "OPERATOR", "STATE"), rows);
+    }
+
+    public static OperatorText of(String text) {
+        Matcher words = WORDS.matcher(text);
+        return words.matches()
+                ? new OperatorText(words.group(2), words.group(1))
+                : new OperatorText("", text);
+    }
+
+    /** Returns a short description for a table column. */
+    public String brief() {
+        return region.isEmpty() ? description : "region " + region + "  " + description;
+    }
+
+    /** Returns an event message: the region, the operator, and then {@code what}. */
+    public String sentence(String what) {
+        return (region.isEmpty() ? "" : "region " + region + ": ") + description + " " + what;
+    }
+
+    /**
+     * Describes how an operator ended and how long it ran; just "ended" if PD's text does not say.
+     */
+    public static String outcome(String text) {
+        Matcher end = END.matcher(text);
+        if (!end.matches()) {
+            return "ended";
+        }
+        String how = end.group(1) == null ? "ended early" : end.group(1).strip();
+        return how.replace("timeout", "timed out") + " after " + end.group(6);
+    }
+
+    /**
+     * Returns the operator's finish time in epoch seconds by PD's clock, or 0 if the text has none.
+     */
+    public static long endSecond(String text) {
+        Matcher end = END.matcher(text);
+        return end.matches()
+                ? OffsetDateTime.parse(
+                                end.group(2)
+                                        + "T"
+                                        + end.group(3)
+                                        + end.group(4)
+                                        + ":"
+                                        + end.group(5))
+                        .toEpochSecond()
+                : 0;
+    }
+}

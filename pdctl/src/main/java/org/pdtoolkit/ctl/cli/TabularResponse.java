@@ -1,0 +1,29 @@
+package org.pdtoolkit.ctl.cli;
+
+import java.util.function.Function;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.render.Table;
+import org.pdtoolkit.ctl.render.View;
+
+/**
+ * A PD response with a custom table layout.
+ *
+ * @param raw the response body, as pd-ctl prints it
+ * @param columns builds the table from the parsed body
+ */
+public record TabularResponse(String raw, Function<Object, Table> columns) implements View {
+    @Override
+    public Object tree() {
+        return Json.parse(raw);
+    }
+
+    @Override
+    public Table table() {
+        return columns.apply(tree());
+    }
+
+    @Override
+    public boolean defaultsToTable() {
+        return true;
+    }
+}

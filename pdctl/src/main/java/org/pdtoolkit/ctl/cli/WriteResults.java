@@ -1,0 +1,84 @@
+package org.pdtoolkit.ctl.cli;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.Response;
+import org.pdtoolkit.ctl.render.Table;
+import org.pdtoolkit.ctl.render.View;
+
+/**
+ * Prints the result of a write request. Like pd-ctl, prints "Success!" followed by PD's message.
+ */
+public final class WriteResults {
+    private WriteResults() {}
+
+    /**
+     * Posts a JSON object and prints PD's response.
+     *
+     * @param what the action for error messages, such as "set the label"
+     */
+    public static void post(Invocation call, String what, String path, Map<String, ?> body) {
+        show(call, call.client().post(what, path, Json.compact(body)));
+    }
+
+    public static void show(Invocation call, Response answer) {
+        call.show(new Done(answer.message()));
+    }
+
+    /** Prints the response body unchanged, as pd-ctl does for a few commands. */
+    public static void showRaw(Invocation call, Response answer) {
+        call.show(withMessage(answer.message(), answer.body() + "\n"));
+    }
+
+    /**
+     * Returns the result of a write for which pd-ctl prints its own message.
+     *
+     * @param raw the exact output of pd-ctl
+     */
+    public static View withMessage(String message, String raw) {
+        Done done = new Done(message);
+        return new View() {
+            @Override
+            public String raw() {
+                return raw;
+            }
+
+            @Override
+            public Object tree() {
+                return done.tree();
+            }
+
+            @Override
+            public Table table() {
+                return new Table(List.of(), List.of(List.of(message)));
+            }
+        };
+    }
+
+    /** A successful write and the message that PD returned. */
+    public record Done(String message) implements View {
+        @Override
+        public String raw() {
+            return text() + "\n";
+        }
+
+        private String text() {
+            return message.isEmpty() ? "Success!" : "Success! " + message;
+        }
+
+        @Override
+        public Object tree() {
+            Map<String, Object> tree = new LinkedHashMap<>();
+            tree.put("status", "success");
+            tree.put("message", message);
+            return tree;
+        }
+
+        @Override
+        public Table table() {
+            return new Table(List.of(), List.of(List.of(text())));
+        }
+    }
+}

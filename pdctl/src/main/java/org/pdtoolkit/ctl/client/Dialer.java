@@ -1,0 +1,112 @@
+package org.pdtoolkit.ctl.client;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
+
+/**
+ * Opens connections to members, with TLS for https endpoints.
+ *
+ * <p>Thread-safe. The calling thread's {@link Cancellation} closes the socket on cancel.
+ */
+final class Dialer {
+    /** Signals that the request was never sent, so it is safe to retry on another member. */
+    static final class NotSentException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        NotSentException(IOException cause) {
+            super(cause);
+        }
+
+        @Override
+        public synchronized IOException getCause() {
+            return (IOException) super.getCause();
+        }
+    }
+
+    // Long enough for a member on the same continent, and short enough that a dead host does not
+    // use up the request timeout.
+    private static final int CONNECT_MILLIS_MAX = 2000;
+
+    private final Connection connection;
+    private SSLSocketFactory tls;
+
+    Dialer(Connection connection) {
+        this.connection = connection;
+    }
+
+    /**
+     * Connects and completes the TLS handshake, if any.
+     *
+     * @param deadline the deadline, as a {@link System#nanoTime} value
+     * @param protocols the ALPN protocols; empty to disable ALPN
+     */
+    Socket open(Endpoint endpoint, long deadline, String... protocols) throws NotSentException {
+        // Load the TLS files first, so that a bad file is reported even if the port is closed.
+        SSLSocketFactory factory = endpoint.secure() ? tls() : null;
+        Socket socket = new Socket();
+        Cancellation.current().watch(socket);
+        try {
+            socket.connect(
+                    new InetSocketAddress(endpoint.host(), endpoint.port()),
+                    Math.min(millisTo(deadline), CONNECT_MILLIS_MAX));
+            if (factory == null) {
+                return socket;
+            }
+            socket.setSoTimeout(millisTo(deadline));
+            return secure(factory, socket, endpoint, protocols);
+        } catch (IOException e) {
+            close(socket);
+            throw new NotSentException(e);
+        } catch (RuntimeException e) {
+            close(socket);
+            throw e;
+        }
+    }
+
+    private synchronized SSLSocketFactory tls() {
+        if (tls == null) {
+            tls = TlsFiles.context(connection).getSocketFactory();
+        }
+        return tls;
+    }
+
+    private static Socket secure(
+            SSLSocketFactory factory, Socket socket, Endpoint endpoint, String... protocols)
+            throws IOException {
+        SSLSocket secure =
+                (SSLSocket) factory.createSocket(socket, endpoint.host(), endpoint.port(), true);
+        SSLParameters parameters = secure.getSSLParameters();
+        parameters.setApplicationProtocols(protocols);
+        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        secure.setSSLParameters(parameters);
+        secure.startHandshake();
+        return secure;
+    }
+
+    /**
+     * Returns the milliseconds left until the deadline.
+     *
+     * @throws SocketTimeoutException if the deadline has passed
+     */
+    static int millisTo(long deadline) throws SocketTimeoutException {
+        long left = deadline - System.nanoTime();
+        if (left <= 0) {
+            throw new SocketTimeoutException("request timed out");
+        }
+        // Round up, because a socket timeout of 0 means no timeout.
+        return (int) Math.min(left / 1_000_000 + 1, Integer.MAX_VALUE);
+    }
+
+    private static void close(Socket socket) {
+        try {
+            socket.close();
+        } catch (IOException e) {
+            // The socket is being discarded, so ignore the error.
+        }
+    }
+}

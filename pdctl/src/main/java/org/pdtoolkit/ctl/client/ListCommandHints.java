@@ -1,0 +1,42 @@
+package org.pdtoolkit.ctl.client;
+
+import java.util.Locale;
+
+/**
+ * Suggests the command that lists the kind of object mentioned in a PD error, such as "store not
+ * found".
+ */
+final class ListCommandHints {
+    /** Pairs of a keyword in PD's error message and the listing command. The first match wins. */
+    private static final String[][] BY_WORD = {
+        {"meta-service", "meta-service-group list"},
+        {"keyspace", "keyspace list"},
+        {"affinity", "config affinity show"},
+        {"maintenance", "maintenance show"},
+        {"task", "maintenance show"},
+        {"rule", "config placement-rules show"},
+        {"schedule.", "config show all"},
+        {"schedule", "scheduler show"},
+        {"operator", "operator show"},
+        {"config item", "config show all"},
+        {"region", "region"},
+        {"store", "store"},
+    };
+
+    private ListCommandHints() {}
+
+    /**
+     * Returns the hint for an error, or an empty string if no keyword matches.
+     *
+     * @param said PD's error message
+     */
+    static String hint(String said) {
+        String text = said.toLowerCase(Locale.ROOT);
+        for (String[] row : BY_WORD) {
+            if (text.contains(row[0])) {
+                return "run 'pdctl " + row[1] + "' to see what exists";
+            }
+        }
+        return "";
+    }
+}

@@ -1,0 +1,39 @@
+package org.pdtoolkit.ctl.client;
+
+/**
+ * An HTTP response from PD.
+ *
+ * @param from the member that received the request (a follower may have forwarded it to the leader)
+ * @param status the HTTP status
+ * @param body the body, decoded as UTF-8
+ */
+public record Response(Endpoint from, int status, String body) {
+    /** Returns whether the status is 2xx. */
+    public boolean ok() {
+        return status >= 200 && status < 300;
+    }
+
+    /**
+     * Returns the first line of the message in the body. PD sends a message as plain text, as a
+     * JSON string, or as an object with a {@code msg} or {@code error} field.
+     */
+    public String message() {
+        String text = body.strip();
+        if (text.startsWith("\"") || text.startsWith("{")) {
+            try {
+                Object tree = Json.parse(text);
+                Object msg = Json.field(tree, "msg");
+                Object said = msg == null ? Json.field(tree, "error") : msg;
+                if (tree instanceof String string) {
+                    text = string;
+                } else if (said instanceof String string) {
+                    text = string;
+                }
+            } catch (CtlException e) {
+                // The body is not JSON, so use it as the message.
+            }
+        }
+        int lineEnd = text.indexOf('\n');
+        return lineEnd < 0 ? text : text.substring(0, lineEnd).strip();
+    }
+}

@@ -1,0 +1,86 @@
+package org.pdtoolkit.ctl.command;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.pdtoolkit.ctl.cli.CompletionSource;
+import org.pdtoolkit.ctl.cli.ShellWords;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/**
+ * Looks up the completion candidates of an argument or flag, in the command's definition or in
+ * {@code completion-values.txt}.
+ */
+final class CompletionValues {
+    private static final Map<String, List<String>> TABLE = table();
+
+    private CompletionValues() {}
+
+    /**
+     * Returns the candidates. An entry {@code @name} stands for the values of a {@link
+     * CompletionSource} source.
+     */
+    static List<String> values(CommandSpec spec, ArgSpec arg) {
+        Iterable<String> known = arg.completionCandidates();
+        if (known instanceof CompletionSource live) {
+            return List.of("@" + live.word());
+        }
+        List<String> values = new ArrayList<>();
+        if (known != null) {
+            known.forEach(values::add);
+        }
+        return values.isEmpty() ? fromTable(spec, arg) : values;
+    }
+
+    /**
+     * Searches the table under the command's path, then under its parents, then under the name
+     * alone.
+     */
+    private static List<String> fromTable(CommandSpec spec, ArgSpec arg) {
+        String name = arg instanceof OptionSpec option ? option.longestName() : arg.paramLabel();
+        for (String path = HelpPage.path(spec); ; path = path.substring(0, path.lastIndexOf(' '))) {
+            List<String> values = TABLE.get((path + " " + name).strip());
+            if (values != null) {
+                return values;
+            }
+            if (path.indexOf(' ') < 0) {
+                return TABLE.getOrDefault(name, List.of());
+            }
+        }
+    }
+
+    /**
+     * Returns the source that an {@code @name} entry refers to, or {@code null} for a literal
+     * value.
+     */
+    static CompletionSource live(String value) {
+        return value.startsWith("@")
+                ? CompletionSource.valueOf(value.substring(1).toUpperCase(Locale.ROOT))
+                : null;
+    }
+
+    private static Map<String, List<String>> table() {
+        Map<String, List<String>> table = new LinkedHashMap<>();
+        try (InputStream in =
+                CompletionValues.class.getResourceAsStream("/completion-values.txt")) {
+            for (String line : new String(in.readAllBytes(), StandardCharsets.UTF_8).split("\n")) {
+                int equals = line.indexOf(" = ");
+                if (!line.startsWith("#") && equals > 0) {
+                    String[] values = ShellWords.split(line.substring(equals + 3));
+                    table.put(line.substring(0, equals), List.of(values));
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return table;
+    }
+}

@@ -1,0 +1,60 @@
+package org.pdtoolkit.ctl.command;
+
+import java.util.List;
+import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.command.cluster.AuditCommand;
+import org.pdtoolkit.ctl.command.context.ContextCommand;
+import org.pdtoolkit.ctl.command.doctor.DoctorCommand;
+import org.pdtoolkit.ctl.command.live.EventsCommand;
+import org.pdtoolkit.ctl.command.live.TopCommand;
+import org.pdtoolkit.ctl.command.live.WaitCommand;
+import org.pdtoolkit.ctl.command.live.WatchCommand;
+import org.pdtoolkit.ctl.command.member.MemberNamesCommand;
+import org.pdtoolkit.ctl.command.region.KeyCommand;
+import org.pdtoolkit.ctl.command.schedule.ExplainCommand;
+
+/** The top-level commands that pdctl adds to those of pd-ctl. */
+final class ExtraCommands {
+    static final List<String> NAMES =
+            List.of(
+                    "top",
+                    "events",
+                    "audit",
+                    "doctor",
+                    "context",
+                    "explain",
+                    "key",
+                    "wait",
+                    "watch",
+                    "source",
+                    "timing",
+                    "schema",
+                    "version",
+                    "help",
+                    MemberNamesCommand.NAME,
+                    NamesCommand.NAME);
+
+    private ExtraCommands() {}
+
+    static CommandNode of(String name) {
+        return switch (name) {
+            case "events" -> EventsCommand.node();
+            case "audit" -> AuditCommand.node();
+            case "wait" -> WaitCommand.node();
+            case "source" -> SourceCommand.node();
+            case "timing" -> TimingCommand.node();
+            case "context" -> ContextCommand.node();
+            case "doctor" -> DoctorCommand.node();
+            case "top" -> TopCommand.node();
+            case "key" -> KeyCommand.node();
+            case "explain" -> ExplainCommand.node();
+            case "watch" -> WatchCommand.node();
+            case "schema" -> SchemaCommand.node();
+            case "version" -> VersionCommand.node();
+            case "help" -> HelpCommand.node();
+            case MemberNamesCommand.NAME -> MemberNamesCommand.node();
+            case NamesCommand.NAME -> NamesCommand.node();
+            default -> throw new IllegalArgumentException(name);
+        };
+    }
+}

@@ -1,0 +1,94 @@
+package org.pdtoolkit.ctl.command.store;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.pdtoolkit.ctl.client.Json;
+
+/**
+ * Computes a region's isolation level: the highest location label at which all its replicas are
+ * separated.
+ */
+final class IsolationLevels {
+    private static final String NONE = "none";
+
+    private final List<String> keys;
+    private final Map<String, Map<String, String>> labelsOfStores = new HashMap<>();
+
+    /**
+     * Indexes the stores' labels.
+     *
+     * @param keys the comma-separated location labels, highest level first
+     * @param stores the parsed store list
+     */
+    IsolationLevels(String keys, Object stores) {
+        this.keys = keys.isEmpty() ? List.of() : List.of(keys.split(","));
+        for (Object each : Json.list(stores, "stores")) {
+            Object store = Json.field(each, "store");
+            Map<String, String> labels = new HashMap<>();
+            for (Object label : Json.list(store, "labels")) {
+                labels.put(Json.text(label, "key"), Json.text(label, "value"));
+            }
+            labelsOfStores.put(Json.text(store, "id"), labels);
+        }
+    }
+
+    /**
+     * Returns the highest label at which no two replicas share a location, or {@code none} if there
+     * is no such label.
+     */
+    String of(Object region) {
+        List<Map<String, String>> stores = new ArrayList<>();
+        for (Object peer : Json.list(region, "peers")) {
+            Map<String, String> labels = labelsOfStores.get(Json.text(peer, "store_id"));
+            if (labels != null) {
+                stores.add(labels);
+            }
+        }
+        if (stores.isEmpty()) {
+            return NONE;
+        }
+        List<List<Map<String, String>>> together = List.of(stores);
+        for (String key : keys) {
+            List<List<Map<String, String>>> closer = new ArrayList<>();
+            for (List<Map<String, String>> group : together) {
+                closer.addAll(sharing(group, key));
+            }
+            if (closer.isEmpty()) {
+                return key;
+            }
+            together = closer;
+        }
+        return NONE;
+    }
+
+    /**
+     * Returns the groups of two or more stores that share a label value. A store without the label
+     * belongs to every group.
+     */
+    private static List<List<Map<String, String>>> sharing(
+            List<Map<String, String>> stores, String key) {
+        Set<String> values = new LinkedHashSet<>();
+        stores.forEach(store -> values.add(store.getOrDefault(key, "")));
+        if (values.size() > 1) {
+            values.remove("");
+        }
+        List<List<Map<String, String>>> groups = new ArrayList<>();
+        for (String value : values) {
+            List<Map<String, String>> group = new ArrayList<>();
+            for (Map<String, String> store : stores) {
+                String own = store.getOrDefault(key, "");
+                if (own.isEmpty() || own.equals(value)) {
+                    group.add(store);
+                }
+            }
+            if (group.size() > 1) {
+                groups.add(group);
+            }
+        }
+        return groups;
+    }
+}

@@ -1,0 +1,44 @@
+package org.pdtoolkit.ctl.keys;
+
+import java.io.ByteArrayOutputStream;
+
+/**
+ * TiKV's memcomparable byte encoding: groups of eight bytes, each followed by a marker byte that
+ * gives the amount of padding.
+ */
+public final class Memcomparable {
+    private static final int GROUP = 8;
+    private static final int FULL = 0xff;
+
+    private Memcomparable() {}
+
+    static byte[] encode(byte[] key) {
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        for (int from = 0; from <= key.length; from += GROUP) {
+            int count = Math.min(GROUP, key.length - from);
+            text.write(key, from, count);
+            text.write(new byte[GROUP - count], 0, GROUP - count);
+            text.write(FULL - (GROUP - count));
+        }
+        return text.toByteArray();
+    }
+
+    /**
+     * Decodes a key and ignores any suffix. Returns {@code null} if the input is not validly
+     * encoded.
+     */
+    public static byte[] decode(byte[] encoded) {
+        ByteArrayOutputStream key = new ByteArrayOutputStream();
+        for (int from = 0; from + GROUP < encoded.length; from += GROUP + 1) {
+            int count = GROUP - (FULL - Byte.toUnsignedInt(encoded[from + GROUP]));
+            if (count < 0) {
+                return null;
+            }
+            key.write(encoded, from, count);
+            if (count < GROUP) {
+                return key.toByteArray();
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,84 @@
+package org.pdtoolkit.ctl.render;
+
+/**
+ * The colour scale of heat maps and bars. Brightness increases with the value, so the scale works
+ * on dark and light backgrounds and for colour-blind users. Without colour, denser characters are
+ * used instead.
+ */
+public final class ColorScale {
+    // The xterm colour numbers from dark blue through green to yellow.
+    private static final int[] COLOURS = {17, 18, 24, 30, 36, 72, 108, 150, 186, 228};
+    private static final String SHADES = " ░▒▓█";
+    private static final String LETTERS = ".:-=+*oO#@";
+
+    private final Colors paint;
+
+    public ColorScale(Colors paint) {
+        this.paint = paint;
+    }
+
+    /**
+     * Renders a row of cells.
+     *
+     * @param levels values from 0 to 1; a negative value leaves the cell empty
+     * @param width the width of each cell in columns
+     */
+    public String row(double[] levels, int width) {
+        StringBuilder row = new StringBuilder();
+        int from = 0;
+        while (from < levels.length) {
+            int step = step(levels[from]);
+            int until = from + 1;
+            while (until < levels.length && step(levels[until]) == step) {
+                until++;
+            }
+            row.append(cells(step, (until - from) * width));
+            from = until;
+        }
+        return row.toString();
+    }
+
+    private int steps() {
+        return paint.has256() || !paint.unicode() ? COLOURS.length : SHADES.length();
+    }
+
+    private int step(double level) {
+        return level < 0 ? -1 : (int) Math.min(steps() - 1, Math.round(level * (steps() - 1)));
+    }
+
+    private String cells(int step, int count) {
+        if (step < 0) {
+            return " ".repeat(count);
+        }
+        if (paint.has256()) {
+            return paint.on(COLOURS[step], COLOURS[step], " ".repeat(count));
+        }
+        String signs = paint.unicode() ? SHADES : LETTERS;
+        return signs.substring(step, step + 1).repeat(count);
+    }
+
+    /** Renders all steps of the scale, for the legend. */
+    public String scale() {
+        double[] levels = new double[steps()];
+        for (int i = 0; i < levels.length; i++) {
+            levels[i] = i / (levels.length - 1.0);
+        }
+        return row(levels, 1);
+    }
+
+    /** Renders a bar of {@code width} columns, filled to the given fraction. */
+    public String bar(double share, int width) {
+        double bounded = Math.max(0, Math.min(1, share));
+        if (!paint.unicode()) {
+            int full = (int) Math.round(bounded * width);
+            return "#".repeat(full) + ".".repeat(width - full);
+        }
+        int eighths = (int) Math.round(bounded * width * 8);
+        StringBuilder bar = new StringBuilder("█".repeat(eighths / 8));
+        if (eighths % 8 > 0) {
+            bar.append(" ▏▎▍▌▋▊▉".charAt(eighths % 8));
+        }
+        String blank = " ".repeat(width - bar.length());
+        return paint.as(Colors.Style.BAR, bar.toString()) + blank;
+    }
+}

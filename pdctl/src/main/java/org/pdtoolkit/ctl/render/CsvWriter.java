@@ -1,0 +1,94 @@
+package org.pdtoolkit.ctl.render;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.pdtoolkit.ctl.client.Json;
+
+/**
+ * Writes records as CSV or TSV. To prevent formula injection, for example through a store label, a
+ * cell that a spreadsheet would evaluate is prefixed with an apostrophe.
+ */
+final class CsvWriter {
+    // The characters that start a formula, including the full-width forms that East Asian
+    // spreadsheets accept.
+    private static final String FORMULA_STARTS = "=+-@\t\r\n\uff1d\uff0b\uff0d\uff20";
+    private static final String NUMBER = "[-+]?\\d+(\\.\\d+)?";
+
+    private final boolean tabs;
+    private Set<String> names = Set.of();
+
+    CsvWriter(boolean tabs) {
+        this.tabs = tabs;
+    }
+
+    /**
+     * Formats records, preceded by a header line unless the previous header already covers their
+     * fields.
+     */
+    String text(List<?> items) {
+        List<Map<String, Object>> records = new ArrayList<>();
+        for (Object item : items) {
+            records.add(Records.fields(item));
+        }
+        StringBuilder text = new StringBuilder();
+        Set<String> now = Records.names(records);
+        if (!names.containsAll(now)) {
+            line(text, new ArrayList<>(now));
+            names = now;
+        }
+        for (Map<String, Object> record : records) {
+            List<Object> cells = new ArrayList<>();
+            for (String name : names) {
+                cells.add(record.get(name));
+            }
+            line(text, cells);
+        }
+        return text.toString();
+    }
+
+    private void line(StringBuilder text, List<?> cells) {
+        String separator = "";
+        for (Object value : cells) {
+            String cell = Records.cell(value);
+            boolean plain = value instanceof Json.Num || value instanceof Number;
+            String safe = plain ? cell : escapeFormula(cell);
+            text.append(separator).append(tabs ? escaped(safe) : quoted(safe));
+            separator = tabs ? "\t" : ",";
+        }
+        text.append('\n');
+    }
+
+    private static String escapeFormula(String cell) {
+        for (int i = 0; i < cell.length(); i++) {
+            char c = cell.charAt(i);
+            if (FORMULA_STARTS.indexOf(c) >= 0) {
+                return cell.matches(NUMBER) ? cell : "'" + cell;
+            }
+            // Skip leading spaces and quotes, because programs that import TSV strip them.
+            if (c != ' ' && c != '"') {
+                return cell;
+            }
+        }
+        return cell;
+    }
+
+    /** Quotes a CSV cell if needed, following RFC 4180. */
+    private static String quoted(String cell) {
+        for (int i = 0; i < cell.length(); i++) {
+            if (",\"\r\n".indexOf(cell.charAt(i)) >= 0) {
+                return '"' + cell.replace("\"", "\"\"") + '"';
+            }
+        }
+        return cell;
+    }
+
+    /** Escapes tabs and newlines in a TSV cell, so that every line has the same columns. */
+    private static String escaped(String cell) {
+        return cell.replace("\\", "\\\\")
+                .replace("\t", "\\t")
+                .replace("\n", "\\n")
+                .replace("\r", "\\r");
+    }
+}
