@@ -67,18 +67,19 @@ class ArchitectureTest {
     /** Each module of pd-node, by its root package, and the modules that it may use. */
     private static final String MODULES =
             """
+            units     |
             raft      |
             kv        | bytes storage
-            schedule  | bytes
+            schedule  | bytes units
             wire      | bytes
             placement | bytes kv schedule
             member    | bytes storage raft kv
             net       | bytes kv wire
-            cluster   | bytes storage kv schedule placement wire
-            config    | bytes storage kv member wire net
+            cluster   | bytes units storage kv schedule placement wire
+            config    | bytes units storage kv member wire net
             etcdapi   | bytes kv wire net
-            pdapi     | bytes kv schedule placement wire net cluster
-            tools     | bytes storage raft kv member placement wire net config
+            pdapi     | bytes units kv schedule placement wire net cluster
+            tools     | bytes units storage raft kv member placement wire net config
             """;
 
     /** Futures cross the contract between the layers; nothing else of concurrency does. */
