@@ -47,15 +47,15 @@ final class AffinityChecker {
     private final RuleChecker rules;
 
     /**
-     * The last merge time of each region. The start of this PD leadership counts as a merge for all
-     * regions.
+     * The last merge time of each region. The time at which this PD became leader counts as a merge
+     * time for every region.
      */
     private final Map<Long, Long> merged = new HashMap<>();
 
     private final long startedAt;
 
     /**
-     * @param pendingMib see {@link StorePicker}
+     * @param pendingMib returns the region size in MiB that running operators will add to a store
      */
     AffinityChecker(Cluster cluster, LongUnaryOperator pendingMib) {
         this.cluster = cluster;
@@ -65,23 +65,23 @@ final class AffinityChecker {
     }
 
     /**
-     * Discards pending-region updates. This class only uses the rule checker for trial checks, and
-     * the real rule checker maintains the lists.
+     * A {@link RecheckQueue} that ignores all updates. The affinity checker runs the rule checker
+     * only as a dry run, which must not queue regions; the regular rule checker does that.
      */
     private static final class NoOpRecheckQueue implements RecheckQueue {
         @Override
         public void recheckSoon(long regionId) {
-            // Ignored in trial checks.
+            // A dry run of the rule checker must not change the recheck queue.
         }
 
         @Override
         public void waitForStore(long regionId) {
-            // Ignored in trial checks.
+            // A dry run of the rule checker must not change the recheck queue.
         }
 
         @Override
         public void stopWaiting(long regionId) {
-            // Ignored in trial checks.
+            // A dry run of the rule checker must not change the recheck queue.
         }
     }
 
@@ -181,7 +181,8 @@ final class AffinityChecker {
         }
         for (long store : group.voters()) {
             if (peers.put(store, Peer.voter(0, store)) != null) {
-                // The store already holds a learner that the placement rules require.
+                // Skip the region: this store cannot take a voter, because it already holds a
+                // learner that the placement rules require.
                 trail.onSkipped(NAME, Reason.STORE_ALREADY_HAS_PEER, region.id(), store);
                 return List.of();
             }

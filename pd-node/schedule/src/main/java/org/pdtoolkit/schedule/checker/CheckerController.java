@@ -26,7 +26,7 @@ import org.pdtoolkit.schedule.store.Store;
  * <p>A {@link DiagnosisListener} receives the reasons why no operator is created. The order and the
  * limits are those of PD's checker controller ({@code Controller.CheckRegion}).
  *
- * <p>Thread: the owner of the cluster.
+ * <p>Not thread-safe; use only on the "regions" thread.
  */
 public final class CheckerController {
     private static final String SCHEDULE = "schedule";
@@ -95,13 +95,15 @@ public final class CheckerController {
     }
 
     /**
-     * Returns one operator, the two operators of a merge, or an empty list if none is possible or
-     * needed. Skips the rule fit if the cache shows that the region satisfies its rules.
+     * Checks the region and returns one operator, the two operators of a merge, or an empty list if
+     * no operator is possible or needed. Does not match the peers against the placement rules again
+     * if {@link RuleFitCache} shows that the region satisfies them.
      */
     public List<Operator> check(Region region, DiagnosisListener trail) {
         if (region.leader() != null && !cluster.regions().reported(region)) {
-            // The region comes from an earlier term or from follower sync, so its size and down
-            // peers are unknown.
+            // Skip a region that has sent no heartbeat to this PD leader. Its metadata comes from
+            // an earlier leadership or from the region syncer, so its size and down peers are
+            // unknown.
             recordSkip(RuleChecker.NAME, Reason.NOT_PREPARED, region, trail);
             return List.of();
         }
@@ -124,7 +126,10 @@ public final class CheckerController {
         return found.isEmpty() ? checkMerge(region, trail) : found;
     }
 
-    /** Returns whether a split that the store ignores is blocking the repair of the region. */
+    /**
+     * Returns whether the running operator is a split that the store ignores, and that keeps the
+     * region from being repaired.
+     */
     boolean blocksRepair(Operator running, Region region) {
         return split.isIgnored(running) && repair(region, DiagnosisListener.SILENT) != null;
     }
@@ -236,7 +241,10 @@ public final class CheckerController {
         return found;
     }
 
-    /** Drops a merge whose source or target has just absorbed another region. */
+    /**
+     * Filters out a merge whose source or target region has only just absorbed another region,
+     * because TiKV would reject it.
+     */
     private List<Operator> ifSettled(
             String checker, List<Operator> found, DiagnosisListener trail) {
         for (Operator operator : found) {
@@ -298,8 +306,8 @@ public final class CheckerController {
     }
 
     /**
-     * Records that a witness of the region became a full peer, which blocks switching back for
-     * {@code switch-witness-interval}.
+     * Records that a witness of the region became a full peer. No peer of the region is switched
+     * back to witness for {@code switch-witness-interval}.
      */
     public void becameFullPeer(long regionId) {
         rules.becameFull(regionId);
@@ -315,7 +323,7 @@ public final class CheckerController {
         return pending.size();
     }
 
-    /** Returns the number of regions in the priority queue, which lack voters. */
+    /** Returns the number of regions that lack voters and are therefore in the priority queue. */
     public int priorityCount() {
         return priorities.all().size();
     }

@@ -39,7 +39,8 @@ final class OrphanRepair {
         boolean well = true;
         Peer unhealthyPeer = null;
         for (RegionFit.RuleFit served : fit.rules()) {
-            // An unsatisfied rule is repaired first, and has no peer for an orphan to replace.
+            // If a rule is not satisfied, do not look for a peer to replace with an orphan: that
+            // rule must be repaired first.
             unhealthyPeer = served.satisfied() ? firstUnhealthy(served.peers()) : null;
             well = served.satisfied() && unhealthyPeer == null;
             if (!well) {
@@ -47,8 +48,8 @@ final class OrphanRepair {
             }
         }
         if (well) {
-            // Prefer to replace a peer on an offline store. PD removes the orphan and then copies
-            // the same data to another store.
+            // If a peer is on a store that is being removed, let an orphan replace it. PD instead
+            // removes the orphan and later copies the same data to another store.
             Peer leaving = firstLeaving();
             Operator operator = leaving == null ? null : replaceWithOrphan(leaving);
             return operator == null ? remove("remove-orphan-peer", orphans.get(0)) : operator;
@@ -83,8 +84,8 @@ final class OrphanRepair {
     }
 
     /**
-     * Returns the first rule-matched peer on a store that is being removed, or null if there is
-     * none.
+     * Returns the first peer that matches a placement rule but is on a store that is being removed,
+     * or null if there is none.
      */
     private Peer firstLeaving() {
         for (RegionFit.RuleFit served : fit.rules()) {

@@ -15,25 +15,29 @@ import org.pdtoolkit.schedule.region.Region;
 
 /**
  * Scans all regions continuously and passes each to {@link CheckerController}. Regions that lack
- * voters or are affected by a change are checked early. The scan follows memory order; PD scans in
- * key order, which costs several times as much.
+ * voters or are affected by a change are checked early. The scan follows the order of the regions
+ * in memory; PD scans in key order, which costs several times as much.
  *
  * <p>PD uses a channel and {@code patrol-region-worker-count} threads. Here that setting limits the
  * work per tick instead, because the patrol runs on the thread that processes heartbeats.
  *
- * <p>Thread: the owner of the cluster.
+ * <p>Not thread-safe; use only on the "regions" thread.
  */
 public final class Patrol {
     private static final String NAME = "patrol";
     private static final int BATCH_MIN = 128;
     private static final int BATCH_MAX = 8_192;
 
-    /** The number of ticks for a full scan, unless the batch size would fall outside its bounds. */
+    /**
+     * A full scan of all regions is divided into this many batches, one per tick, unless the
+     * resulting batch size would be below the minimum or above the maximum.
+     */
     private static final int BATCHES = 1_024;
 
     /**
-     * The number of rule fits per tick and configured worker. This keeps a tick at about one
-     * millisecond, and lets the scan progress while regions are pending.
+     * How many regions the scan may match against placement rules in one tick, for each worker in
+     * {@code patrol-region-worker-count}. This keeps a tick at about one millisecond, and lets the
+     * scan progress while other regions are queued for an early check.
      */
     private static final int FITS_A_TICK = 256;
 
@@ -84,7 +88,8 @@ public final class Patrol {
     /**
      * Checks the next batch of regions, at most once per {@code patrol-region-interval}.
      *
-     * @param enough returns true to end each list and the scan early, after at least one region
+     * @param enough returns true when the tick should stop early; at least one region is still
+     *     checked from each queue and from the full scan
      * @return the number of regions checked
      */
     public int tick(DiagnosisListener trail, BooleanSupplier enough) {
@@ -127,7 +132,8 @@ public final class Patrol {
 
     private int checkPending(DiagnosisListener trail, int limit, BooleanSupplier enough) {
         int looked = 0;
-        // Take one region at a time, so that unchecked regions stay at the head of the list.
+        // Dequeue one region at a time, so that the unchecked regions stay at the front of the
+        // queue if the tick stops early.
         for (int left = Math.min(limit, check.pending().size()); left > 0; left--) {
             for (long id : check.pending().next(1)) {
                 // The region may be unknown because it is new from a split and has sent no
@@ -146,6 +152,8 @@ public final class Patrol {
     }
 
     /**
+     * Continues the full scan with the next batch of regions.
+     *
      * @param fitsUntil the value of {@link CheckerController#fitCount} at which to stop
      */
     private int scan(DiagnosisListener trail, int fitsUntil, BooleanSupplier enough) {
@@ -157,11 +165,12 @@ public final class Patrol {
                 return looked;
             }
             looked++;
-            // Advance first, so that the next tick continues after this region even if its check
-            // throws.
+            // Advance the scan position before the check, so that the next tick continues after
+            // this region even if the check throws.
             reached = region;
             checkRegion(region, trail);
-            // Call enough only after a rule fit, because a cache hit is cheaper than the call.
+            // Test the stop condition only after a region was matched against its rules. A cached
+            // result costs less than the test itself.
             if (check.fitCount() != fits && enough.getAsBoolean()) {
                 return looked;
             }
@@ -181,7 +190,8 @@ public final class Patrol {
             check.recordSplitTimeout(region.id());
             operators.cancel(region.id(), CancelReason.TIMEOUT);
         }
-        // A waiting operator may have replaced the cancelled one.
+        // Skip a region that has a running operator. Look it up again, because a waiting operator
+        // may have started in place of the one cancelled above.
         if (operators.get(region.id()) != null) {
             check.pending().remove(region.id());
             return;
@@ -247,7 +257,9 @@ public final class Patrol {
         check.pending().recheckSoon(regionId);
     }
 
-    /** Returns the duration of the last full scan, or 0 until the first scan ends. */
+    /**
+     * Returns the duration of the last full scan of all regions, or 0 until the first scan ends.
+     */
     public long lastRoundMillis() {
         return lastRoundMillis;
     }

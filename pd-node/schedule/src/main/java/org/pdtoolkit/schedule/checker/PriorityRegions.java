@@ -16,10 +16,15 @@ import org.pdtoolkit.schedule.option.Setting;
 final class PriorityRegions {
     private static final int REGIONS_MAX = 1_280;
 
-    /** Each check that finds no change adds this many patrol intervals to the region's backoff. */
+    /**
+     * The backoff step, in patrol intervals. A region's delay grows by this step after each check
+     * that finds the same number of voters missing.
+     */
     private static final long WAIT_INTERVALS = 10;
 
     /**
+     * A queued region.
+     *
      * @param looks the number of checks since the number of missing voters last changed
      */
     private record Entry(long regionId, int missing, int looks, long lookedAt) {}

@@ -6,7 +6,10 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 import org.pdtoolkit.schedule.cluster.Cluster;
 
-/** A size-bounded set of regions with a recent event. Entries expire after a set time. */
+/**
+ * A size-bounded set of regions that recently had an event, such as a split or a merge. Entries
+ * expire after a set time.
+ */
 final class RecentRegions {
     static final int REGIONS_MAX = 262_144;
 
@@ -16,7 +19,7 @@ final class RecentRegions {
     /** The time of each region's event, the oldest first. */
     private final Map<Long, Long> times = new LinkedHashMap<>();
 
-    /** The time of the newest event that was dropped for lack of room. */
+    /** The time of the newest event that was evicted because the set was full. */
     private long droppedAt = Long.MIN_VALUE;
 
     RecentRegions(Cluster cluster, LongSupplier keptMillis) {
@@ -39,8 +42,8 @@ final class RecentRegions {
     }
 
     /**
-     * Returns whether the region has a recent event. After an overflow, returns true for every
-     * region until the dropped events would have expired.
+     * Returns whether the region has a recent event. If entries were evicted because the set was
+     * full, conservatively returns true for every region until those entries would have expired.
      */
     boolean contains(long regionId) {
         return isRecent(times.getOrDefault(regionId, droppedAt));

@@ -32,7 +32,7 @@ final class ReplicaChecker {
     private final LongUnaryOperator pendingMib;
 
     /**
-     * @param pendingMib see {@link StorePicker}
+     * @param pendingMib returns the region size in MiB that running operators will add to a store
      */
     ReplicaChecker(Cluster cluster, RecheckQueue waiting, LongUnaryOperator pendingMib) {
         this.cluster = cluster;
@@ -54,7 +54,7 @@ final class ReplicaChecker {
         return cluster.settings().enabled(setting);
     }
 
-    /** One check of one region. */
+    /** Holds the state of checking the replicas of one region. */
     private final class Repair {
         private final Region region;
         private final Rule rule;

@@ -31,7 +31,10 @@ final class RuleChecker {
     private final RecheckQueue waiting;
     private final LongUnaryOperator pendingMib;
 
-    /** The number of leaders moved to each store because their peers were being replaced. */
+    /**
+     * The number of leaders recently transferred to each store because the leader's peer was being
+     * replaced. Keyed by store id.
+     */
     private final Map<Long, Integer> leaderMoves = new HashMap<>();
 
     private long lastLeaderMove;
@@ -40,7 +43,7 @@ final class RuleChecker {
     private final Map<Long, Long> fullPeers = new HashMap<>();
 
     /**
-     * @param pendingMib see {@link StorePicker}
+     * @param pendingMib returns the region size in MiB that running operators will add to a store
      */
     RuleChecker(Cluster cluster, RecheckQueue waiting, LongUnaryOperator pendingMib) {
         this.cluster = cluster;
@@ -84,7 +87,8 @@ final class RuleChecker {
             }
         }
         if (atRisk) {
-            // PD would run the operator anyway and leave the region unable to write.
+            // The repair is unsafe for the region, so skip it and try to remove an orphan on a down
+            // store instead. PD would run the repair anyway and leave the region unable to write.
             trail.onSkipped(NAME, Reason.REGION_AT_RISK, region.id(), 0);
             return orphans.removeDownOrphan();
         }
@@ -114,8 +118,8 @@ final class RuleChecker {
     }
 
     /**
-     * Records that a witness of the region became a full peer, which blocks switching back for
-     * {@code switch-witness-interval}.
+     * Records that a witness of the region became a full peer. No peer of the region is switched
+     * back to witness for {@code switch-witness-interval}.
      */
     void becameFull(long regionId) {
         long oldest = cluster.now() - cluster.settings().millis(Setting.SWITCH_WITNESS_INTERVAL);

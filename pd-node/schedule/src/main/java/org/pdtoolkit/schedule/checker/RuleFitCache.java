@@ -92,8 +92,8 @@ final class RuleFitCache {
     }
 
     /**
-     * Returns whether the store can accept peers. Ignores temporary states, because regions that
-     * wait for those are not cached.
+     * Returns whether the store can accept peers. Ignores temporary states such as busy, because a
+     * region that is waiting for such a state to end is never cached.
      */
     private boolean open(Store store) {
         return !StoreFilter.lowSpace(cluster, store) && !StoreFilter.down(cluster, store);
@@ -153,7 +153,8 @@ final class RuleFitCache {
         if (print == 0 || regionId == 0) {
             return;
         }
-        // A patrol fills the table in slot order, so size it for all regions up front.
+        // A patrol inserts regions in slot order, which would crowd one part of a small table, so
+        // size the table for all regions up front.
         if (table.length / 4 < Math.max(size + 1, cluster.regions().size())) {
             grow();
         }

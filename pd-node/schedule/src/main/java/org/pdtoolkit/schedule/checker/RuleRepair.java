@@ -92,7 +92,8 @@ final class RuleRepair {
             return addTo(served.rule(), pick.store());
         }
         checker.noStore(region, pick);
-        // A store that this rule needs may hold a peer of another rule, which could move elsewhere.
+        // No store is free for this rule. If a store that the rule allows holds a peer of another
+        // rule, move that peer elsewhere to make room.
         for (Peer peer : region.peers()) {
             RuleFit other = fit.on(peer.storeId());
             if (other != null
@@ -151,8 +152,9 @@ final class RuleRepair {
     }
 
     /**
-     * Adds a missing TiFlash learner. This precedes replacing an offline peer, because queries wait
-     * for the TiFlash replica but not for the offline store.
+     * Adds a missing TiFlash learner. This takes priority over replacing a peer on an offline
+     * store, because queries wait for the TiFlash replica, whereas an offline store delays no
+     * query.
      */
     private Operator addTiFlashLearner() {
         for (RuleFit served : fit.rules()) {
@@ -172,13 +174,16 @@ final class RuleRepair {
     }
 
     /**
+     * Returns an operator that replaces the peer.
+     *
      * @param why the cause in the operator description: {@code down}, {@code offline} or {@code
      *     swap-fit}
      */
     private Operator replace(RuleFit served, Peer peer, String why) {
         Rule rule = served.rule();
         Store store = cluster.stores().get(peer.storeId());
-        // A witness needs no data and is ready immediately. It becomes a full peer later.
+        // Where possible, add the replacement as a witness, which needs no data and is ready
+        // immediately. It can become a full peer later.
         boolean fast =
                 witnesses && !store.info().tiflash() && (why.equals("down") || rule.witness());
         StorePicker.Pick pick = picker(rule, fast).toReplace(served.stores(), store.id());
@@ -214,9 +219,9 @@ final class RuleRepair {
     }
 
     /**
-     * Chooses the leader for the time that the current leader's peer is replaced. Picks the store
-     * that recently received the fewest leaders, so that the outgoing store does not send all the
-     * snapshots. The current leader is also a candidate.
+     * Chooses the peer that leads the region while the current leader's peer is replaced. Picks the
+     * store that recently received the fewest leaders, so that the outgoing store does not send all
+     * the snapshots. The current leader is also a candidate.
      */
     private Peer nextLeader(Peer leader) {
         Peer next = null;
@@ -324,8 +329,8 @@ final class RuleRepair {
     }
 
     /**
-     * Returns the region's stores that have the same engine as {@code like} and match any rule with
-     * the same role as {@code rule}.
+     * Returns the stores of the region's peers that have the same engine (TiKV or TiFlash) as
+     * {@code like} and match a placement rule with the same role as {@code rule}.
      */
     private List<Store> comparable(Rule rule, Store like) {
         List<Store> stores = new ArrayList<>();

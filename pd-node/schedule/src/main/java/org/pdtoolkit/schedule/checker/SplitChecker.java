@@ -22,23 +22,24 @@ final class SplitChecker {
     static final String NAME = "split-checker";
 
     /**
-     * The delay before a failed split at label boundaries is retried. The other checkers run in the
-     * meantime, so that a store that cannot split does not block repairs. Splits at rule boundaries
-     * have no delay, because no repair is possible before them.
+     * The delay before a failed split at region label boundaries is retried. The other checkers run
+     * in the meantime, so that a store that cannot split does not block repairs. A split at
+     * placement rule boundaries is retried without delay, because the region cannot be repaired
+     * until it is split.
      */
     private static final long RETRY_MILLIS = 600_000;
 
     /**
-     * The time after which a split counts as ignored. A working store splits within a second, and
-     * the command has been sent twice by then.
+     * How long a split operator may run before the store is assumed to ignore it. A working store
+     * splits within a second, and the command has been sent twice by this time.
      */
     private static final long IGNORED_AFTER_MILLIS = 10_000;
 
     private static final String AT_LABELS = "labeler-split-region";
 
     /**
-     * The maximum number of split keys per command. With more keys, every n-th key is used and the
-     * resulting regions are split later.
+     * The maximum number of split keys per command. If there are more keys, the command uses an
+     * evenly spaced subset, and the resulting regions are split again later.
      */
     static final int KEYS_MAX = 4_096;
 

@@ -46,9 +46,9 @@ final class StorePicker {
     /**
      * @param witness whether the new peer is a witness, which needs no data and is exempt from
      *     store limits
-     * @param pendingMib returns the MiB that running operators will add to a store. Without it,
-     *     concurrent repairs would all choose the emptiest store, and their peers would later be
-     *     moved again
+     * @param pendingMib returns the region size in MiB that running operators will add to a store.
+     *     Ignoring that size would make concurrent repairs all choose the emptiest store, and their
+     *     peers would later be moved again
      */
     StorePicker(
             Cluster cluster,
@@ -79,7 +79,8 @@ final class StorePicker {
     /** Selects a store to replace {@code old}, even if the isolation gets worse. */
     Pick toReplace(List<Store> all, long old) {
         List<Store> others = without(all, old);
-        // For a single peer, prefer a store far from the current one, but do not require it.
+        // If the peer to replace is the only peer, prefer a store that is isolated from its current
+        // store, but do not require one.
         return find(others.isEmpty() ? all : others, others, ANYWHERE);
     }
 
@@ -90,7 +91,8 @@ final class StorePicker {
         for (Store other : others) {
             shares |= Isolation.firstDifference(old, other, rule.locationLabels()) != 0;
         }
-        // Most regions already have the best possible isolation, so skip the scan of all stores.
+        // Search all stores only if the old store shares its top-level location with another peer.
+        // Otherwise the isolation is already the best possible, as it is for most regions.
         return shares
                 ? find(others, others, Isolation.towards(old, others, rule.locationLabels()))
                 : Pick.NONE;

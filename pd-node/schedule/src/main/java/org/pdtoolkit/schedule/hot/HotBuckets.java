@@ -16,7 +16,7 @@ import org.pdtoolkit.schedule.region.Region;
  * <p>Only hot buckets are cached. A new bucket inherits the hot degree of the buckets that it
  * overlaps, so the statistics survive region splits and merges.
  *
- * <p>Thread: the owner of the cluster.
+ * <p>Not thread-safe; use only on the "regions" thread.
  */
 public final class HotBuckets {
     private static final int DEGREE_MAX = 20;
@@ -29,11 +29,7 @@ public final class HotBuckets {
 
     private static final long PERIOD_MILLIS = 10_000;
 
-    /**
-     * The read and write load of a bucket.
-     *
-     * @param reads the read load; both loads are whole numbers
-     */
+    /** The read and write load of a bucket. All values are whole numbers. */
     public record Load(Loads reads, Loads writes) {
         private Load perSecond(long millis) {
             double factor = 1_000.0 / millis;
@@ -65,6 +61,8 @@ public final class HotBuckets {
     public record Bucket(long regionId, KeySpan span, int degree, Load rates) {}
 
     /**
+     * A cached bucket.
+     *
      * @param middle the middle bucket boundary of the region, or null if the region has only one
      *     bucket
      */
@@ -132,7 +130,10 @@ public final class HotBuckets {
         }
     }
 
-    /** Keeps the parts of a bucket that lie outside the reported region. */
+    /**
+     * Keeps in the cache those parts of an old bucket's key range that lie outside the region whose
+     * buckets were just reported.
+     */
     private void keepOutside(CachedBucket known, KeySpan region) {
         Bytes start = known.span().start();
         Bytes end = known.span().end();

@@ -6,10 +6,11 @@ import org.pdtoolkit.schedule.region.Peer;
 /**
  * The read or write statistics of a peer that is or recently was hot.
  *
- * <p>The hot degree rises in each hot interval and falls in each cold interval. A peer that cools
- * down stays cached for a while, so that a one-minute pause does not reset its statistics.
+ * <p>The hot degree rises in each heartbeat interval in which the peer is hot, and falls in each
+ * interval in which it is cold. A peer that cools down stays cached for a while, so that a
+ * one-minute pause does not reset its statistics.
  *
- * <p>Thread: the owner of the cluster.
+ * <p>Not thread-safe; use only on the "regions" thread.
  */
 public final class HotPeer {
     private static final long NEVER = Long.MIN_VALUE;
@@ -26,7 +27,10 @@ public final class HotPeer {
     private int degree;
     private int antiCount;
 
-    /** Whether a new peer of the region may inherit these statistics. */
+    /**
+     * Whether these statistics cover a full heartbeat interval, so that a new peer of the region
+     * may inherit them.
+     */
     private boolean settled;
 
     /** Whether the store's last heartbeat omitted this peer. */
@@ -40,8 +44,8 @@ public final class HotPeer {
     private long seconds;
 
     /**
-     * @param fromNowOn whether the first heartbeat covers a full interval; if not, the anti-count
-     *     starts at 0
+     * @param fromNowOn whether the first heartbeat covers a full interval; if false, {@link
+     *     #antiCount()} starts at 0, so one cold interval removes the peer from the cache
      */
     HotPeer(Traffic traffic, long regionId, long storeId, boolean fromNowOn) {
         this.traffic = traffic;
@@ -79,7 +83,10 @@ public final class HotPeer {
         leads = storeId == leaderStore;
     }
 
-    /** Records the time of a heartbeat that covers this peer, even if the heartbeat omitted it. */
+    /**
+     * Records the time of the latest heartbeat that could have reported this peer, whether or not
+     * it did.
+     */
     void onHeartbeat(long now) {
         updatedAt = now;
     }
@@ -158,7 +165,10 @@ public final class HotPeer {
         return updatedAt;
     }
 
-    /** Returns whether the peer has reached {@code degreeMin} and has not cooled down recently. */
+    /**
+     * Returns whether the peer's hot degree is at least {@code degreeMin} and the peer has not
+     * cooled down recently.
+     */
     boolean steady(long degreeMin) {
         return degree >= degreeMin && !unreported && antiCount == traffic.defaultAntiCount();
     }

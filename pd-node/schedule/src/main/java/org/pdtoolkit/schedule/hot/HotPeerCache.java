@@ -160,8 +160,9 @@ final class HotPeerCache {
     }
 
     /**
-     * Cools down the cached peers that a store heartbeat omits. Stores report only their hottest
-     * peers, so an omitted peer is assumed to have the threshold load.
+     * Updates the cached hot peers that are missing from a store heartbeat, so that they cool down.
+     * Stores report only their hottest peers, so a missing peer's load is assumed to equal the hot
+     * threshold.
      */
     void coolUnreported(long storeId, Set<Long> reportedRegions, long seconds, long now) {
         for (HotPeer peer : List.copyOf(on(storeId))) {

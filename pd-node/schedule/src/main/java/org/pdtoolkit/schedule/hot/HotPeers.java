@@ -27,7 +27,7 @@ import org.pdtoolkit.schedule.store.StoreTable;
  *
  * <p>Only the hot region scheduler moves hot regions; other scheduling skips them.
  *
- * <p>Thread: the owner of the cluster, also for the returned objects.
+ * <p>Not thread-safe; use this class and the objects that it returns only on the "regions" thread.
  */
 public final class HotPeers {
     /** The minimum heartbeat interval that gives a meaningful rate. */
@@ -160,7 +160,8 @@ public final class HotPeers {
 
     /** Returns the store's peers that have been continuously hot for minutes. */
     private List<HotPeer> steadyPeers(Traffic traffic, long storeId) {
-        // Reads must stay hot for as long as writes, but are reported more often.
+        // Scale the minimum hot degree by the heartbeats per minute. Reads are reported more often
+        // than writes, but must stay hot for the same time.
         long least = degreeMin() * traffic.perMinute();
         return caches.get(traffic).on(storeId).stream().filter(p -> p.steady(least)).toList();
     }
@@ -207,7 +208,7 @@ public final class HotPeers {
             Loads all = rates(traffic, store);
             Loads counted = all;
             if (traffic == Traffic.WRITE) {
-                // Followers do not serve queries.
+                // Exclude queries from the write load of peers, because followers serve no queries.
                 counted = new Loads(all.bytes(), all.keys(), 0, 0);
             } else if (store.info().tiflash()) {
                 counted = Loads.NONE;
@@ -232,8 +233,8 @@ public final class HotPeers {
                     steadyPeers(traffic, store.id()).stream().filter(HotPeer::leads).toList();
             Loads all = rates(traffic, store);
             if (traffic == Traffic.WRITE) {
-                // Count only the leaders' writes. The store also writes for its followers, but that
-                // costs less.
+                // Count only the writes of the store's hot leaders. The store also writes as a
+                // follower, but those writes cost less.
                 Loads led = StoreLoad.sum(leaders);
                 all = new Loads(led.bytes(), led.keys(), all.queries(), 0);
             }

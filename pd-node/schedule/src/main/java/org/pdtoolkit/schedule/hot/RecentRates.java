@@ -7,9 +7,9 @@ import java.util.Deque;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Smooths rates to remove spikes. Each report yields the average over the last interval, and the
- * result is the median of the last five averages. A report may cover more or less than one
- * interval.
+ * Smooths the rates reported in heartbeats to remove spikes. After each heartbeat, computes the
+ * average rate over the last interval; the smoothed rate is the median of the last five averages. A
+ * heartbeat may cover more or less than one interval.
  */
 final class RecentRates {
     private static final int AVERAGES = 5;
@@ -19,8 +19,8 @@ final class RecentRates {
     private final int intervalSeconds;
 
     /**
-     * The most recent reports, oldest first. Once enough have arrived, they cover at least one
-     * interval.
+     * The loads of the most recent heartbeats, oldest first. Once enough heartbeats have arrived,
+     * they cover at least one averaging interval.
      */
     private final Deque<Report> reports;
 
@@ -51,8 +51,10 @@ final class RecentRates {
     }
 
     /**
-     * @param more the total load of the report
-     * @param moreSeconds the duration of the report, which must be positive
+     * Adds the load of one heartbeat.
+     *
+     * @param more the total load that the heartbeat reports
+     * @param moreSeconds the period that the heartbeat covers, which must be positive
      */
     void add(Loads more, long moreSeconds) {
         reports.add(new Report(more, moreSeconds));
@@ -66,7 +68,8 @@ final class RecentRates {
         if (seconds < intervalSeconds) {
             return;
         }
-        // Count only the part of the oldest report that lies within the interval.
+        // The oldest heartbeat may reach back beyond the averaging interval. Count only the share
+        // of its load that lies within the interval.
         Report oldest = reports.getFirst();
         double before = (double) (seconds - intervalSeconds) / oldest.seconds();
         averages.add(amounts.minus(oldest.amounts().times(before)).times(1.0 / intervalSeconds));
@@ -99,7 +102,9 @@ final class RecentRates {
         return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
     }
 
-    /** Returns the smoothed rates, which are 0 until the reports cover an interval. */
+    /**
+     * Returns the smoothed rates, which are 0 until the heartbeats cover a full averaging interval.
+     */
     Loads get() {
         return median;
     }

@@ -12,8 +12,8 @@ import java.util.function.ToDoubleFunction;
 /** The hot peers of one store, and the thresholds at which other peers become hot. */
 final class StorePeers {
     /**
-     * Once a store has this many hot peers, the thresholds rise to {@link #THRESHOLD_RATIO} of the
-     * load at this rank.
+     * Once a store has this many hot peers, its hot thresholds rise to {@link #THRESHOLD_RATIO}
+     * times the load of its 60th hottest peer.
      */
     private static final int RANK = 60;
 
@@ -30,7 +30,10 @@ final class StorePeers {
     private Loads thresholds;
     private long thresholdsAt;
 
-    /** The relative load that a new peer must exceed to be cached; see {@link #relativeLoad}. */
+    /**
+     * The {@link #relativeLoad} of the coldest peer that was kept when the cache last overflowed,
+     * or 0 if it did not overflow. A new peer must be hotter than this to be cached.
+     */
     private double coolest;
 
     StorePeers(Traffic traffic, long now) {

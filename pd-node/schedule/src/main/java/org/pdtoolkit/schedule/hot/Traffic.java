@@ -4,10 +4,12 @@ import java.util.Locale;
 
 /** Read or write traffic. The two are reported by different heartbeats and balanced separately. */
 public enum Traffic {
-    /** Reported per peer in store heartbeats. */
+    /** Read traffic, which store heartbeats report for each peer. */
     READ(10, new Loads(8_192, 128, 128, 1)),
 
-    /** Reported in region heartbeats. Every peer writes the same data as the leader. */
+    /**
+     * Write traffic, which region heartbeats report. Every peer writes the same data as the leader.
+     */
     WRITE(60, new Loads(1_024, 32, 32, 1));
 
     private static final int REGION_HEARTBEAT_SECONDS = 60;

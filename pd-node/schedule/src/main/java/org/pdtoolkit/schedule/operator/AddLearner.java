@@ -67,7 +67,8 @@ public record AddLearner(Peer peer, long sender, boolean light) implements Step 
 
     @Override
     public Command.Action command(Region region, boolean joint) {
-        // If the peer exists but is still pending, resending the command has no effect.
+        // Send no command if the peer already exists but is still pending, because resending would
+        // have no effect.
         return region.peerOn(peer.storeId()) == null
                 ? Command.single(Command.PeerChange.Kind.ADD_LEARNER_NODE, peer, joint)
                 : null;

@@ -18,7 +18,9 @@ public enum CancelReason {
 
     /** A remaining step needs a store that was removed or has sent no heartbeat for minutes. */
     STORE_UNAVAILABLE("store unavailable"),
-    /** The next command would cost the region its quorum, a replica or its leader. */
+    /**
+     * The operator's next command would make the region lose its quorum, a replica or its leader.
+     */
     UNSAFE("unsafe");
 
     private final String text;

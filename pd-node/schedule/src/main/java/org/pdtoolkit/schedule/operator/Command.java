@@ -12,7 +12,10 @@ import org.pdtoolkit.schedule.region.Region;
  */
 public record Command(Region region, Action action) {
 
-    /** One field of pdpb.RegionHeartbeatResponse. */
+    /**
+     * The change that a command requests. Each implementation maps to one field of
+     * pdpb.RegionHeartbeatResponse.
+     */
     public sealed interface Action {}
 
     /** Returns a single peer change in the format that the stores support. */

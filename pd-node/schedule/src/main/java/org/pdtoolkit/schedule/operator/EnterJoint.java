@@ -40,7 +40,10 @@ public record EnterJoint(List<Peer> promoted, List<Peer> demoted) implements Ste
         return done ? promoted.size() + demoted.size() : 0;
     }
 
-    /** A later step may have removed the peer or promoted it again. */
+    /**
+     * Returns whether the peer's demotion has taken effect. Also returns true if a later step has
+     * since removed the peer or promoted it again.
+     */
     private static boolean demotedOrGone(Region region, Peer peer) {
         return region.peerOn(peer.storeId()) == null
                 || demoted(region, peer)
@@ -60,7 +63,7 @@ public record EnterJoint(List<Peer> promoted, List<Peer> demoted) implements Ste
 
     @Override
     public void influence(Region region, Influence sum) {
-        // No data moves.
+        // Changing roles moves no data, so this step has no influence on stores.
     }
 
     @Override

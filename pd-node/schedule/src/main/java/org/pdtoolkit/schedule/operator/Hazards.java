@@ -18,8 +18,8 @@ import org.pdtoolkit.schedule.store.Store;
 /**
  * Safety checks for commands. Operators are safe when they are built, but stores can fail and
  * leaders can move while an operator runs, so each command is checked again before it is sent.
- * Stores have their own checks and would reject most unsafe commands for as long as the operator
- * runs.
+ * Stores reject most unsafe commands themselves, but the operator would then keep resending the
+ * command until it ends.
  */
 public final class Hazards {
     /** The harm that a command could cause. */
@@ -121,9 +121,9 @@ public final class Hazards {
     }
 
     /**
-     * Returns the minimum number of voters allowed while the steps run: the smaller of the numbers
-     * before and after. The minimum is lower if a peer is a learner while it switches to or from
-     * witness.
+     * Returns the minimum number of voters that the region must keep while the steps run: the
+     * smaller of its voter counts before and after the steps. The minimum is lower if a voter
+     * temporarily becomes a learner in order to switch to or from witness.
      */
     public static int votersMin(Region region, List<Step> steps) {
         Set<Long> voters = new HashSet<>();
@@ -177,7 +177,10 @@ public final class Hazards {
         return then;
     }
 
-    /** A demoting voter may remain the leader while the region is in the joint state. */
+    /**
+     * Returns whether the new peer list removes or demotes the leader. A demoting voter may remain
+     * the leader while the region is in the joint state.
+     */
     private static boolean losesLeader(Region region, List<Peer> then) {
         Peer leader = region.leader();
         return leader != null
@@ -192,7 +195,10 @@ public final class Hazards {
         return peer.role() == PeerRole.VOTER || peer.role() == PeerRole.DEMOTING_VOTER;
     }
 
-    /** The joint state requires a majority of both the old and the new voters. */
+    /**
+     * Returns whether the available peers form a quorum. The joint state requires a majority of
+     * both the old and the new voters.
+     */
     private static boolean quorum(Cluster cluster, Region region, List<Peer> peers) {
         return majority(cluster, region, peers, Hazards::isOldVoter)
                 && majority(cluster, region, peers, Hazards::isNewVoter);

@@ -8,7 +8,7 @@ import org.pdtoolkit.schedule.store.StoreLimits;
 /**
  * The effect of operators on each store.
  *
- * <p>Thread: confined to the thread that owns the cluster.
+ * <p>Not thread-safe; use only on the "regions" thread.
  */
 public final class Influence {
     private static final long EMPTY_MIB = 1;

@@ -18,8 +18,8 @@ import org.pdtoolkit.schedule.store.StoreTable;
  */
 final class InfluenceSums {
     /**
-     * How long finished operators count at most. A store without a heartbeat for this long is
-     * excluded from balancing anyway.
+     * The maximum time that a finished operator's influence is kept while waiting for the store's
+     * next heartbeat. A store without a heartbeat for this long is excluded from balancing anyway.
      */
     private static final long SHOWN_AFTER_MILLIS = 60_000;
 

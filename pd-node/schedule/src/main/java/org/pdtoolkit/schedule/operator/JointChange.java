@@ -28,7 +28,8 @@ final class JointChange {
     }
 
     /**
-     * Returns whether a demoted witness has since become a non-witness, which is promoted again.
+     * Returns whether a witness that was demoted to learner has since become a non-witness. A later
+     * step promotes such a peer back to voter.
      */
     static boolean noLongerWitness(Region region, Peer demoted) {
         Peer there = region.peerOn(demoted.storeId());
@@ -36,8 +37,8 @@ final class JointChange {
     }
 
     /**
-     * Returns why the peers can no longer pass through the joint state together, or null if they
-     * can.
+     * Returns why these promotions and demotions can no longer be applied as one joint consensus
+     * change, or null if they still can.
      *
      * @param leaving whether the region must already have entered the joint state
      */

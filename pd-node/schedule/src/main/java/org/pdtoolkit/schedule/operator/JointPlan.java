@@ -53,8 +53,8 @@ final class JointPlan {
             changeVotes(false);
             transferLeader();
         } else {
-            // The old leader is demoted and the new one promoted, so both are voters only in the
-            // joint state.
+            // The old leader is demoted and the new leader is promoted, so both are voters only
+            // during the joint state. Transfer the leadership then.
             changeVotes(true);
         }
     }
@@ -75,7 +75,8 @@ final class JointPlan {
         if (leaderToo) {
             transferLeader();
         }
-        // Stores apply a single change without entering the joint state.
+        // Leave the joint state only after several changes. Stores apply a single change without
+        // entering it.
         if (changes && promoted.size() + demoted.size() != 1) {
             draft.steps.add(new LeaveJoint(promoted, demoted));
         }

@@ -51,7 +51,7 @@ public record LeaveJoint(List<Peer> promoted, List<Peer> demoted) implements Ste
 
     @Override
     public void influence(Region region, Influence sum) {
-        // No data moves.
+        // Leaving the joint state moves no data, so this step has no influence on stores.
     }
 
     @Override

@@ -15,7 +15,8 @@ import org.pdtoolkit.schedule.region.Region;
 public record MergeRegion(Region source, Region target, boolean passive) implements Step {
     @Override
     public boolean finished(Region region) {
-        // The source's step never finishes, because the merge removes the source region.
+        // Only the target region's step finishes, when its key range changes. The source's step
+        // never does, because the merge removes the source region.
         return passive && !region.span().equals(target.span());
     }
 

@@ -20,7 +20,7 @@ import org.pdtoolkit.units.GoDuration;
  * <p>Status transitions: CREATED becomes STARTED, CANCELED or EXPIRED; STARTED becomes SUCCESS,
  * CANCELED, REPLACED or TIMEOUT; all other statuses are final.
  *
- * <p>Thread: confined to the thread that owns the cluster.
+ * <p>Not thread-safe; use only on the "regions" thread.
  */
 public final class Operator {
     /** An operator expires if it has not started within this time. */
@@ -253,7 +253,10 @@ public final class Operator {
         return votersMin;
     }
 
-    /** Returns the kind that the operator was counted under when it started, or null. */
+    /**
+     * Returns the kind whose schedule limit this operator has counted against since it started, or
+     * null if there is none.
+     */
     OperatorKind countedAs() {
         return countedAs;
     }

@@ -24,7 +24,8 @@ final class OperatorBrief {
             return "add peer: store " + added;
         }
         if (!draft.toRemove.isEmpty() && !draft.toPromote.isEmpty()) {
-            // PD swaps the two lists. Keep its text, because users search logs for it.
+            // PD prints the removed stores under "promote" and the promoted stores under "rm". Keep
+            // that mistake, because users search logs for this text.
             return "promote peer: store " + removed + ", rm peer: store " + promoted;
         }
         if (!draft.toRemove.isEmpty()) {

@@ -22,7 +22,7 @@ import org.pdtoolkit.schedule.region.Region;
  * Unlike PD, it also cancels an operator when a store needed by any remaining step is removed or
  * unreachable, and when the next command is unsafe ({@link Hazards}).
  *
- * <p>Thread: confined to the thread that owns the cluster. Time comes from {@link Cluster#now()}.
+ * <p>Not thread-safe; use only on the "regions" thread. Time comes from {@link Cluster#now()}.
  */
 public final class OperatorController {
     private final Cluster cluster;
@@ -52,7 +52,7 @@ public final class OperatorController {
         watch = watch.and(another);
     }
 
-    /** See {@link #add(List)}. */
+    /** Starts all of the operators immediately, or none of them; see {@link #add(List)}. */
     public boolean add(Operator... operators) {
         return add(List.of(operators));
     }
@@ -75,7 +75,7 @@ public final class OperatorController {
         return true;
     }
 
-    /** See {@link #offer(List)}. */
+    /** Adds operators to the waiting queue; see {@link #offer(List)}. */
     public int offer(Operator... operators) {
         return offer(List.of(operators));
     }
@@ -120,7 +120,10 @@ public final class OperatorController {
         return taken;
     }
 
-    /** Starts the next admissible waiting operator, and cancels the rejected ones before it. */
+    /**
+     * Starts the next waiting operator that passes the admission checks. Waiting operators that
+     * fail the checks along the way are canceled.
+     */
     private void startWaiting() {
         for (List<Operator> next = waiting.take(cluster.random());
                 next != null;
@@ -178,7 +181,8 @@ public final class OperatorController {
     }
 
     /**
-     * Advances the region's operator. {@link Cluster#regions()} must already contain the heartbeat.
+     * Advances the region's operator after a region heartbeat. The heartbeat must already have been
+     * applied to {@link Cluster#regions()}.
      */
     public void onHeartbeat(Region region) {
         Operator operator = running.get(region.id());
@@ -226,7 +230,7 @@ public final class OperatorController {
     /**
      * Skips finished steps, then sends the command of the current step.
      *
-     * @param reported see {@link StaleOperatorCheck#cancelReason}
+     * @param reported whether {@code region} comes from a heartbeat that was just received
      */
     private void dispatch(Operator operator, Region region, boolean reported) {
         int done = operator.currentStep();
@@ -244,8 +248,8 @@ public final class OperatorController {
             watch.onEvent(operator, OperatorEvent.PROMOTE_TIMEOUT);
             cancel(operator, CancelReason.TIMEOUT);
         } else if (operator.mergePrepared(region)) {
-            // The source is about to disappear. Canceling would let its neighbors choose it as a
-            // merge target.
+            // The source region has applied PrepareMerge and is about to disappear, so keep
+            // waiting. Canceling the operator would let its neighbors choose it as a merge target.
             resends.schedule(operator, cluster.now());
         } else {
             watch.onEvent(operator, OperatorEvent.CHECK);
@@ -364,7 +368,10 @@ public final class OperatorController {
         return counts.getOrDefault(kind, 0);
     }
 
-    /** Returns the region's last operator that ended in the past ten minutes, or null. */
+    /**
+     * Returns the region's most recently ended operator, or null if none ended in the past ten
+     * minutes.
+     */
     public Operator record(long regionId) {
         return records.get(regionId, cluster.now());
     }

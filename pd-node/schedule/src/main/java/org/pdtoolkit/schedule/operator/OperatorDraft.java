@@ -115,7 +115,8 @@ final class OperatorDraft {
         Peer next = wish;
         if (old.witness() && !wish.witness()) {
             if (!wish.isLearner()) {
-                // The peer has no data yet, so it is a learner until it has caught up.
+                // A witness has no data, so it must be a learner until it has caught up as a full
+                // peer. It is promoted back to voter afterwards.
                 next = new Peer(wish.id(), storeId, PeerRole.LEARNER, true);
                 toPromoteFull.put(storeId, wish);
             }
@@ -130,7 +131,8 @@ final class OperatorDraft {
             if (joint) {
                 toDemote.put(storeId, next);
             } else {
-                // Stores reject the id of a removed peer, so the learner needs a new id.
+                // Without joint consensus, demote the voter by removing it and adding a learner.
+                // The learner needs a new id, because stores reject the id of a removed peer.
                 toRemove.put(storeId, old);
                 replaceId(storeId, withFreshId(next));
             }

@@ -150,7 +150,8 @@ public final class OperatorFactory {
         String brief = OperatorBrief.of(draft);
         draft.chooseLeader();
         if (draft.wantedLeader == 0) {
-            // Stores reject demoting the leader, so fall back to any other voter.
+            // No eligible new leader was found, but stores reject demoting the current leader.
+            // Force the leadership onto any other voter.
             draft.forcedLeader = true;
             draft.chooseLeader();
         }

@@ -3,7 +3,7 @@ package org.pdtoolkit.schedule.operator;
 /**
  * Receives operator events, for logs and metrics.
  *
- * <p>Thread: called by the thread that owns the cluster; must not block.
+ * <p>Called on the "regions" thread; implementations must not block.
  */
 public interface OperatorListener {
     OperatorListener NONE = (operator, event) -> {};

@@ -10,7 +10,10 @@ import java.util.Map;
 final class OperatorRecords {
     private static final long KEPT_MILLIS = 600_000;
 
-    /** Bounds memory, because requests can name any number of regions, even nonexistent ones. */
+    /**
+     * The maximum number of ended operators to keep. The limit bounds memory, because requests can
+     * name any number of regions, even nonexistent ones.
+     */
     static final int RECORDS_MAX = 100_000;
 
     /** Ended operators by region id, oldest first. */

@@ -34,7 +34,7 @@ public record PromoteLearner(Peer peer) implements Step {
 
     @Override
     public void influence(Region region, Influence sum) {
-        // The learner already has the data.
+        // The learner already has the data, so this step has no influence on stores.
     }
 
     @Override

@@ -9,8 +9,8 @@ import org.pdtoolkit.schedule.store.StoreLimits;
  * A step that removes a peer from a store.
  *
  * @param light whether the step is exempt from the store limit
- * @param fromDownStore whether the store is down; the removal then causes no load and is charged as
- *     a small region
+ * @param fromDownStore whether the store is down; the removal then causes no load, so the store
+ *     limit charges only the cost of a small region
  */
 public record RemovePeer(Peer peer, boolean light, boolean fromDownStore) implements Step {
     @Override
@@ -20,7 +20,8 @@ public record RemovePeer(Peer peer, boolean light, boolean fromDownStore) implem
 
     @Override
     public long confVerGrowth(Region region) {
-        // The removal still counts if a later step has added a new peer on the same store.
+        // Compare peer ids, so that the removal still counts if a later step has added a new peer
+        // on the same store.
         Peer there = region.peerOn(peer.storeId());
         return there == null || there.id() != peer.id() ? 1 : 0;
     }

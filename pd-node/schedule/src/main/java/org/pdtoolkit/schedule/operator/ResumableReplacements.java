@@ -38,7 +38,8 @@ final class ResumableReplacements {
         }
         List<AddLearner> added = operator.stepsOf(AddLearner.class);
         List<RemovePeer> removed = operator.stepsOf(RemovePeer.class);
-        // A sender of 0 means that the replacement has already been resumed once.
+        // Track only operators that replace exactly one peer. Skip an operator whose AddLearner
+        // step has no snapshot sender (0), because that operator is itself a resumed replacement.
         if (added.size() == 1 && removed.size() == 1 && added.get(0).sender() != 0) {
             Peer old = removed.get(0).peer();
             Peer learner = added.get(0).peer();
@@ -54,8 +55,9 @@ final class ResumableReplacements {
     }
 
     /**
-     * Returns an operator that resumes an earlier replacement if {@code found} would undo or
-     * restart that replacement. Otherwise returns {@code found}.
+     * Returns an operator that resumes the region's interrupted peer replacement if the new
+     * operator {@code found} would undo or restart that replacement. Otherwise returns {@code
+     * found}.
      */
     Operator resumeOrKeep(Operator found) {
         Region region = cluster.regions().get(found.regionId());

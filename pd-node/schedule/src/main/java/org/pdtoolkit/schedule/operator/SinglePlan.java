@@ -10,12 +10,13 @@ import org.pdtoolkit.schedule.store.Store;
 
 /**
  * Builds steps that change one peer at a time. Used for stores without joint consensus and for
- * operators with a single change. Replacements come first, best one first, because they preserve
- * the number of voters.
+ * operators with a single change. Peer replacements are planned before all other changes, in order
+ * of score, because they preserve the number of voters.
  */
 final class SinglePlan {
     /**
-     * One round of steps. Every part is optional.
+     * One round of the plan: a group of steps that adds, promotes and removes at most one peer
+     * each. Every part is optional.
      *
      * @param leaderFirst the leader's store while the peer is added; 0 keeps the current leader
      * @param leaderThen the leader's store while the peer is removed; 0 keeps the current leader
@@ -83,7 +84,8 @@ final class SinglePlan {
     }
 
     /**
-     * Returns the candidate rounds of the first nonempty category: replace, promote, remove, add.
+     * Returns the candidates for the next {@link Round} of steps. They come from the first kind of
+     * change that is possible, in this order: replace, promote, remove, add.
      */
     private List<Round> rounds() {
         List<Round> rounds = replacements();
@@ -114,12 +116,13 @@ final class SinglePlan {
     }
 
     /**
-     * Returns rounds that replace a peer with one of the same role, or replace a voter with a
-     * learner while another learner is promoted.
+     * Returns the candidate {@link Round}s that replace a peer with one of the same role, or
+     * replace a voter with a learner while another learner is promoted.
      */
     private List<Round> replacements() {
         List<Round> rounds = new ArrayList<>();
-        // A voter that becomes a learner must be removed before it is added again.
+        // Skip stores that still hold a peer: a voter that becomes a learner must be removed before
+        // it is added again.
         List<Peer> adds =
                 draft.toAdd.values().stream()
                         .filter(add -> !draft.current.containsKey(add.storeId()))
@@ -165,7 +168,10 @@ final class SinglePlan {
         return draft.mayLead(peer, false);
     }
 
-    /** Returns the first round with the highest scores, or null if there is none. */
+    /**
+     * Returns the candidate with the highest {@link #scores}, the first one on a tie, or null if
+     * the list is empty.
+     */
     private Round best(List<Round> rounds) {
         Round best = null;
         int[] most = null;
@@ -179,14 +185,18 @@ final class SinglePlan {
         return best;
     }
 
-    /** Returns the round's scores, which are compared lexicographically. */
+    /**
+     * Returns the scores of a candidate group of steps, most important first. Scores are compared
+     * lexicographically, and higher is better.
+     */
     private int[] scores(Round round) {
         return new int[] {
-            // Keep the replicas isolated while the steps run.
+            // Prefer steps that keep the replicas isolated from each other while the operator runs.
             labelMatch(round),
             // Avoid sending snapshots from a store that is being removed.
             round.add == null || draft.up(round.leaderFirst) ? 1 : 0,
-            // A newly added peer may reject a leader transfer (tikv#3819).
+            // Avoid transferring the leader to a newly added peer, which may reject the transfer
+            // (tikv#3819).
             -draft.addedAfter(round.leaderFirst) - addedBefore(round),
             bringsLeader(round) ? 1 : 0,
             endsOnLeader(round) ? 1 : 0,

@@ -32,7 +32,8 @@ final class StaleOperatorCheck {
             return CancelReason.EPOCH_NOT_MATCH;
         }
         if (operator.kinds().contains(OperatorKind.ADMIN)) {
-            // The administrator who requested the operator may know that the store will return.
+            // Do not cancel an admin operator because of an unreachable store: the administrator
+            // may know that the store will return.
             return null;
         }
         for (Step step :

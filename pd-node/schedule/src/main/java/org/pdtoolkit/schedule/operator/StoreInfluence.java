@@ -38,7 +38,7 @@ public record StoreInfluence(
         return new StoreInfluence(0, 0, 0, 0, 0, add, remove, snapshot);
     }
 
-    /** Returns the cost in tokens of the store limit for the given change. */
+    /** Returns how many store limit tokens this influence consumes for the given kind of change. */
     public long cost(Change change) {
         return switch (change) {
             case ADD_PEER -> addCost;

@@ -43,8 +43,8 @@ final class WaitingOperators {
     }
 
     /**
-     * Removes and returns the oldest entry of a priority chosen at random by weight, or null if all
-     * queues are empty.
+     * Picks a priority at random, favoring higher priorities, then removes and returns the oldest
+     * entry of its queue. Returns null if all queues are empty.
      */
     List<Operator> take(RandomGenerator random) {
         int total = 0;

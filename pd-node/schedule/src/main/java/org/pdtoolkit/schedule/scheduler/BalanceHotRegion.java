@@ -27,10 +27,11 @@ import org.pdtoolkit.schedule.store.Store;
  * Balances read and write load across stores by moving hot peers and leaders, and by splitting
  * regions that are too hot to move.
  *
- * <p>Each round picks one {@link HotKind} and applies the best move that {@link HotSearch} finds,
- * as ranked by {@link HotRank}. Three rules keep regions from moving back and forth: a store must
- * stay hot or cold for minutes ({@link HotHistory}), pending moves count on both stores ({@link
- * HotPendingInfluence}), and nearly balanced stores are left unchanged.
+ * <p>Each scheduling round picks one {@link HotKind} and applies the best move that {@link
+ * HotSearch} finds, as ranked by {@link HotRank}. Three rules keep regions from moving back and
+ * forth: a store must stay hot or cold for minutes ({@link HotHistory}), the load of unfinished
+ * moves is counted on both the source and the target store ({@link HotPendingInfluence}), and
+ * nearly balanced stores are left unchanged.
  */
 final class BalanceHotRegion implements Scheduler {
     private static final long INTERVAL_MILLIS = 1_000;
@@ -38,7 +39,10 @@ final class BalanceHotRegion implements Scheduler {
 
     private static final HotKind[] KINDS = HotKind.values();
 
-    /** The last search that found no move for a kind of load. */
+    /**
+     * Identifies a search for a move by its time and by whether it tried revert moves, so that a
+     * failed search is not repeated with the same inputs.
+     */
     private record Attempt(long at, boolean movedBack) {}
 
     private final Cluster cluster;
@@ -48,22 +52,23 @@ final class BalanceHotRegion implements Scheduler {
     private HotHistory history;
 
     /**
-     * The kinds of load whose last search found no good move. The next search also tries revert
-     * moves.
+     * The kinds of load whose last search found no good move. For these kinds, the next search also
+     * tries revert moves, which move a second peer from the target store back to the source store.
      */
     private final Set<HotKind> movesBack = EnumSet.noneOf(HotKind.class);
 
     private final Map<HotKind, Attempt> failedSearches = new EnumMap<>(HotKind.class);
 
     /**
-     * Cache of the store loads at {@link #comparedAt}, because an empty round is retried
-     * immediately.
+     * The store loads computed at time {@link #comparedAt}. They are cached because a scheduling
+     * round that creates no operator is retried immediately.
      */
     private final Map<HotKind, List<HotStore>> compared = new EnumMap<>(HotKind.class);
 
     private long comparedAt;
 
-    // Whether stores supported query and CPU statistics in the last round.
+    // Whether the stores supported query statistics and CPU statistics in the last scheduling
+    // round.
     private boolean queries;
     private boolean cpu;
 
@@ -125,7 +130,8 @@ final class BalanceHotRegion implements Scheduler {
     }
 
     /**
-     * Returns the better of a leader move and a peer move. A read round always searches for both.
+     * Returns the better of a leader move and a peer move; either may be null. Balancing read load
+     * always searches for both kinds of move.
      */
     private Solution better(Solution leader, Solution peer) {
         if (leader == null || peer == null) {
@@ -148,8 +154,8 @@ final class BalanceHotRegion implements Scheduler {
         Solution found =
                 new HotSearch(cluster, operators, config, rank, history, stores, skips)
                         .best(attempt.movedBack());
-        // A move plus a revert move costs more, so search for pairs only if no good single move
-        // exists.
+        // Swapping two peers between the stores (a move plus a revert move) costs more than one
+        // move, so the next search tries swaps only if this one found no good single move.
         boolean good =
                 found != null && found.move().verdict().rank() != 2 && found.move().back() == null;
         if (good || !config.usesRankV2()) {

@@ -21,10 +21,13 @@ import org.pdtoolkit.schedule.scheduler.SchedulerRequestException.Problem;
 final class BalanceRange implements Scheduler {
     private static final String JOBS = "jobs";
 
-    /** The maximum number of jobs. Above it, the oldest ended job is dropped early. */
+    /**
+     * The maximum number of jobs in the list. When the list is full, the oldest ended job is
+     * dropped before its retention time is over.
+     */
     static final int JOBS_MAX = 256;
 
-    /** How long an ended job stays in the list. */
+    /** How long a finished or cancelled job stays in the job list. */
     private static final long KEPT_MILLIS = 7 * 24 * 3_600_000L;
 
     private final Cluster cluster;

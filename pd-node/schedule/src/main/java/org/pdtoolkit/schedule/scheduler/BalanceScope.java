@@ -10,11 +10,15 @@ interface BalanceScope {
     List<KeySpan> spans();
 
     /**
+     * Returns the store's leader score within this scope.
+     *
      * @param delta the leader count or leader size in MiB to add before scoring
      */
     double leaderScore(Store store, double delta);
 
     /**
+     * Returns the store's region score within this scope.
+     *
      * @param deltaMib the region size to add before scoring
      */
     double regionScore(Store store, double deltaMib);
@@ -31,8 +35,8 @@ interface BalanceScope {
     int maxPeerCount();
 
     /**
-     * Returns the highest peer count of any disconnected store, or 0 if there is none or this scope
-     * ignores such stores.
+     * Returns the highest peer count of any disconnected store. Returns 0 if no store is
+     * disconnected, or if this scope ignores disconnected stores.
      */
     int maxDisconnectedPeerCount();
 

@@ -30,21 +30,24 @@ final class BalanceScorer {
     private static final double LEADERS_TOLERATED = 5;
 
     /**
-     * Extra leader tolerance per peer on a disconnected store. That store will take its leaders
-     * back, or its replacement peers will allow more direct transfers, so precise balancing in the
-     * meantime would be undone.
+     * How much the leader tolerance grows for each peer on a disconnected store. Balancing leaders
+     * precisely during the outage would be wasted work: either the store returns and takes its
+     * leaders back, or its peers are replaced, which allows more direct leader transfers.
      */
     private static final double DISCONNECTED_TOLERANCE_RATIO = 0.01;
 
     /**
-     * The default tolerance, in regions, per region on the fullest store. The next constant is its
-     * lower bound.
+     * The default tolerance, as a fraction of the region count of the store with the most regions.
+     * The tolerance is at least {@link #REGIONS_TOLERATED_MIN} regions.
      */
     private static final double TOLERANCE_RATIO = 0.005;
 
     private static final double REGIONS_TOLERATED_MIN = 1;
 
-    /** Multiplier for the pending region influence, because moving data is slow. */
+    /**
+     * Multiplier for the influence of running operators on region scores. The influence is
+     * amplified because moving data is slow.
+     */
     private static final int REGION_INFLUENCE = 5;
 
     private final BalanceScope scope;
@@ -111,8 +114,8 @@ final class BalanceScorer {
     }
 
     /**
-     * Returns the score as a source, which must exceed the target's {@link #targetScore} to justify
-     * a move.
+     * Returns the store's score as the source of a move. A move is justified only if this score
+     * exceeds the {@link #targetScore} of the target store.
      */
     double sourceScore(Store store) {
         return score(store, -weightedInfluence(store.id()) - tolerated);
@@ -123,10 +126,12 @@ final class BalanceScorer {
     }
 
     /**
-     * Returns whether, after moving this region, the target scores lower than the source does now,
-     * by at least a tenth of the region's size. Without this check, an unusually large region would
-     * move back and forth forever. The check runs in both directions, because an empty store is
-     * scored with a different formula.
+     * Returns whether moving this region improves the balance. The target's score after the move,
+     * plus a margin of a tenth of the region's size, must stay below the source's current score.
+     * Without this check, an unusually large region would move back and forth forever.
+     *
+     * <p>The source's score after the move must also stay above the target's current score. Both
+     * comparisons are needed because an empty store is scored with a different formula.
      */
     boolean improvesBalance(Region region, Store source, Store target) {
         long size = load == Load.LEADER_COUNT ? 1 : region.flow().sizeMib();

@@ -29,7 +29,10 @@ import org.pdtoolkit.schedule.store.Store;
 final class BalanceWitness implements Scheduler {
     private static final int BATCH_MAX = 10;
 
-    /** The tolerance in witnesses, applied to both the source and the target. */
+    /**
+     * The tolerated difference in witness count, applied to both the source store and the target
+     * store.
+     */
     private static final int TOLERATED = 5;
 
     private final Cluster cluster;
@@ -54,7 +57,10 @@ final class BalanceWitness implements Scheduler {
         return SchedulerType.BALANCE_WITNESS;
     }
 
-    /** Creates at most one operator, so that the next round sees its influence. */
+    /**
+     * Creates at most one operator, so that the next scheduling round can take that operator's
+     * effect on the stores into account.
+     */
     @Override
     public List<Operator> schedule(DiagnosisListener trail) {
         SkipRecorder skips = new SkipRecorder(trail, name());

@@ -8,7 +8,8 @@ import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Scores stores by all their regions, with the scores that cluster administrators see.
+ * A {@link BalanceScope} that scores each store by all of its regions. These are the leader and
+ * region scores that cluster administrators see.
  *
  * @param spans the key ranges whose regions may be moved; they do not affect the scores
  */

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.store.Ids;
 
-/** Parses plain configuration values from requests and from storage. */
+/** Parses the JSON values of scheduler configurations, both from requests and from storage. */
 final class ConfigValues {
     private static final int NAME_LENGTH_MAX = 256;
 
@@ -38,7 +38,10 @@ final class ConfigValues {
         return value == null ? byDefault : value.intValue();
     }
 
-    /** Returns a client-supplied name, or throws if it is too long. */
+    /**
+     * Validates the length of a client-supplied name and returns the name. Throws if it is too
+     * long.
+     */
     static String name(String setting, String name) {
         if (name.length() > NAME_LENGTH_MAX) {
             throw SchedulerRequestException.invalid(

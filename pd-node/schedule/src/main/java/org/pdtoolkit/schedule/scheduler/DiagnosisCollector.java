@@ -8,12 +8,16 @@ import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.scheduler.Diagnosis.Verdict;
 
 /**
- * Collects the skip reasons of one scheduler round and selects one reason per store, like PD's
- * {@code BalancePlanSummary}. The reason comes from the last step that the store reached. Within
- * that step the most severe reason wins, and frequency breaks ties.
+ * Collects the reasons why stores were skipped in one scheduling round and selects one reason per
+ * store, like PD's {@code BalancePlanSummary}. A scheduler works in steps: it picks a source store,
+ * a region, and a target store. The selected reason comes from the last step that the store
+ * reached. Within that step the most severe reason wins, and frequency breaks ties.
  */
 final class DiagnosisCollector implements DiagnosisListener {
-    /** Counts the occurrences of each reason for one store at one step. */
+    /**
+     * Counts how often each skip reason occurred for one store in one scheduling step, such as
+     * picking the source store.
+     */
     private static final class Count extends EnumMap<Reason, Integer> {
         private static final long serialVersionUID = 1;
 
@@ -83,8 +87,8 @@ final class DiagnosisCollector implements DiagnosisListener {
     }
 
     /**
-     * Returns the severity of a reason. The classes follow PD's {@code plan/status.go}; the
-     * fractions order the normal reasons.
+     * Returns the severity of a skip reason. The severity levels follow PD's {@code
+     * plan/status.go}; fractional values rank the reasons that are part of normal operation.
      */
     private static double weight(Reason reason) {
         return switch (reason) {

@@ -15,10 +15,11 @@ import org.pdtoolkit.schedule.store.Store;
 
 /**
  * Evicts leaders from a store with a slow disk and, if enabled, from a store with a slow network.
- * Evicts one store at a time: if several stores are slow, the cause lies elsewhere.
+ * Evicts one store at a time, because several slow stores indicate a problem that eviction cannot
+ * fix.
  */
 final class EvictSlowStore implements Scheduler {
-    /** The maximum slow score, at which a store is evicted. */
+    /** The highest possible slow score. Leaders are evicted from a store that reaches it. */
     private static final long EVICT_SCORE = 100;
 
     /** The highest slow score of a healthy store. */

@@ -13,7 +13,7 @@ import org.pdtoolkit.schedule.store.Store;
 
 /**
  * Evicts leaders from a store whose rising latency slows down the other stores. Evicts one store at
- * a time: if several stores slow down, the cause lies elsewhere.
+ * a time, because several slow stores indicate a problem that eviction cannot fix.
  */
 final class EvictSlowTrend implements Scheduler {
     private static final int STORES_MIN = 3;
@@ -27,15 +27,18 @@ final class EvictSlowTrend implements Scheduler {
     private final EvictionState state = new EvictionState(this::mark);
 
     /**
-     * The id of the eviction candidate, or 0 if there is none. Eviction waits for new heartbeats
-     * from the other stores.
+     * The id of the store suspected of being slow, or 0 if there is none. Its leaders are evicted
+     * only after the other stores have sent new heartbeats.
      */
     private long suspect;
 
     /** The id of the evicted store, or 0 if there is none. */
     private long evicted;
 
-    /** The time at which the candidate, or else the evicted store, was detected or restored. */
+    /**
+     * The time at which the suspected or evicted store was detected as slow, or was restored from
+     * the persisted state.
+     */
     private long seenAt;
 
     private long recoverySeconds;
@@ -132,8 +135,8 @@ final class EvictSlowTrend implements Scheduler {
     }
 
     /**
-     * Counts the stores that have sent a heartbeat since the detection, plus the candidate and the
-     * stores that are not up.
+     * Returns the number of stores that have sent a heartbeat since the slow store was detected.
+     * The suspected store and stores that are not up always count.
      */
     private long updatedStoreCount() {
         return cluster.stores().all().stream()

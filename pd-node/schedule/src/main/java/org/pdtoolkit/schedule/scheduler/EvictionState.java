@@ -4,11 +4,12 @@ import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreStats;
 
 /**
- * Tracks whether a scheduler's persisted evictions or its in-memory evictions are current.
+ * Decides whether a scheduler's list of evicted stores comes from its persisted configuration or
+ * from memory.
  *
- * <p>A new PD leader starts the default schedulers before loading their configurations, so
- * persisted evictions apply until the scheduler's first round. After that, the in-memory state is
- * newer, and a configuration change must not restore an older eviction.
+ * <p>A new PD leader starts the default schedulers before loading their configurations, so the
+ * persisted list applies until the scheduler's first round. After that, the list in memory is
+ * newer, and a configuration change must not overwrite it with the persisted one.
  */
 final class EvictionState {
     private final Runnable markStores;
@@ -22,7 +23,10 @@ final class EvictionState {
         this.markStores = markStores;
     }
 
-    /** Runs {@code fromRecord} unless the scheduler has already run a round. */
+    /**
+     * Restores the persisted evictions by running {@code fromRecord}. Does nothing once the
+     * scheduler has run a round, because its in-memory state is then newer.
+     */
     void restore(Runnable fromRecord) {
         if (!running) {
             fromRecord.run();

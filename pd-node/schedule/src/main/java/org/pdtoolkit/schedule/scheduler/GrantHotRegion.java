@@ -27,10 +27,11 @@ import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Moves hot regions to the configured stores, and their leaders to one of those stores.
+ * Moves the peers of hot regions to the configured stores, and their leaders to the one store that
+ * is configured for leaders.
  *
- * <p>A region first gets a peer on the leader store, then its leader is transferred there, and
- * finally its other peers move to the configured stores.
+ * <p>A region first gets a peer on that store, then its leader is transferred there, and finally
+ * its other peers move to the configured stores.
  */
 final class GrantHotRegion implements Scheduler {
     private static final String STORES = "store-id";

@@ -22,7 +22,7 @@ final class HotCandidates {
     private final Parameters question;
     private final List<HotPeer> peers;
 
-    /** Computed on first use, as is {@link #tenth}. */
+    /** The hot peers that may be moved now. Null until first use, like {@link #tenth}. */
     private List<Candidate> movable;
 
     private Loads tenth;

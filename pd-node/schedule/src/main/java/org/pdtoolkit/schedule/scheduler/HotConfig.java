@@ -13,7 +13,7 @@ import org.pdtoolkit.schedule.hot.Traffic;
 /**
  * The configuration of the hot region scheduler, with a value for every {@link HotSetting}.
  *
- * <p>Thread: safe, immutable.
+ * <p>Immutable and thread-safe.
  */
 final class HotConfig {
     static final HotConfig DEFAULT = new HotConfig(defaultValues());
@@ -163,7 +163,10 @@ final class HotConfig {
                 && number(HotSetting.DST_TOLERANCE_RATIO) > 0;
     }
 
-    /** Returns the minimum hot rates. A move must reach at least one of them. */
+    /**
+     * Returns the minimum hot rate of each dimension. A peer is moved only if its load reaches at
+     * least one of these rates.
+     */
     Loads minHotRates() {
         return new Loads(
                 number(HotSetting.MIN_HOT_BYTE_RATE),

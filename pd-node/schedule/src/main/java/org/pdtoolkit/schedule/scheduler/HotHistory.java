@@ -67,7 +67,8 @@ final class HotHistory {
     }
 
     /**
-     * Returns whether the history is full and the condition holds for the store in every sample.
+     * Returns whether enough samples have been collected and the condition holds for the store in
+     * every sample.
      *
      * @param condition a test of the store's load against the average load
      * @param unknown the result for a sample that does not include the store

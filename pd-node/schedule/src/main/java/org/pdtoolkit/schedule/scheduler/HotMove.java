@@ -24,8 +24,8 @@ record HotMove(
     /**
      * The rating of a move.
      *
-     * @param rank higher is better; 0 is useful only with a revert move, and a negative rank is
-     *     useless
+     * @param rank the overall rank, where higher is better; a move of rank 0 helps only if another
+     *     peer moves in the opposite direction, and a move of negative rank does not help
      * @param first the score in the first-priority dimension, see {@link HotMoveScorer}
      * @param second the score in the second-priority dimension
      */

@@ -22,6 +22,8 @@ import org.pdtoolkit.schedule.store.StoreLimits;
  */
 final class HotMoveFilter {
     /**
+     * A region with its cached placement rule fit.
+     *
      * @param fit the region's rule fit, or null if the region cannot be moved
      */
     private record Known(Region region, RegionFit fit) {}
@@ -137,7 +139,8 @@ final class HotMoveFilter {
             return Reason.STORE_NOT_MATCH_RULE;
         }
         if (kind.leaders() && there == null) {
-            // Moving a peer does not reduce the write load, so hot write leaders only transfer to
+            // The target store has no peer of the region. Reject it when balancing write leaders,
+            // because moving a peer does not reduce the write load; such leaders only transfer to
             // existing peers.
             Reason reason =
                     kind == HotKind.WRITE_LEADER

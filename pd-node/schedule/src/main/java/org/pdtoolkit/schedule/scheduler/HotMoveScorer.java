@@ -3,30 +3,39 @@ package org.pdtoolkit.schedule.scheduler;
 /**
  * Scores a move of load from a more loaded store to a less loaded store, in one dimension.
  *
- * <p>Two stores are balanced when the lower load is close to the higher load, and nearly balanced
- * in a band below that. A move that balances them scores best. Short of that, moving more load is
- * better, but the move must not simply reverse the imbalance.
+ * <p>Two stores are balanced when the ratio of the lower load to the higher load is close to 1, and
+ * nearly balanced when the ratio is slightly lower. A move that balances them scores best. Among
+ * other moves, moving more load is better, but a move must not simply reverse the imbalance.
  *
  * <p>The score ranges and constants come from PD's {@code hot_region_rank_v2.go}.
  */
 final class HotMoveScorer {
-    /** The move balances the stores. */
+    /** Score of a move that balances the loads of the two stores. */
     static final int EVEN = 3;
 
-    /** The move narrows the gap. */
+    /**
+     * Score of a move that reduces the load difference between the two stores without balancing
+     * them.
+     */
     static final int CLOSER = 2;
 
-    /** The move narrows the gap but overshoots: the target ends up with the higher load. */
+    /**
+     * Score of a move that reduces the load difference but overshoots: the target store ends up
+     * with the higher load.
+     */
     static final int TOO_MUCH = 1;
 
     static final int NO_DIFFERENCE = 0;
 
-    /** The move overshoots slightly beyond the useful range. */
+    /** Score of a move that transfers slightly too much load to improve the balance. */
     static final int WORSE = -1;
 
     static final int MUCH_WORSE = -2;
 
-    /** How far balanced stores may drift apart before they are balanced again. */
+    /**
+     * Hysteresis: two stores still count as balanced while their load ratio is at most this far
+     * below the configured ratio.
+     */
     private static final double EVEN_SLACK = 0.02;
 
     private static final double NEARLY_SLACK = 0.03;
@@ -35,12 +44,14 @@ final class HotMoveScorer {
     private final double nearly;
 
     /**
-     * How far a move may overshoot, as a fraction of the extra load that would reverse the
-     * imbalance.
+     * The tolerated overshoot. A move may exceed the load that balances the two stores by this
+     * fraction of the additional load that would reverse their imbalance.
      */
     private final double beyond;
 
-    /** A move below this fraction of the lower load is negligible. */
+    /**
+     * A move is negligible if it transfers less than this fraction of the less loaded store's load.
+     */
     private final double noticeable;
 
     private HotMoveScorer(double even, double beyond, double noticeable) {
@@ -112,14 +123,17 @@ final class HotMoveScorer {
     }
 
     /**
-     * Returns the minimum load to move so that the lower load reaches {@code ratio} of the higher
-     * load.
+     * Returns the minimum load to move so that the less loaded store reaches {@code ratio} times
+     * the load of the other store.
      */
     private static double lower(double high, double low, double ratio) {
         return (high * ratio - low) / (1 + ratio);
     }
 
-    /** Returns the maximum load to move so that the reversed loads still satisfy {@code ratio}. */
+    /**
+     * Returns the maximum load to move so that the source store, which then has the lower load,
+     * keeps at least {@code ratio} times the load of the target store.
+     */
     private static double upper(double high, double low, double ratio) {
         return (high - low * ratio) / (1 + ratio);
     }

@@ -17,7 +17,7 @@ import org.pdtoolkit.schedule.operator.Operator.Status;
  */
 final class HotPendingInfluence {
     /**
-     * The pending load change of a store.
+     * The change in a store's load from hot region operators that heartbeats do not reflect yet.
      *
      * @param peers the change in the number of hot peers
      */
@@ -37,6 +37,8 @@ final class HotPendingInfluence {
     }
 
     /**
+     * A tracked operator and the load that it moves.
+     *
      * @param to the target store, or 0 for a split, which only reduces the load of the stores in
      *     {@code from}
      * @param settlingMillis how long heartbeats take to reflect the change
@@ -82,6 +84,8 @@ final class HotPendingInfluence {
     }
 
     /**
+     * Starts tracking an operator.
+     *
      * @param peer the peer whose load moves
      * @param to the target store, or 0 if the region is split
      */

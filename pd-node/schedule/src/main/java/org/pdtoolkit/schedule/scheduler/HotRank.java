@@ -7,10 +7,11 @@ import org.pdtoolkit.schedule.hot.Loads;
 import org.pdtoolkit.schedule.scheduler.HotMove.Verdict;
 
 /**
- * Ranks candidate moves, using formula {@link HotRankV1} or {@link HotRankV2}.
+ * Ranks the candidate moves of the hot region scheduler, using formula {@link HotRankV1} or {@link
+ * HotRankV2}.
  *
- * <p>Both formulas consider a first-priority and a second-priority dimension. They try to balance
- * both dimensions, or at least one without worsening the other.
+ * <p>Both formulas consider two load dimensions, such as bytes and keys, in priority order. They
+ * try to balance both dimensions, or at least one without worsening the other.
  */
 abstract class HotRank {
     /** The relative standard deviation below which stores count as balanced. */
@@ -18,7 +19,10 @@ abstract class HotRank {
 
     private static final double DEVIATION_SECOND = 0.1;
 
-    /** Amplifies pending load. The amplification grows as the loads of two stores converge. */
+    /**
+     * Amplifies the load of unfinished moves when two stores are compared. The closer the loads of
+     * the two stores are, the larger the amplification.
+     */
     private static final double PENDING_FACTOR = 2;
 
     final HotKind kind;
@@ -60,7 +64,8 @@ abstract class HotRank {
     abstract Verdict verdict(HotStore from, HotStore to, double firstMoved, double secondMoved);
 
     /**
-     * Returns whether the condition holds in the dimensions that classify a store as hot or cold.
+     * Returns whether the condition holds in the load dimensions that this formula uses to classify
+     * a store as hot or cold.
      */
     abstract boolean holdsInKeyDimensions(Predicate<Dimension> condition);
 
@@ -69,12 +74,15 @@ abstract class HotRank {
 
     abstract boolean usable(HotMove move);
 
-    /** Returns whether adding a revert move could improve the move. */
+    /**
+     * Returns whether the move could be improved by a revert move, which moves a second peer from
+     * the target store back to the source store.
+     */
     abstract boolean wantsMoveBack(Verdict verdict, HotMove best);
 
     /**
-     * Compares two moves of equal rank. Returns a positive number if {@code some} moves the better
-     * peers.
+     * Compares two moves of equal rank by the loads of the peers that they move. Returns a positive
+     * number if {@code some} is better.
      */
     abstract int comparePeers(HotMove some, HotMove other);
 
@@ -121,7 +129,8 @@ abstract class HotRank {
     }
 
     /**
-     * Returns whether the load gap, after pending load is applied, is wide enough for another move.
+     * Returns whether the load difference between the two stores justifies another move, once the
+     * load of unfinished moves is taken into account.
      */
     final boolean gapRemains(HotStore from, HotStore to, Dimension dimension) {
         double source = from.current().of(dimension);
@@ -133,7 +142,10 @@ abstract class HotRank {
         return source - weight * from.pending(dimension) > target + weight * to.pending(dimension);
     }
 
-    /** Compares the loads of two moves in discrete steps. */
+    /**
+     * Compares the loads of two moves in discrete steps, so that nearly equal loads compare as
+     * equal.
+     */
     static int compareLoads(Dimension dimension, double some, double other) {
         double step = dimension == Dimension.BYTE ? 100 : 10;
         return Long.compare((long) (some / step), (long) (other / step));

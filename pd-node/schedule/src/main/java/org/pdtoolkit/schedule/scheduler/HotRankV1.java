@@ -6,8 +6,9 @@ import org.pdtoolkit.schedule.hot.Dimension;
 import org.pdtoolkit.schedule.scheduler.HotMove.Verdict;
 
 /**
- * Ranks a move by whether the target's load stays below the source's load afterwards. This is PD's
- * formula before 6.4, and it has no revert moves.
+ * Ranks a move by whether the target store's load stays below the source store's load afterwards.
+ * This is PD's formula before 6.4. Unlike {@link HotRankV2}, it never moves a second peer in the
+ * opposite direction.
  */
 final class HotRankV1 extends HotRank {
     HotRankV1(HotKind kind, HotConfig config, List<Dimension> dimensions, List<HotStore> stores) {
@@ -79,8 +80,8 @@ final class HotRankV1 extends HotRank {
     }
 
     /**
-     * Prefers more load in the dimensions that the move improves, and less load in the others to
-     * limit side effects.
+     * Prefers the move that transfers more load in the dimensions that it improves. In the other
+     * dimensions, prefers less load, to limit side effects.
      */
     @Override
     int comparePeers(HotMove some, HotMove other) {

@@ -7,7 +7,7 @@ import org.pdtoolkit.schedule.scheduler.HotMove.Verdict;
 
 /** Ranks a move by its {@link HotMoveScorer} scores in both dimensions. */
 final class HotRankV2 extends HotRank {
-    /** Pending load below one byte, key or query counts as zero. */
+    /** The load of unfinished moves counts as zero if it is below one byte, key or query. */
     private static final double NOTHING = 1;
 
     private final HotMoveScorer firstZones;
@@ -58,7 +58,7 @@ final class HotRankV2 extends HotRank {
         if (score <= 0) {
             return score;
         }
-        // Nearly balanced stores must wait until their pending moves have finished.
+        // Move load between nearly balanced stores only after their earlier moves have finished.
         boolean arrived = from.pending(dimension) + to.pending(dimension) < NOTHING;
         boolean sure =
                 down >= least
@@ -109,8 +109,8 @@ final class HotRankV2 extends HotRank {
     }
 
     /**
-     * Compares by score, then prefers more load if the move falls short of balance, and less load
-     * otherwise.
+     * Compares two moves by score. On a tie, prefers the move with more load if the moves are too
+     * small to balance the stores, and the move with less load otherwise.
      */
     private static int compare(
             Dimension dimension, int score, int otherScore, double load, double otherLoad) {

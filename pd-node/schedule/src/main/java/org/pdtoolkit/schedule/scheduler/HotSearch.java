@@ -26,19 +26,24 @@ final class HotSearch {
     /** Extra tolerance for TiFlash, where adding a peer takes longer. */
     private static final double TIFLASH_TOLERANCE = 0.1;
 
-    /** Ranks a split above every move, because an overly hot region overloads any store. */
+    /**
+     * The rating of a split. It ranks above every move, because a region that is too hot would
+     * overload any store that it moves to.
+     */
     private static final Verdict SPLIT = new Verdict(5, 0, 0);
 
     /**
-     * The maximum number of moves to evaluate, most promising first. The search blocks all other
-     * scheduling work.
+     * The maximum number of moves that one search evaluates, most promising first. The limit exists
+     * because the search blocks all other scheduling work.
      */
     private static final int EVALUATIONS_MAX = 200_000;
 
     /**
+     * The best move that a search found, with its operators.
+     *
      * @param rank the formula that rated the move
-     * @param operators the operator for the peer, followed by the operator for the revert move, if
-     *     any
+     * @param operators the operator that moves the hot peer, followed by the operator that moves
+     *     another peer in the opposite direction, if any
      */
     record Solution(HotRank rank, HotMove move, List<Operator> operators) {
         boolean split() {
@@ -80,7 +85,8 @@ final class HotSearch {
     /**
      * Returns the best move, or null if no move helps.
      *
-     * @param movesBack whether to also try pairs of a move and a revert move
+     * @param movesBack whether to also try swaps, in which a second peer moves from the target
+     *     store back to the source store
      */
     Solution best(boolean movesBack) {
         List<HotStore> sources = rank.sources(stores).stream().filter(this::isSource).toList();

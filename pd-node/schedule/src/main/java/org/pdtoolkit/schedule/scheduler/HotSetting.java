@@ -14,14 +14,17 @@ import org.pdtoolkit.units.GoDuration;
 
 /** The settings of {@link BalanceHotRegion}, with PD's names and defaults, in PD's order. */
 enum HotSetting {
-    /** In bytes per second. A peer below the minimum rates in both dimensions is not moved. */
+    /**
+     * The minimum byte rate of a hot peer, in bytes per second. A peer is not moved if its load is
+     * below the minimum rate in both balanced dimensions.
+     */
     MIN_HOT_BYTE_RATE("min-hot-byte-rate", NUMBER, 100.0),
     MIN_HOT_KEY_RATE("min-hot-key-rate", NUMBER, 10.0),
     MIN_HOT_QUERY_RATE("min-hot-query-rate", NUMBER, 10.0),
     MIN_HOT_CPU_RATE("min-hot-cpu-rate", NUMBER, 10.0),
     /** The number of heartbeat intervals until the statistics reflect a finished move. */
     MAX_ZOMBIE_ROUNDS("max-zombie-rounds", COUNT, 3L),
-    /** The multiplier for the load of pending moves. */
+    /** The multiplier for the load of moves that heartbeats do not reflect yet. */
     PENDING_WEIGHT("pending-weight", NUMBER, 1.0),
     /** The maximum number of hot peers considered per store. */
     MAX_PEER_NUMBER("max-peer-number", COUNT, 1_000L),
@@ -33,7 +36,10 @@ enum HotSetting {
     COUNT_RANK_STEP_RATIO("count-rank-step-ratio", NUMBER, 0.01),
     /** Two stores are balanced when the lower load reaches this fraction of the higher load. */
     GREAT_DEC_RATIO("great-dec-ratio", NUMBER, 0.95),
-    /** Used only by rank formula v1. */
+    /**
+     * A move does not worsen a dimension if the target store's load afterwards is at most this
+     * fraction of the source store's load. Used only by rank formula v1.
+     */
     MINOR_DEC_RATIO("minor-dec-ratio", NUMBER, 0.99),
     /** A store is a source if its load exceeds the average multiplied by this ratio. */
     SRC_TOLERANCE_RATIO("src-tolerance-ratio", NUMBER, 1.05),
@@ -45,7 +51,7 @@ enum HotSetting {
     /** Requires a store to be hot or cold in both dimensions. Used only by rank formula v1. */
     STRICT_PICKING_STORE("strict-picking-store", SWITCH, true),
     ENABLE_FOR_TIFLASH("enable-for-tiflash", SWITCH, true),
-    /** An empty string means v1. */
+    /** The formula that ranks moves: v1 or v2. An empty string means v1. */
     RANK_FORMULA_VERSION("rank-formula-version", TEXT, "v2"),
     /** Disables scheduling of {@code read} or {@code write} load. */
     FORBID_RW_TYPE("forbid-rw-type", TEXT, "none"),
@@ -124,7 +130,10 @@ enum HotSetting {
         };
     }
 
-    /** Accepts a boolean or a string. PD accepts only the string, which pd-ctl cannot send. */
+    /**
+     * Parses a boolean setting from a JSON boolean or a string. PD accepts only the string form,
+     * which pd-ctl cannot send.
+     */
     private Object readSwitch(Object plain) {
         if (plain instanceof Boolean) {
             return plain;
@@ -147,7 +156,10 @@ enum HotSetting {
         }
     }
 
-    /** Returns the range of a numeric setting; durations are in milliseconds. Null for others. */
+    /**
+     * Returns the valid range of a numeric or duration setting, or null for other settings.
+     * Durations are in milliseconds.
+     */
     private Range range() {
         return switch (this) {
             case MIN_HOT_BYTE_RATE, MIN_HOT_KEY_RATE, MIN_HOT_QUERY_RATE, MIN_HOT_CPU_RATE ->
@@ -161,7 +173,8 @@ enum HotSetting {
                     COUNT_RANK_STEP_RATIO ->
                     new Range(0, 1e6);
             case GREAT_DEC_RATIO, MINOR_DEC_RATIO -> new Range(0, 1);
-            // Zero or less turns the comparison with the average off.
+            // A ratio of zero or less is valid: it disables comparing a store's load with the
+            // average load.
             case SRC_TOLERANCE_RATIO, DST_TOLERANCE_RATIO -> new Range(-1e6, 1e6);
             case SPLIT_THRESHOLDS -> new Range(0.01, 1);
             case HISTORY_SAMPLE_DURATION, HISTORY_SAMPLE_INTERVAL -> new Range(0, DAY_MILLIS);

@@ -42,7 +42,7 @@ final class HotSplits {
         if (hot.size() < 2) {
             return null;
         }
-        // Buckets have no CPU statistics.
+        // Buckets have no CPU statistics, so choose a dimension other than CPU.
         Dimension dimension =
                 dimensions.stream()
                         .filter(d -> d != Dimension.CPU)

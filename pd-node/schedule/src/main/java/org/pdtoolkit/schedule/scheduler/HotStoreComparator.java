@@ -14,10 +14,16 @@ final class HotStoreComparator {
     private final Loads steps;
     private final double countStep;
 
-    /** The highest {@link HotStore#least} load of any store. */
+    /**
+     * The highest load of any store, where each store counts with the lower of its current and
+     * predicted load ({@link HotStore#least}).
+     */
     private final Loads hottest;
 
-    /** The lowest {@link HotStore#most} load of any store. */
+    /**
+     * The lowest load of any store, where each store counts with the higher of its current and
+     * predicted load ({@link HotStore#most}).
+     */
     private final Loads coolest;
 
     HotStoreComparator(

@@ -25,7 +25,9 @@ final class HotStores {
     private HotStores() {}
 
     /**
-     * @param changes the pending load changes, keyed by store id
+     * Returns the current and predicted load of each store.
+     *
+     * @param changes the load changes that heartbeats do not reflect yet, keyed by store id
      */
     static List<HotStore> of(
             Parameters question, List<StoreLoad> loads, Map<Long, Pending> changes) {

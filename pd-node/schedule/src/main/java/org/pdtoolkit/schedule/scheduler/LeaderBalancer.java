@@ -33,7 +33,7 @@ import org.pdtoolkit.schedule.store.Store;
  * be moved as followers, without disturbing clients.
  */
 final class LeaderBalancer {
-    /** Breaks ties in favor of the newest store, because that store was added deliberately. */
+    /** Orders stores so that the newest store wins a tie, because it was added to take on load. */
     private static final Comparator<Store> NEWEST =
             (one, other) -> Long.compareUnsigned(other.id(), one.id());
 
@@ -61,8 +61,8 @@ final class LeaderBalancer {
     }
 
     /**
-     * The state of one round. Each new operator affects the scores for later operators of the
-     * round.
+     * The state of one scheduling round. Each operator that the round creates changes the store
+     * scores that are used to choose its next operators.
      */
     private final class Round {
         private final BalanceScope scope;
@@ -136,8 +136,8 @@ final class LeaderBalancer {
         }
 
         /**
-         * Returns whether the store has peers in this role. New stores and TiFlash stores have no
-         * followers that could become leaders.
+         * Returns whether the store has peers in the given role. For example, new stores and
+         * TiFlash stores have no followers that could become leaders.
          */
         private boolean holds(Store store, Part part) {
             return cluster.regions().onStore(store.id()).count(part) > 0;

@@ -26,8 +26,9 @@ import org.pdtoolkit.schedule.store.Store;
 /**
  * Transfers all leaders away from the given stores, as fast as the limits allow.
  *
- * <p>Leaders go to the stores with the fewest leaders. An operator may offer several target
- * followers, but only on stores from which balance-leader would not move the leader again.
+ * <p>Leaders go to the stores with the fewest leaders. An operator may list several followers as
+ * acceptable targets. It lists only those from which balance-leader would not move the leader
+ * again.
  */
 final class LeaderEviction {
     private final Cluster cluster;
@@ -58,7 +59,8 @@ final class LeaderEviction {
      */
     List<Operator> round(Map<Long, List<KeySpan>> stores, int batch, DiagnosisListener trail) {
         Round round = new Round(new SkipRecorder(trail, name));
-        // The queue may admit only some of the operators, so shuffle the stores for fairness.
+        // The waiting operator queue may admit only some of the operators, so shuffle the stores to
+        // give each the same chance.
         List<Long> order = RegionPicker.shuffled(stores.keySet(), cluster.random());
         for (int i = 0; i < batch && round.found.size() <= batch; i++) {
             int before = round.found.size();

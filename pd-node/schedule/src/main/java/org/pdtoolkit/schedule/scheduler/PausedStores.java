@@ -69,7 +69,9 @@ final class PausedStores {
         return ConfigValues.plain(changed);
     }
 
-    /** See {@link Scheduler#configWithoutStore}. */
+    /**
+     * Returns the configuration without the given store; see {@link Scheduler#configWithoutStore}.
+     */
     Map<String, Object> without(long storeId, Map<String, Object> config) {
         TreeMap<Long, List<KeySpan>> rest = new TreeMap<>(stores);
         if (rest.remove(storeId) == null) {
@@ -103,7 +105,10 @@ final class PausedStores {
         change(storeId, resume);
     }
 
-    /** Pauses or resumes the store, unless it has been deleted in the meantime. */
+    /**
+     * Pauses or resumes leader transfers for the store, unless the store has been deleted in the
+     * meantime.
+     */
     private void change(long storeId, Consumer<Store> how) {
         Store store = cluster.stores().get(storeId);
         if (started && store != null) {

@@ -112,7 +112,10 @@ final class RangeBalancer {
         return stores.size() > 1 && difference <= 1;
     }
 
-    /** Creates at most one operator, so that the next round sees its influence. */
+    /**
+     * Creates at most one operator, so that the next scheduling round can take that operator's
+     * effect on the stores into account.
+     */
     List<Operator> round() {
         return budget.search(stores, stores.size(), this::moveFrom);
     }
@@ -178,8 +181,8 @@ final class RangeBalancer {
     }
 
     /**
-     * Returns whether the move improves the balance. Pending influence counts against both the
-     * source and the target.
+     * Returns whether moving a peer improves the balance. The check is conservative: running
+     * operators lower the source's peer count and raise the target's.
      */
     private boolean improvesBalance(Store source, Store target) {
         long from = counts.get(source.id()) - Math.abs(moving.get(source.id())) - 1;

@@ -79,8 +79,8 @@ final class Ranges {
     }
 
     /**
-     * Validates the ranges of a request. Stored ranges are loaded without this check; an inverted
-     * one holds no region.
+     * Validates the key ranges of a client request. Persisted ranges are loaded without this check;
+     * a persisted range whose start is after its end simply matches no region.
      */
     static List<KeySpan> checked(List<KeySpan> spans) {
         if (spans.size() > RANGES_MAX) {

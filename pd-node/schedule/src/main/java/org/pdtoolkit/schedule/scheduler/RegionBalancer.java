@@ -50,7 +50,10 @@ final class RegionBalancer {
         regions = new RegionPicker(cluster, operators);
     }
 
-    /** Creates at most one operator, so that the next round sees its influence. */
+    /**
+     * Creates at most one operator, so that the next scheduling round can take that operator's
+     * effect on the stores into account.
+     */
     List<Operator> round(BalanceScope scope, DiagnosisListener trail) {
         return new Round(scope, new SkipRecorder(trail, name)).run();
     }

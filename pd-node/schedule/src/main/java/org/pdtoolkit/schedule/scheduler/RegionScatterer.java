@@ -28,10 +28,10 @@ import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Scatters regions across stores immediately, before they receive data. The regions of a group are
- * spread evenly, regardless of the stores' other regions.
+ * Scatters regions across stores immediately, before they receive data. The regions of a scatter
+ * group are spread evenly, regardless of the stores' other regions.
  *
- * <p>Thread: the owner of the cluster.
+ * <p>Not thread-safe; use only on the "regions" thread.
  */
 public final class RegionScatterer {
     static final String DESCRIPTION = "scatter-region";
@@ -39,7 +39,7 @@ public final class RegionScatterer {
     /** The key in {@link Operator#info()} that holds the scatter group name. */
     static final String GROUP = "group";
 
-    /** A group expires after this time without a new region. */
+    /** A scatter group expires if no region is added to it for this long. */
     private static final long GROUP_MILLIS = 180_000;
 
     private static final int GROUPS_MAX = 16_384;
@@ -77,8 +77,8 @@ public final class RegionScatterer {
      * Chooses stores for the peers and the leader of a region.
      *
      * @param group the name of the group whose regions are spread evenly; may be empty
-     * @param freeRemovals whether removing peers is exempt from the store limit; adding peers
-     *     always is
+     * @param freeRemovals whether to bypass the remove-peer store limit; the add-peer limit is
+     *     always bypassed
      * @return the operator, or null if the region needs no move or is already being scattered
      * @throws OperatorRefused if the region cannot be moved now; a retry may succeed
      */
@@ -109,7 +109,8 @@ public final class RegionScatterer {
 
     /**
      * Starts the operator that {@link #scatter} has just returned. If the operator is rejected,
-     * usually by a store's remove-peer limit, removes its region from the group's counts.
+     * usually by a store's remove-peer limit, subtracts the region from its scatter group's
+     * per-store counts.
      */
     public boolean start(Operator operator) {
         if (operators.add(operator)) {
@@ -170,7 +171,8 @@ public final class RegionScatterer {
             listener.ended(ScatterOutcome.LEADERLESS);
             throw refused(region, "has no leader");
         }
-        // A region in an affinity group stays in place, so a retry would not help.
+        // A region in an affinity group must stay where it is. Skip it instead of throwing, because
+        // a retry would not help.
         boolean bound = cluster.affinity().excludesFromBalancing(region);
         if (bound) {
             listener.ended(ScatterOutcome.BOUND);
@@ -235,8 +237,9 @@ public final class RegionScatterer {
         }
 
         /**
-         * Returns the target store of the peer. If the best store already holds another peer of the
-         * region, that peer stays there and the search continues.
+         * Returns the id of the store that the peer should move to. If the best store already holds
+         * another peer of the region, that other peer stays there and the search continues with the
+         * remaining stores.
          */
         private long place(Peer peer, Store from) {
             while (true) {
@@ -325,7 +328,9 @@ public final class RegionScatterer {
             }
         }
 
-        /** Adds the region's target placement to the group's counts. */
+        /**
+         * Adds the region's chosen stores to the scatter group's per-store peer and leader counts.
+         */
         void count() {
             counts.place(peers.keySet(), leader);
             peers.keySet().forEach(storeId -> notifyPlaced(storeId, false));

@@ -5,7 +5,7 @@ import org.pdtoolkit.schedule.store.Store;
 /**
  * Receives the outcomes of scatter attempts, for metrics.
  *
- * <p>Thread: called by the owner of the cluster; must not block.
+ * <p>Called on the "regions" thread; implementations must not block.
  */
 public interface ScatterListener {
     ScatterListener NONE = end -> {};
@@ -26,7 +26,7 @@ public interface ScatterListener {
         NOT_REPLICATED,
         LEADERLESS,
         HOT,
-        /** The region belongs to an affinity group. */
+        /** The region is not scattered, because it belongs to an affinity group. */
         BOUND
     }
 

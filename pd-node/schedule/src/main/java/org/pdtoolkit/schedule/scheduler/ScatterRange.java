@@ -23,7 +23,10 @@ final class ScatterRange implements Scheduler {
     /** Suffix of the configuration entry that holds a key in hex if the key is not valid UTF-8. */
     private static final String HEX = "-hex";
 
-    /** Scanning the range takes time, so the interval grows by 1 ms per this many regions. */
+    /**
+     * Scanning the key range takes time, so the scheduling interval grows by 1 ms for every this
+     * many regions in the range.
+     */
     private static final int REGIONS_A_MILLI = 100;
 
     private final Cluster cluster;

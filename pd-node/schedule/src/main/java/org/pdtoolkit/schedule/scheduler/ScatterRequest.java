@@ -17,7 +17,7 @@ import org.pdtoolkit.schedule.region.Region;
  * A client request to scatter regions. Regions that cannot be moved are retried with exponential
  * backoff.
  *
- * <p>Thread: the owner of the cluster.
+ * <p>Not thread-safe; use only on the "regions" thread.
  */
 public final class ScatterRequest {
     /**
@@ -26,7 +26,10 @@ public final class ScatterRequest {
      */
     private static final int REGIONS_A_CALL = 1_024;
 
-    /** How many consecutive calls may wait for peer ids before the attempt counts as failed. */
+    /**
+     * How many consecutive calls of {@link #work} may wait for new peer ids to be allocated before
+     * the attempt counts as failed.
+     */
     private static final int WAITS_MAX = 600;
 
     private final Cluster cluster;
@@ -45,7 +48,7 @@ public final class ScatterRequest {
 
     /**
      * @param retries the number of retries after the first attempt, at most 30
-     * @param freeRemovals see {@link RegionScatterer#scatter}
+     * @param freeRemovals whether to bypass the remove-peer store limit
      */
     public ScatterRequest(
             Cluster cluster,
@@ -77,7 +80,10 @@ public final class ScatterRequest {
         return left.isEmpty() || retries.exhausted();
     }
 
-    /** Returns false if the region has to wait for peer ids, which is not a failed attempt. */
+    /**
+     * Tries to scatter one region. Returns false if new peer ids must be allocated first, which
+     * does not count as a failed attempt.
+     */
     private boolean attempt(long id) {
         String name = Long.toUnsignedString(id);
         Region region = cluster.regions().get(id);

@@ -23,8 +23,8 @@ import org.pdtoolkit.schedule.scheduler.Diagnosis.Verdict;
  */
 final class ScheduleController {
     /**
-     * The maximum number of rounds per run. An empty round is retried immediately, because regions
-     * are picked at random.
+     * The maximum number of scheduling rounds each time the scheduler is due. A round that creates
+     * no operator is retried immediately, because regions are picked at random.
      */
     private static final int TRIES = 10;
 
@@ -65,8 +65,8 @@ final class ScheduleController {
     }
 
     /**
-     * Runs the scheduler if it is due. A scheduler that is blocked by its schedule limit stays due,
-     * and runs as soon as an operator ends.
+     * Runs the scheduler if its interval has elapsed. A scheduler that is blocked by its schedule
+     * limit does not wait for another interval; it runs as soon as an operator ends.
      */
     List<Operator> tick(DiagnosisListener trail) {
         if (cluster.now() < nextAt) {
@@ -87,8 +87,8 @@ final class ScheduleController {
     }
 
     /**
-     * Delays the next round if all submitted operators have already ended, for example because the
-     * queue had no room.
+     * Delays the next round if none of the submitted operators is still waiting or running, for
+     * example because the waiting queue was full and rejected them all.
      */
     void offered(List<Operator> found) {
         if (found.stream().allMatch(operator -> operator.status().ended())) {
@@ -154,7 +154,8 @@ final class ScheduleController {
 
     private void record(Result result) {
         if (!results.isEmpty() && result.at() - results.peekFirst().at() < RESULT_MILLIS) {
-            // Keep the old timestamp, so that a busy scheduler still gets a new entry every second.
+            // Replace the newest result but keep its timestamp, so that a scheduler that runs
+            // constantly still adds one result per second.
             Result last = results.removeFirst();
             result = new Result(result.status(), last.at(), result.reasons(), result.verdicts());
         }

@@ -14,10 +14,13 @@ import org.pdtoolkit.schedule.scheduler.SchedulerRequestException.Problem;
  * {@code String}, and lists and maps of these, in serialization order. A key range is a map with
  * the hex strings {@code start-key} and {@code end-key}.
  *
- * <p>Thread: the owner of the cluster.
+ * <p>Not thread-safe; use only on the "regions" thread.
  */
 public interface Scheduler {
-    /** The interval while the scheduler has work. The operator limits then set the pace. */
+    /**
+     * The interval between rounds while the scheduler has work. The schedule limits and store
+     * limits then determine how fast it creates operators.
+     */
     long INTERVAL_BUSY_MILLIS = 1;
 
     /** The minimum interval after a round that created no operator. */
@@ -71,7 +74,10 @@ public interface Scheduler {
      */
     record Eviction(long storeId, String cause) {}
 
-    /** Returns the current evictions. They are part of {@link #config()}. */
+    /**
+     * Returns the stores whose leaders this scheduler is currently evicting automatically. They are
+     * persisted as part of {@link #config()}.
+     */
     default List<Eviction> evictions() {
         return List.of();
     }
@@ -97,7 +103,7 @@ public interface Scheduler {
     /**
      * The configuration that results from a client's request.
      *
-     * @param answer the response message, or null if there is none
+     * @param message the response message, or null if there is none
      */
     record ConfigUpdate(Map<String, Object> config, String message) {}
 
@@ -122,7 +128,10 @@ public interface Scheduler {
         throw new SchedulerRequestException(Problem.NOT_CONFIGURABLE);
     }
 
-    /** Sets the scheduler's flags on its stores. Called before the first round. */
+    /**
+     * Marks the stores that this scheduler affects, for example by pausing leader transfers to
+     * them. Called before the first round.
+     */
     default void start() {}
 
     /** Clears all flags that the scheduler has set on stores. */

@@ -11,7 +11,8 @@ public final class SchedulerValidator {
     private final SchedulerFactory maker;
 
     public SchedulerValidator() {
-        // No scheduler runs in this cluster, so it needs neither ids nor random numbers.
+        // No scheduler ever runs in this temporary cluster, so stub out its peer id allocator and
+        // its random number generator.
         Cluster empty = new Cluster(() -> PeerIds.NONE, () -> 0);
         maker = new SchedulerFactory(empty, new OperatorController(empty));
     }

@@ -28,7 +28,7 @@ import org.pdtoolkit.schedule.scheduler.SchedulerRequestException.Problem;
  * State that a scheduler changes itself takes effect first, and {@link #takeChanges} returns it for
  * persisting.
  *
- * <p>Thread: the owner of the cluster.
+ * <p>Not thread-safe; use only on the "regions" thread.
  */
 public final class Schedulers {
     /** The name that selects every scheduler in {@link #pause}. */
@@ -83,14 +83,15 @@ public final class Schedulers {
     private final Map<String, Map<String, Object>> stored = new HashMap<>();
 
     /**
-     * The configurations known to be persisted. After a failed write they differ from the
-     * schedulers' state, so the write is retried.
+     * The configurations known to be persisted, keyed by scheduler name. After a failed write, an
+     * entry differs from the scheduler's current configuration, which triggers a retry of the
+     * write.
      */
     private final Map<String, Map<String, Object>> durable = new HashMap<>();
 
     /**
-     * The schedulers whose persisted records are invalid. Only a client request replaces such a
-     * record.
+     * The names of the schedulers whose persisted configuration is invalid. Such a configuration is
+     * overwritten only by a client request.
      */
     private Set<String> invalid = Set.of();
 
@@ -107,7 +108,10 @@ public final class Schedulers {
                 .toList();
     }
 
-    /** Like {@link #applyPersisted(List, Map, Set)}, without invalid records. */
+    /**
+     * Like {@link #applyPersisted(List, Map, Set)}, for the case that all persisted configurations
+     * are readable.
+     */
     public List<String> applyPersisted(
             List<Entry> entries, Map<String, Map<String, Object>> configs) {
         return applyPersisted(entries, configs, Set.of());
@@ -119,8 +123,8 @@ public final class Schedulers {
      *
      * @param entries the scheduler list, or an empty list for the default schedulers
      * @param configs all persisted configurations, keyed by scheduler name
-     * @param unreadable the schedulers whose records are invalid and therefore missing from {@code
-     *     configs}
+     * @param unreadable the schedulers whose persisted configurations are invalid and therefore
+     *     missing from {@code configs}
      * @return an error message for each scheduler that is unknown or has an invalid configuration
      */
     public List<String> applyPersisted(
@@ -190,7 +194,8 @@ public final class Schedulers {
             throw new SchedulerRequestException(Problem.EXISTS);
         }
         List<Entry> longer = new ArrayList<>(list);
-        // Replace any entry with this name that failed to start.
+        // The list may already have an entry for this scheduler that failed to start. Replace that
+        // entry.
         longer.removeIf(listed -> enables(listed, scheduler.name()));
         Entry entry = new Entry(type.listed(), arguments, false);
         int disabled = longer.indexOf(new Entry(type.listed(), arguments, true));
@@ -204,9 +209,9 @@ public final class Schedulers {
     }
 
     /**
-     * Returns the changes that remove a scheduler, or the entry or invalid record of a scheduler
-     * that failed to start. A default scheduler stays in the list as disabled, so that it is not
-     * created again.
+     * Returns the changes that remove a scheduler. For a scheduler that failed to start, the
+     * changes remove its list entry or its invalid persisted configuration. A default scheduler
+     * stays in the list as disabled, so that it is not created again.
      */
     public Changes remove(String name) {
         List<Entry> shorter = new ArrayList<>();
@@ -317,7 +322,7 @@ public final class Schedulers {
         return List.copyOf(list);
     }
 
-    /** Like {@link #tick(Trail)}, without a listener. */
+    /** Like {@link #tick(DiagnosisListener)}, without a listener. */
     public void tick() {
         tick(DiagnosisListener.SILENT);
     }
@@ -331,8 +336,9 @@ public final class Schedulers {
     }
 
     /**
-     * Runs every scheduler that is due. Urgent schedulers run first, because many schedulers share
-     * a limit and the balancing schedulers always find work in a large cluster.
+     * Runs every scheduler whose interval has elapsed. Schedulers that evict leaders run first:
+     * many schedulers share a schedule limit, and in a large cluster the balancing schedulers would
+     * always use it up.
      */
     public void tick(DiagnosisListener trail) {
         List<ScheduleController> turns = new ArrayList<>(running.values());

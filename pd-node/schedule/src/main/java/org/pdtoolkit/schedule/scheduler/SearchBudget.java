@@ -21,7 +21,10 @@ final class SearchBudget {
     private int nextSource;
     private long left;
 
-    /** Returns the first operator that {@code move} creates for a source, or an empty list. */
+    /**
+     * Applies {@code move} to one source store after another until it creates an operator or the
+     * budget runs out. Returns that operator, or an empty list.
+     */
     List<Operator> search(List<Store> sources, int targets, Function<Store, Operator> move) {
         left = Math.max(TARGETS_MIN, (long) TARGETS_PER_STORE * targets);
         for (int i = nextSource < sources.size() ? nextSource : 0; i < sources.size(); i++) {
@@ -38,7 +41,7 @@ final class SearchBudget {
         return List.of();
     }
 
-    /** Counts one target that was examined. */
+    /** Charges the budget for one examined target store. */
     void spend() {
         left--;
     }

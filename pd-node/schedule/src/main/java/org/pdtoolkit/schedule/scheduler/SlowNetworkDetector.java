@@ -13,21 +13,24 @@ import org.pdtoolkit.schedule.store.Store;
 
 /**
  * Detects stores with a slow network. Each store reports a slow score for its link to every other
- * store. The remaining links of both ends show which end of a slow link is at fault.
+ * store. When a link is slow, the other links of its two stores show which store is at fault.
  *
  * <p>A slow store receives no new leaders until it recovers. If it stays very slow, its leaders are
  * evicted too. Only one store is handled at a time; other slow stores wait.
  */
 final class SlowNetworkDetector {
-    /** The minimum score of a broken link. */
+    /** The network slow score at or above which a link between two stores counts as broken. */
     private static final long BROKEN = 95;
 
-    /** The minimum score of an unstable link. */
+    /** The network slow score at or above which a link between two stores counts as unstable. */
     private static final long UNSTEADY = 10;
 
     private static final int UNSTEADY_LINKS = 2;
 
-    /** The minimum number of links that a store needs for a meaningful comparison. */
+    /**
+     * The minimum number of network links to other stores that a store needs before its slow scores
+     * can show whether it is at fault.
+     */
     private static final int LINKS_MIN = 3;
 
     /** The average link score at which a store's leaders are evicted. */
@@ -175,8 +178,8 @@ final class SlowNetworkDetector {
     }
 
     /**
-     * Returns whether the store is the cause: either all its links are broken, or enough of its
-     * other links are unstable.
+     * Returns whether this store is the cause of its broken network links: either all its links are
+     * broken, or enough of its other links are unstable.
      */
     private boolean isAtFault(Store store, Set<Long> broken) {
         Map<Long, Long> ways = linkScores(store);

@@ -26,7 +26,7 @@ import org.pdtoolkit.schedule.region.Region;
  * inside it. The ids of the new regions come from their heartbeats, and keys that produce no new
  * region are retried.
  *
- * <p>Thread: the owner of the cluster.
+ * <p>Not thread-safe; use only on the "regions" thread.
  */
 public final class SplitRequest {
     private static final String DESCRIPTION = "region-splitter";

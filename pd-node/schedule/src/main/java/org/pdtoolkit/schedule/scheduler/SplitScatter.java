@@ -23,7 +23,7 @@ import org.pdtoolkit.schedule.store.Store;
  * Scatters the regions that result from a load-based split, which would otherwise keep loading the
  * same stores.
  *
- * <p>Thread: the owner of the cluster.
+ * <p>Not thread-safe; use only on the "regions" thread.
  */
 public final class SplitScatter {
     static final String DESCRIPTION = "split-scatter-region";
@@ -162,8 +162,8 @@ public final class SplitScatter {
     }
 
     /**
-     * Returns the region's group: the index that contains the whole region, or else its table, or
-     * else its split.
+     * Returns the scatter group of the region. The group is the table index that contains the whole
+     * region, or else the region's table, or else the regions that result from the same split.
      */
     private static Group group(Region region, long parent) {
         TableKey key = TableKey.of(region.startKey());

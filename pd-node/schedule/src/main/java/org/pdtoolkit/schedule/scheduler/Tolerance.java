@@ -3,7 +3,10 @@ package org.pdtoolkit.schedule.scheduler;
 import java.util.List;
 import org.pdtoolkit.schedule.cluster.Cluster;
 
-/** Exposes, for metrics, the differences between stores that balancing tolerates. */
+/**
+ * Computes how much stores may differ before the balance schedulers move leaders or regions. Used
+ * for metrics.
+ */
 public final class Tolerance {
     private Tolerance() {}
 

@@ -27,7 +27,9 @@ class CheckerControllerTest {
         return new KeySpan(Bytes.utf8(start), Bytes.utf8(end));
     }
 
-    /** Case R15. */
+    /**
+     * A region in the joint consensus state leaves that state before any other repair (case R15).
+     */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -40,7 +42,10 @@ class CheckerControllerTest {
         assertEquals(done, new Scenario("1 2 3").nextOperator(peers));
     }
 
-    /** Case R16. */
+    /**
+     * A region is split at placement rule boundaries, but region label boundaries take precedence
+     * (case R16).
+     */
     @Test
     void aRegionIsSplitWhereLabelsEndAndThenWhereRulesDo() {
         Scenario scenario = new Scenario("1 2 3");
@@ -74,7 +79,10 @@ class CheckerControllerTest {
         return operator.description() + " " + ((SplitRegion) operator.steps().get(0)).keys();
     }
 
-    /** Case R17. */
+    /**
+     * The priority queue orders regions by the number of missing voters, and backs off between
+     * checks (case R17).
+     */
     @Test
     void regionsThatLackMostVotersComeFirst() {
         Scenario scenario = new Scenario("1 2 3");

@@ -61,7 +61,10 @@ class MergeCheckerTest {
         return new KeySpan(Bytes.utf8(start), Bytes.utf8(end));
     }
 
-    /** Cases M1 and M2. */
+    /**
+     * A small region is merged into its neighbour; a large or under-replicated region is not (cases
+     * M1 and M2).
+     */
     @Test
     void aSmallRegionGoesIntoItsNeighbour() {
         assertEquals("none", target(1));
@@ -69,7 +72,7 @@ class MergeCheckerTest {
         assertEquals("r3 into r2", target(3));
     }
 
-    /** Case M3. */
+    /** A region is not merged into a neighbour that is too large (case M3). */
     @Test
     void aNeighbourMayBeTooLarge() {
         put(2, "a", "t", "1,4*,5", 574);
@@ -78,7 +81,10 @@ class MergeCheckerTest {
         assertEquals("none", target(3));
     }
 
-    /** Cases M4 and M5: store 5 holds both regions. */
+    /**
+     * No merge happens if a store of the target region is being removed or is unknown (cases M4 and
+     * M5). Store 5 holds a peer of both regions.
+     */
     @ParameterizedTest
     @CsvSource({"1/removing, none", "1/gone, none", "5/removing, none"})
     void movesNoPeerToARemovingStore(String store, String done) {
@@ -86,14 +92,19 @@ class MergeCheckerTest {
         assertEquals(done, target(3));
     }
 
-    /** Case M6. */
+    /**
+     * With {@code enable-one-way-merge}, a region is not merged into the previous region (case M6).
+     */
     @Test
     void regionsMayBeMergedInOneDirectionOnly() {
         scenario.with(Setting.ENABLE_ONE_WAY_MERGE, true);
         assertEquals("none", target(3));
     }
 
-    /** Cases M7 to M9. */
+    /**
+     * A region is merged into its smaller neighbour, unless a placement rule boundary lies between
+     * them (cases M7 to M9).
+     */
     @Test
     void theSmallerNeighbourIsTakenUnlessThereIsABorder() {
         put(4, "x", "", "1,2,4*", 1);
@@ -106,7 +117,10 @@ class MergeCheckerTest {
         assertEquals("r3 into r2", target(3));
     }
 
-    /** Cases M10 and M11. */
+    /**
+     * A region is not merged within {@code split-merge-interval} after PD starts or after the
+     * region is split (cases M10 and M11).
+     */
     @Test
     void splitRegionIsNotMergedForAnHour() {
         put(4, "x", "", "1,2,4*", 1);
@@ -125,7 +139,10 @@ class MergeCheckerTest {
         assertEquals("r3 into r4", target(3));
     }
 
-    /** Case M13. */
+    /**
+     * Regions are not merged if splitting the merged region by size would leave a small region
+     * again (case M13).
+     */
     @ParameterizedTest
     @CsvSource({"40, 110, none", "40, 111, r3 into r4", "54, 80, r3 into r4", "55, 20, none"})
     void aMergedRegionIsNotSplitIntoASmallPartAgain(long mib, long targetMib, String done) {

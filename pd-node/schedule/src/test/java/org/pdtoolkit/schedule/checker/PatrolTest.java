@@ -55,7 +55,10 @@ class PatrolTest {
         return looked;
     }
 
-    /** Case R18. */
+    /**
+     * The patrol's batch size is about a thousandth of the region count, between 128 and 8,192
+     * (case R18).
+     */
     @ParameterizedTest
     @CsvSource({"10, 128", "1024000, 1000", "100000000, 8192"})
     void aRoundHasAThousandBatches(int regions, int batch) {
@@ -83,7 +86,11 @@ class PatrolTest {
         assertEquals(200, patrol.check().fitCount(), "each of them once");
     }
 
-    /** Unistore cannot split at a key, and every cluster has a label for its default keyspace. */
+    /**
+     * A split that the store ignores must not block repairs. This happens with TiDB's Unistore,
+     * which cannot split at a given key: every cluster has a region label for its default keyspace,
+     * and that label triggers such a split.
+     */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

@@ -33,7 +33,10 @@ class RepairPropertyTest {
     private static final String STORES =
             "1z1h1 2z1h2 3z1h3 4z2h4 5z2h5 6z2h6 7z3h7 8z3h8 9z3h9 10/tiflash 11/tiflash";
 
-    /** Measured in patrol intervals. A full scan takes one interval. */
+    /**
+     * The number of patrol intervals without activity after which the repairs count as finished. A
+     * full scan takes one interval.
+     */
     private static final int QUIET = 400;
 
     private static final int TOO_LONG = 20_000;
@@ -130,8 +133,8 @@ class RepairPropertyTest {
     }
 
     /**
-     * Returns a random region whose first peer is the leader. A peer on the dead store never costs
-     * the region its quorum.
+     * Returns a random region whose first peer is the leader. The region always has a quorum, even
+     * if one of its peers is on the dead store.
      */
     private static Region anyRegion(SplittableRandom random, int number, int dead) {
         List<Integer> stores = new ArrayList<>(IntStream.rangeClosed(1, 11).boxed().toList());

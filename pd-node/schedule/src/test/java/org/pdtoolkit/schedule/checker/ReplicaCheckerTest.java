@@ -14,7 +14,7 @@ import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreStats;
 
 class ReplicaCheckerTest {
-    /** The MAX column is the configured number of replicas. */
+    /** The table of test cases. The MAX column is the configured number of replicas. */
     private static final String CASES =
             """
             ID  | STORES               | MAX | REGION   | DONE
@@ -42,7 +42,7 @@ class ReplicaCheckerTest {
         assertEquals(done, scenario(stores).with(Setting.MAX_REPLICAS, max).nextOperator(peers));
     }
 
-    /** Case R2. */
+    /** A store that is receiving too many snapshots gets no new peer (case R2). */
     @Test
     void aStoreWithManySnapshotsIsSpared() {
         Scenario scenario = scenario("1:4 2:3 3:2 4:1").with(Setting.MAX_SNAPSHOT_COUNT, 2L);
@@ -71,7 +71,7 @@ class ReplicaCheckerTest {
         assertEquals("make-up-replica HIGH AL3 PL3", scenario.nextOperator("1*,2"));
     }
 
-    /** Case R3. */
+    /** Adding missing replicas and removing extra replicas can each be disabled (case R3). */
     @Test
     void eachRepairCanBeSwitchedOff() {
         Scenario scenario = scenario("1 2 3 4").with(Setting.ENABLE_MAKE_UP_REPLICA, false);
@@ -80,7 +80,10 @@ class ReplicaCheckerTest {
         assertEquals("none", scenario.nextOperator("1*,2,3,4"));
     }
 
-    /** Case R6. */
+    /**
+     * When the leader's peer is replaced, the leadership does not move to a store with the
+     * reject-leader label property (case R6).
+     */
     @Test
     void aStoreThatRejectsLeadersGetsNone() {
         Scenario scenario =
@@ -90,7 +93,10 @@ class ReplicaCheckerTest {
                 "replace-offline-replica HIGH TL1>3 AL4 PL4 RP1", scenario.nextOperator("1*,2,3"));
     }
 
-    /** Case R10. */
+    /**
+     * A down peer is replaced in its own zone if possible. Otherwise it moves to another zone,
+     * unless {@code isolation-level} forbids that (case R10).
+     */
     @Test
     void aLostPeerStaysInItsZoneIfItCan() {
         Scenario scenario =
@@ -103,7 +109,10 @@ class ReplicaCheckerTest {
         assertEquals("none", scenario.nextOperator("1*,3,4d"));
     }
 
-    /** Case R12. */
+    /**
+     * A peer moves to a store with better isolation, unless location replacement is disabled (case
+     * R12).
+     */
     @Test
     void peersMoveApart() {
         Scenario scenario =
@@ -114,7 +123,10 @@ class ReplicaCheckerTest {
         assertEquals("none", scenario.nextOperator("1*,2,7"));
     }
 
-    /** Case R13. */
+    /**
+     * If the best isolated store is busy, the region waits for it instead of using a worse store
+     * (case R13).
+     */
     @Test
     void aRegionWaitsForTheBestPlace() {
         Scenario scenario =

@@ -72,7 +72,7 @@ class RuleCheckerTest {
         assertEquals(done, scenario(stores, rules).nextOperator(peers));
     }
 
-    /** Case U15. */
+    /** A peer that shares a host with another peer moves to a different host (case U15). */
     @Test
     void peersMoveApart() {
         assertEquals(
@@ -80,7 +80,10 @@ class RuleCheckerTest {
                 scenario("1h1:9 2h1 3h2 4h3", "3 /host").nextOperator("1*,2,3"));
     }
 
-    /** Cases U23 and U24: both rules match the three stores of type t1. */
+    /**
+     * Both rules match the three stores of type t1, but the learner rule matches no other store. A
+     * voter therefore moves away to make room for a learner (cases U23 and U24).
+     */
     @Test
     void aPeerMakesRoomWhereOnlyOtherRulesCanBeServed() {
         Scenario scenario = scenario("1t1 2t1 3t1 4", "3; 3 learner [t1]");
@@ -91,7 +94,8 @@ class RuleCheckerTest {
     }
 
     /**
-     * Case U19: queries wait for the TiFlash replica, but not for the store that is being removed.
+     * The missing TiFlash replica is added first, because queries wait for it, whereas the store
+     * that is being removed delays no query (case U19).
      */
     @Test
     void addsTiFlashReplicaBeforeReplacingOfflinePeer() {
@@ -103,7 +107,9 @@ class RuleCheckerTest {
                 "replace-rule-offline-peer HIGH AL5 PL5 RP2", scenario.nextOperator("1*,2,3,4L"));
     }
 
-    /** Cases U17 and U18. */
+    /**
+     * An orphan peer replaces a down peer, but not a peer that is only pending (cases U17 and U18).
+     */
     @Test
     void anOrphanTakesThePlaceOfALostPeer() {
         Scenario scenario =
@@ -123,14 +129,17 @@ class RuleCheckerTest {
         assertEquals("remove-orphan-peer RP3", scenario("1 2 3 4", "2").nextOperator("1*,2,3"));
     }
 
-    /** Removing the healthy voter would leave two voters, one of them dead. */
+    /**
+     * The checker must not remove the healthy voter, because that would leave two voters, one of
+     * them dead.
+     */
     @Test
     void aHealthyVoterIsNeverRemovedWhileItIsNeeded() {
         Scenario scenario = scenario("1z1 2z1 3z1 9z3/down 5z2", "1 [z1]; 2 [z2+z3]");
         assertEquals("add-rule-peer HIGH AL5 PL5", scenario.nextOperator("1*,2L,3,9d"));
     }
 
-    /** Case U20. */
+    /** A region that lacks a peer waits until a suitable store joins the cluster (case U20). */
     @Test
     void aRegionWaitsForAStoreThatFits() {
         Scenario scenario = scenario("1 2", "3");
@@ -140,7 +149,10 @@ class RuleCheckerTest {
         assertFalse(scenario.check().waitsForStores(1));
     }
 
-    /** Case U21, for every choice of leader and of two disconnected stores out of five. */
+    /**
+     * A region with five voters that needs only three loses its two peers on disconnected stores
+     * (case U21). Covers every choice of leader and of disconnected stores.
+     */
     @Test
     void removesSurplusPeersOnDisconnectedStoresFirst() {
         for (int leader = 1; leader <= 5; leader++) {
@@ -187,7 +199,8 @@ class RuleCheckerTest {
             String leader = done.replaceAll(".*-leader-peer .*(TL1>.).*", "$1");
             moves.merge(leader.replaceAll(" .*", ""), 1, Integer::sum);
         }
-        // Every third leader stays until its own peer is replaced.
+        // The six leaders spread evenly: two move to store 2, two move to store 3, and two stay on
+        // store 1 until their peer is replaced.
         assertEquals(Map.of("TL1>2", 2, "TL1>3", 2, "replace-rule-offline-peer", 2), moves);
     }
 }

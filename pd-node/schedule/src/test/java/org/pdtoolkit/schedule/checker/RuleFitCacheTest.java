@@ -21,7 +21,10 @@ class RuleFitCacheTest {
     private final Scenario scenario = new Scenario("1 2 3 4");
     private Region region = Fixture.region(1, "", "m", "1*,2,3");
 
-    /** Checks the region {@code checks} times and returns the number of rule fits. */
+    /**
+     * Checks the region {@code checks} times and returns how often it was matched against the
+     * placement rules instead of being found in the cache.
+     */
     private int fits(int checks) {
         int before = scenario.check().fitCount();
         scenario.check().fitCache().refresh();
@@ -83,7 +86,10 @@ class RuleFitCacheTest {
         assertEquals(3, fits(3));
     }
 
-    /** The recovered store may be a better location for the region. */
+    /**
+     * A store's recovery invalidates the cache, because that store may now be a better location for
+     * the region.
+     */
     @Test
     void recoveredStoreInvalidatesTheCache() {
         scenario.store("4/down");

@@ -131,7 +131,10 @@ class HotPeersTest {
         assertEquals("- - - -", degrees(Traffic.WRITE, 1));
     }
 
-    /** Case H6. */
+    /**
+     * After 30 seconds of heavy reads, a region counts as hot for merging and balancing. The hot
+     * region scheduler may move it only after three minutes (case H6).
+     */
     @Test
     void halfAMinuteOfReadsIsHotForOthersAndThreeMinutesForTheHotScheduler() {
         put(1, "{1*,2,3}");

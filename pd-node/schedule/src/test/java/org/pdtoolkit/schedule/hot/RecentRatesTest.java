@@ -6,7 +6,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class RecentRatesTest {
-    /** Reports are written as amount/seconds. */
+    /**
+     * Each heartbeat in {@code reports} is written as amount/seconds: its total load and the period
+     * that it covers.
+     */
     @ParameterizedTest
     @CsvSource(
             useHeadersInDisplayName = true,

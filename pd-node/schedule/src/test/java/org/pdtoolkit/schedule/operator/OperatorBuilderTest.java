@@ -27,7 +27,10 @@ import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.store.NodeState;
 
 class OperatorBuilderTest {
-    /** The FOR column lists the operator's kinds: region (R) and leader (L). */
+    /**
+     * The table of test cases. The FOR column lists the operator's kinds: region (R) and leader
+     * (L).
+     */
     private static final String WANTED =
             """
             ID  | MODE | REGION     | WANTED | FOR | STEPS

@@ -80,8 +80,8 @@ class BalanceHotRegionTest {
     }
 
     /**
-     * Formats each operator like {@code r6 AL5 …}, or returns {@code none} if there are no
-     * operators.
+     * Formats each operator as its region id and its steps in {@link StepNotation}, such as {@code
+     * r6 AL5 …}. Returns {@code none} if there are no operators.
      */
     private static String text(List<Operator> operators) {
         return operators.isEmpty()
@@ -95,7 +95,10 @@ class BalanceHotRegionTest {
         return text(scheduler.schedule(kind, DiagnosisListener.SILENT));
     }
 
-    /** Case H4. */
+    /**
+     * If a single move improves only one load dimension, the next round also moves a second peer in
+     * the opposite direction (case H4).
+     */
     @Test
     void triesRevertMoveIfSingleMoveImprovesOnlyOneDimension() {
         stores(true, "15/15 20/14 15/15 15/15 10/16");

@@ -72,7 +72,7 @@ class BalanceRegionTest {
         assertEquals(expected, move(crowd), id);
     }
 
-    /** The region is larger than the difference between the two stores. */
+    /** A region that is larger than the size difference between the two stores is not moved. */
     @Test
     void skipsMoveThatWouldReverseTheImbalance() {
         SchedulerFixture crowd = crowd("0 8");
@@ -83,8 +83,8 @@ class BalanceRegionTest {
     }
 
     /**
-     * Store 1 has just been drained or filled to the level of store 2, which its moving average
-     * does not reflect yet.
+     * Store 1's free space has just changed to equal that of store 2. No region may move, although
+     * store 1's moving average of free space still lags behind.
      */
     @ParameterizedTest
     @ValueSource(longs = {600, 1_000})
@@ -102,7 +102,10 @@ class BalanceRegionTest {
         crowd.store(storeId).heartbeat(stats, crowd.cluster.now());
     }
 
-    /** A purely random pick would move a small region half of the time. */
+    /**
+     * The scheduler prefers large regions. Half of the regions here are small, so a purely random
+     * pick would move a small region half of the time.
+     */
     @Test
     void smallRegionsAreMovedSeldom() {
         SchedulerFixture crowd = crowd("100 0").lead(1, 100, 2);
@@ -122,7 +125,10 @@ class BalanceRegionTest {
         assertEquals(99, Tolerance.regionMib(crowd.cluster));
     }
 
-    /** The two stores differ by exactly this region, and by a little free space. */
+    /**
+     * The two stores differ only by the size of region 1 and a little free space. Moving region 1
+     * would just reverse the imbalance, so the scheduler must not pick it.
+     */
     @Test
     void aRegionThatChangesNothingStays() {
         SchedulerFixture crowd = crowd("3 3");
@@ -182,7 +188,7 @@ class BalanceRegionTest {
             """)
     void emptyRegionsMoveOnlyInANewCluster_Gf(int others, String expected) {
         SchedulerFixture crowd = crowd("0 0");
-        // The size of these regions makes store 1 the fuller store in both cases.
+        // Add 60 regions of 1 MiB, so that store 1 is the fuller store in both test cases.
         for (int i = 0; i < 60; i++) {
             crowd.put(Fixture.region(i + 1, "a" + (100 + i), "a" + (101 + i), "{1*}"), 1);
         }
@@ -209,7 +215,8 @@ class BalanceRegionTest {
         crowd.operators.add(
                 OperatorFactory.movePeer(
                         crowd.cluster, moving, "test", 2, Peer.voter(0, 1), OperatorKind.REGION));
-        // The operator's region already counts as one of the 95 on store 2.
+        // Remove one filler region from store 2, because the region that the operator moves counts
+        // as one of that store's 95 regions.
         crowd.cluster.regions().remove(100_000 + first + 95);
         assertEquals(expected, move(crowd));
     }

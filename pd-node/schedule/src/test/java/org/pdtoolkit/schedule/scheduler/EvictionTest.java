@@ -192,7 +192,7 @@ class EvictionTest {
     }
 
     /**
-     * Sets each store's latency from {@code trends}, where + marks rising latency and - marks
+     * Sets each store's slow trend from {@code trends}, where + marks rising latency and - marks
      * falling throughput.
      */
     private static void trends(SchedulerFixture crowd, String trends) {

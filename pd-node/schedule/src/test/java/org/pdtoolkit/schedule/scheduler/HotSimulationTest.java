@@ -107,8 +107,8 @@ class HotSimulationTest {
     @Test
     void skewedLoadBecomesEvenAndThenNothingMoves() {
         for (long id = 1; id <= REGIONS; id++) {
-            // The first two stores lead the hottest read regions and hold the hottest write
-            // regions.
+            // Skew the load: the first two stores lead the hottest read regions and hold the
+            // hottest write regions.
             long leader = (id - 1) % STORES + 1;
             load.reads.put(id, loads(leader <= 2 ? 4 : 1));
             load.writes.put(id, loads(leader <= 2 ? 2 : 0.5));

@@ -33,7 +33,7 @@ class SchedulersTest {
     private final SchedulerFixture crowd = new SchedulerFixture();
     private final Schedulers schedulers = new Schedulers(crowd.cluster, crowd.operators);
 
-    /** The persisted state. */
+    /** The scheduler list, as the server would have persisted it. */
     private List<Entry> list = List.of();
 
     private final Map<String, Map<String, Object>> configs = new HashMap<>();
