@@ -29,15 +29,15 @@ public final class Main {
             // Run the shutdown hooks, because JLine has temporary files to delete.
             System.exit(exit);
         }
-        // All output is flushed. System.exit would be slower: it first searches every jar for a
-        // logger to log the exit.
+        // Halt directly, since all output is already flushed. System.exit would be slower, because
+        // it searches every jar for a logger before it exits.
         Runtime.getRuntime().halt(exit);
     }
 
     /**
-     * Shutdown hook that prints a newline after Ctrl-C; a normal exit halts the JVM and skips it.
-     * The JVM exits instead of being killed by SIGINT, so the user's shell would otherwise print
-     * its prompt right after the ^C.
+     * Shutdown hook that prints a newline after Ctrl-C, so that the user's shell does not print its
+     * prompt right after the ^C. The shell adds that newline only for a process killed by SIGINT,
+     * but the JVM handles the signal and exits. A normal exit halts the JVM and skips this hook.
      */
     private static void endLine(Console console) {
         if (!shellRan) {

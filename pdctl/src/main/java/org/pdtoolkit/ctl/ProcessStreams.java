@@ -31,8 +31,8 @@ final class ProcessStreams {
                         size("pdctl.columns", "COLUMNS"),
                         size("pdctl.rows", "LINES"),
                         !Boolean.getBoolean("pdctl.ascii"));
-        // If standard input is closed, the JVM reuses descriptor 0 for one of its own files, which
-        // must not be run as a script.
+        // Treat a closed standard input as empty. The JVM reuses the free descriptor 0 for one of
+        // its own files, and pdctl must not run that file as a script.
         InputStream in =
                 isOwnFile(target(0))
                         ? InputStream.nullInputStream()
@@ -50,8 +50,9 @@ final class ProcessStreams {
     }
 
     /**
-     * Opens standard output. A write to a pipe can only fail with EPIPE, whose message is
-     * localized, so the message is replaced by {@link Console#BROKEN_PIPE}.
+     * Opens standard output. If it is a pipe, a write error always means a broken pipe (EPIPE). The
+     * system's message for that is localized, so it is replaced with the fixed {@link
+     * Console#BROKEN_PIPE}.
      */
     private static OutputStream output(String target) {
         FileOutputStream out = new FileOutputStream(FileDescriptor.out);

@@ -87,7 +87,10 @@ class CompletionScriptTest {
         assertEquals(new TreeSet<>(List.of(all.split(" "))), words);
     }
 
-    /** Creates a fake pdctl that returns member names only if the typed address is passed on. */
+    /**
+     * Creates a fake pdctl. It prints member names only if the completion script forwards the -u
+     * address from the line being completed.
+     */
     private void makePdctl() throws IOException {
         Path pdctl = directory.resolve("pdctl");
         Files.writeString(

@@ -76,8 +76,8 @@ class DestructiveCommandsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                // The existing rule is kept, because the file contains it or does not touch its
-                // group.
+                // Neither file deletes the existing rule: one contains it, and the other does not
+                // touch its rule group.
                 "rule-bundle save --in src/test/resources/tables/rules/groups.json",
                 "rule-bundle save --partial --in src/test/resources/tables/rules/no-group.json"
             })

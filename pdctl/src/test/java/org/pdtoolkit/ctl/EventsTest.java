@@ -62,7 +62,10 @@ class EventsTest {
         }
     }
 
-    /** On a fast cluster, most operators start and finish between two polls. */
+    /**
+     * Checks that an operator that starts and finishes between two polls is reported. On a fast
+     * cluster, most operators do.
+     */
     @Test
     void reportsOperatorsThatFinishBetweenPolls() {
         try (PdServer pd = quiet()) {
@@ -93,7 +96,8 @@ class EventsTest {
                     new Thread(
                             () -> Main.run(words, in, out, new ByteArrayOutputStream(), Map.of()));
             follows.start();
-            // The command requests the operator records after it has printed the initial state.
+            // Wait for the request for operator records, which the command sends only after it has
+            // printed the initial state.
             pd.awaitRequest(RECORDS);
             follows.interrupt();
 
@@ -105,7 +109,10 @@ class EventsTest {
         }
     }
 
-    /** The first line must not wait for the full snapshot, which is slow on a busy PD. */
+    /**
+     * Checks that the first line is printed before the full cluster state is read, which is slow on
+     * a busy PD.
+     */
     @Test
     void theFirstLineNeedsOneAnswerOnly() throws Exception {
         try (PdServer pd = quiet()) {

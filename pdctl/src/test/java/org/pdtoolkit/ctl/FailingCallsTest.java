@@ -15,7 +15,10 @@ import org.pdtoolkit.ctl.cli.ShellWords;
  * error, and leaves standard output empty. The error responses are PD's.
  */
 class FailingCallsTest {
-    /** The responses to the read requests that precede the rejected request. */
+    /**
+     * The mock responses to the read requests that some commands send before the request that PD
+     * rejects.
+     */
     private static final Map<String, String> BEFORE =
             Map.of(
                     "GET /pd/api/v1/members", Bodies.members("pd1"),

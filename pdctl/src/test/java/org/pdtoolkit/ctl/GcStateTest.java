@@ -150,7 +150,8 @@ class GcStateTest {
 
     @Test
     void trailersMayUseTheDynamicTableAndSpanFrames() throws Exception {
-        // 7e is a literal that takes its name from the newest entry of the dynamic table.
+        // In HPACK, byte 0x7e starts a header that reuses the name of the newest entry in the
+        // dynamic table.
         String trailers = "7e" + string("50% off") + header("grpc-status", "9");
         String paddedWithPriority = "01" + "0000000010" + trailers.substring(0, 6) + "00";
 

@@ -80,7 +80,8 @@ class GoldenTest {
     private static String address(String word, PdServer pd) {
         String nobody = PdServer.unusedUrl();
         String result = word;
-        // In the recordings with two addresses, the first member was down.
+        // When a recorded command lists two addresses, the first member was down, so replace its
+        // address with a closed port.
         if (word.contains(",")) {
             result = result.replace("<PD3_URL>", nobody);
         }

@@ -19,7 +19,7 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /** Checks that every help page fits an 80x24 screen and has an example. */
 class HelpTest {
-    /** The prompt takes the last of the 24 lines. */
+    /** The lines available for help on a 24-line screen; the shell prompt takes the last one. */
     private static final int ROWS = 23;
 
     private static final int COLUMNS = 80;

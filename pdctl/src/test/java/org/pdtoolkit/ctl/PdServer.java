@@ -32,7 +32,8 @@ public final class PdServer implements AutoCloseable {
     private static final CountDownLatch OPEN = new CountDownLatch(0);
 
     /**
-     * A response that is sent once the gate opens. A negative status closes the connection instead.
+     * A scripted response, which is held back until the {@code gate} latch is released. A negative
+     * status closes the connection without a response.
      */
     private record Reply(CountDownLatch gate, int status, String body) {}
 
@@ -120,7 +121,7 @@ public final class PdServer implements AutoCloseable {
         return on(methodAndPath, OPEN, status, body);
     }
 
-    /** Adds a response that is held back until the gate opens. */
+    /** Adds a response that is held back until the {@code gate} latch is released. */
     public PdServer on(String methodAndPath, CountDownLatch gate, int status, String body) {
         replies.computeIfAbsent(methodAndPath, k -> new ArrayDeque<>())
                 .add(new Reply(gate, status, body));

@@ -15,7 +15,7 @@ import org.pdtoolkit.ctl.client.Json;
 class RegionMapTest {
     private static final int MANY = 100_000;
 
-    /** All keys from this one on have eight hex digits. */
+    /** The lowest generated key. Starting here gives every key exactly eight hex digits. */
     private static final int FIRST_KEY = 0x10000000;
 
     private final PdServer pd = PdServer.start();

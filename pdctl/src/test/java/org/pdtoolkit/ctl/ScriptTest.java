@@ -107,8 +107,8 @@ class ScriptTest {
 
     @Test
     void linesRunBeforeTheInputEnds() {
-        // This stream fails the test if a third line is read, because the second must end the
-        // script.
+        // The second line is invalid and must end the script, so this stream fails the test if
+        // pdctl reads past it.
         InputStream in =
                 new InputStream() {
                     private final byte[] bytes = "tso 1\ntso x\n".getBytes();

@@ -98,8 +98,8 @@ class StartTest {
 
     @Test
     void aClosedInputIsNoScript() throws Exception {
-        // The JVM reuses a closed descriptor for its own files, which pdctl must not run as a
-        // script.
+        // Start pdctl with standard input closed. The JVM then reuses descriptor 0 for one of its
+        // own files, which pdctl must not run as a script.
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         String[] shell = {
             "sh",

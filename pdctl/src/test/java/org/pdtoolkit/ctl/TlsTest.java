@@ -187,7 +187,10 @@ class TlsTest {
         }
     }
 
-    /** The server trusts no RSA client, so a handshake rejection proves that the key was loaded. */
+    /**
+     * Checks that a PKCS #1 RSA key is loaded. The server does not trust this client certificate,
+     * so the test expects a rejected handshake rather than a key file error.
+     */
     @Test
     void anRsaKeyOfTheOlderFormIsTaken() {
         try (PdServer pd = PdServer.startTls(serverContext, false)) {

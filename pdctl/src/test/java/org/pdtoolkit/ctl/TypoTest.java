@@ -15,7 +15,10 @@ import picocli.CommandLine.Model.CommandSpec;
 class TypoTest {
     private static final double RIGHT_LEAST = 0.9;
 
-    /** Shorter words are too ambiguous after a typo. */
+    /**
+     * The minimum length of the command words that are tested. Shorter words are too ambiguous
+     * after a typo.
+     */
     private static final int LETTERS_LEAST = 4;
 
     /** A typo may be parsed as an argument and cause a request, so a server is needed. */

@@ -25,7 +25,7 @@ public final class ApiCommands {
     /**
      * Creates a command that prints the response of a GET request.
      *
-     * @param what the action for error messages, such as "get the members"
+     * @param what describes the request in error messages, such as "get the members"
      */
     public static CommandNode node(String name, String summary, String what, String path) {
         return CommandNode.command(name, summary, call -> show(call, what, path));
@@ -67,7 +67,8 @@ public final class ApiCommands {
     }
 
     /**
-     * Returns the response of an endpoint that pd-node serves but pd-server does not.
+     * Sends a GET request to an endpoint that only pd-node serves (upstream's pd-server does not),
+     * and returns the response body.
      *
      * @param what a plural noun for the returned records, used in error messages
      */

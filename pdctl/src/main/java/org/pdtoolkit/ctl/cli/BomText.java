@@ -23,8 +23,8 @@ public final class BomText {
     private BomText() {}
 
     /**
-     * Returns a reader that does not block for more input than it needs, because the input may be
-     * interactive.
+     * Returns a reader that decodes the stream according to its byte order mark. The reader never
+     * waits for more input than it needs, because the input may be interactive.
      */
     static BufferedReader reader(InputStream in) throws IOException {
         InputStream bytes = new BufferedInputStream(in);

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A command in the command tree, with its help, flags, arguments and subcommands. This is the only
- * definition of a command; {@code Model} converts it for picocli.
+ * A command in the command tree, with its help, flags, arguments and subcommands. Each command is
+ * defined only once, in this form; {@code PicocliModel} converts the definition for picocli.
  */
 public final class CommandNode {
     /**

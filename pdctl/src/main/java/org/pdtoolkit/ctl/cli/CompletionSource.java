@@ -5,8 +5,9 @@ import java.util.Iterator;
 import java.util.Locale;
 
 /**
- * Marks an argument whose completion candidates are looked up at run time, usually from the
- * cluster. Iterating over a constant yields no values.
+ * A kind of tab-completion candidate that is looked up at run time, usually from the cluster. A
+ * constant can be passed in place of a fixed list of candidates; it is only a marker, and its
+ * iterator is empty.
  */
 public enum CompletionSource implements Iterable<String> {
     MEMBERS,
@@ -39,7 +40,10 @@ public enum CompletionSource implements Iterable<String> {
     AN_HOUR_AGO,
     NOW;
 
-    /** Returns the name that {@code NamesCommand} accepts for this source. */
+    /**
+     * Returns the name of this source as an argument of the hidden {@code __names} command, which
+     * the completion scripts call.
+     */
     public String word() {
         return name().toLowerCase(Locale.ROOT);
     }

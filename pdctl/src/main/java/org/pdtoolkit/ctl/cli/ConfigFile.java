@@ -75,8 +75,8 @@ public final class ConfigFile {
     }
 
     /**
-     * Returns the value of a key in the context, falling back to the top-level key and then to an
-     * empty string.
+     * Returns the value of a setting for the given context (a named cluster). Falls back to the
+     * top-level setting of that name, and then to an empty string.
      */
     public String text(String context, String key) {
         String own = texts.get(CONTEXTS + context + "." + key);
@@ -89,7 +89,10 @@ public final class ConfigFile {
         return name.startsWith("~/") ? console.env("HOME") + name.substring(1) : name;
     }
 
-    /** Returns the name and production flag of a context, which the prompt displays. */
+    /**
+     * Returns the {@link Context} with the given name. The shell prompt shows its name and whether
+     * it is a production cluster.
+     */
     Context context(String name) {
         return new Context(name, text(name, "production").equals("true"));
     }
@@ -132,11 +135,13 @@ public final class ConfigFile {
         try {
             if (chosen != null && Files.exists(chosen)) {
                 String name = Files.readString(chosen).strip();
-                // The saved context may have been removed from the configuration file.
+                // Ignore the saved context if it has since been removed from the configuration
+                // file.
                 return contexts().contains(name) ? name : "";
             }
         } catch (IOException e) {
-            // Fall back to the context key of the configuration file.
+            // The saved context is unreadable, so use the "context" setting of the configuration
+            // file.
         }
         return texts.getOrDefault("context", "");
     }

@@ -16,8 +16,8 @@ public final class GlobalOptions {
     public static final String HELP = "--help";
 
     /**
-     * The command whose {@code --timeout} is the recovery timeout, as in pd-ctl, instead of the
-     * request timeout.
+     * The name of the one command in which {@code --timeout} means the unsafe recovery timeout, as
+     * in pd-ctl. Everywhere else the flag sets the request timeout.
      */
     public static final String RECOVERY = "remove-failed-stores";
 
@@ -70,8 +70,8 @@ public final class GlobalOptions {
         String output = line.last("--output");
         String jq = line.last("--jq");
         Connection connection = base.connection();
-        // Reuse the Connection if no flag changes it, so that Session can compare by identity. The
-        // first call of a record's equals is slow.
+        // Create a new Connection only if a flag changes it. Session can then usually compare
+        // connections by identity and avoid the record's equals, whose first call is slow.
         if (pd != null || cacert != null || cert != null || key != null || timeout != null) {
             connection =
                     new Connection(
@@ -112,8 +112,8 @@ public final class GlobalOptions {
     }
 
     /**
-     * Returns the settings of an explicitly selected context, which take precedence over the
-     * environment.
+     * Returns the settings for a context (a named cluster) that the user selected explicitly. The
+     * context's values take precedence over environment variables.
      */
     public static Settings inContext(ConfigFile config, String context) {
         return settings(

@@ -64,7 +64,7 @@ public final class HotspotTables {
                 : 0;
     }
 
-    /** Returns the table for a response of the form metric name, then store id, then value. */
+    /** Builds a table from a response of the form {@code {metric: {storeId: value}}}. */
     public static Table fromMetricToStore(Object page) {
         Map<String, Map<String, String>> stores = new LinkedHashMap<>();
         names(page)
@@ -79,7 +79,7 @@ public final class HotspotTables {
         return stores(stores, new ArrayList<>(names(page).keySet()));
     }
 
-    /** Returns the table for a response of the form store id, then metric name, then value. */
+    /** Builds a table from a response of the form {@code {storeId: {metric: value}}}. */
     public static Table fromStoreToMetric(Object page) {
         Map<String, Map<String, String>> stores = new LinkedHashMap<>();
         List<String> columns = new ArrayList<>();

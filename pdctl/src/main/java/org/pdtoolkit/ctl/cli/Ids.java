@@ -25,7 +25,7 @@ public final class Ids {
                 return Long.toUnsignedString(Long.parseUnsignedLong(text));
             }
         } catch (NumberFormatException e) {
-            // Reported below with the text the user typed.
+            // Fall through to the usage error below, which quotes the user's input.
         }
         throw CtlException.usage(
                 "'" + text + "' is not a valid " + what + "; expected an unsigned 64-bit integer",

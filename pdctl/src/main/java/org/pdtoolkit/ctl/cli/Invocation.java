@@ -93,8 +93,8 @@ public final class Invocation {
     /**
      * Prints a result.
      *
-     * @throws CtlException if printing fails; the message says whether a write had already
-     *     succeeded
+     * @throws CtlException if printing fails; if the command has already changed the cluster, the
+     *     message says so
      */
     public void show(View view) {
         try {

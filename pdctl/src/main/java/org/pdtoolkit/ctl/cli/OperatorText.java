@@ -13,8 +13,8 @@ import org.pdtoolkit.ctl.render.Table;
  * text.
  *
  * @param region the region id; empty if the line has an unknown format
- * @param deed the operator's name and summary, such as {@code admin-transfer-leader {transfer
- *     leader: …}}
+ * @param description the operator's name and summary, such as {@code admin-transfer-leader
+ *     {transfer leader: …}}
  */
 public record OperatorText(String region, String description) {
     private static final Pattern WORDS = Pattern.compile("(.*?) \\(kind:.*?region:(\\d+)\\(.*");
@@ -58,13 +58,17 @@ public record OperatorText(String region, String description) {
         return region.isEmpty() ? description : "region " + region + "  " + description;
     }
 
-    /** Returns an event message: the region, the operator, and then {@code what}. */
+    /**
+     * Formats a line for the {@code events} command: the region id, the operator's description, and
+     * then the text {@code what}, which says what happened to the operator.
+     */
     public String sentence(String what) {
         return (region.isEmpty() ? "" : "region " + region + ": ") + description + " " + what;
     }
 
     /**
-     * Describes how an operator ended and how long it ran; just "ended" if PD's text does not say.
+     * Returns a phrase that says how an operator ended and how long it ran. Returns just "ended" if
+     * PD's description of the operator lacks these details.
      */
     public static String outcome(String text) {
         Matcher end = END.matcher(text);

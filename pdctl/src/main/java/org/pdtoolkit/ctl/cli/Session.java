@@ -52,7 +52,9 @@ public final class Session {
         settings = other;
     }
 
-    /** Records entry into a nested script file. Returns false if the nesting limit is reached. */
+    /**
+     * Increments the nesting depth of script files. Returns false if the nesting limit is reached.
+     */
     public boolean enterFile(int filesMax) {
         if (files == filesMax) {
             return false;
@@ -115,8 +117,8 @@ public final class Session {
     }
 
     /**
-     * Returns the client for a connection. The last client is cached, because it knows which member
-     * responded.
+     * Returns the client for a connection. The most recent client is reused, because it remembers
+     * which member responded last and tries that member first.
      */
     PdClient client(Connection connection) {
         PdClient kept = client;
@@ -136,7 +138,8 @@ public final class Session {
 
     /** Runs one line of the shell or a script. Prints a failure instead of throwing it. */
     public ExitCode run(String line) {
-        // Do not reset the cancellation inside a sourced file: Ctrl-C cancels the whole file.
+        // Clear an earlier Ctrl-C only for top-level commands, so that Ctrl-C during "source FILE"
+        // cancels the whole file and not just one line.
         if (files == 0) {
             cancellation.begin();
         }

@@ -16,8 +16,8 @@ import org.pdtoolkit.ctl.render.Format;
 public record Settings(
         Connection connection, Format format, String jq, boolean debug, Context context) {
     static final List<Endpoint> DEFAULT_ENDPOINTS = Endpoint.parseList("http://127.0.0.1:2379");
-    // A follower waits 3 s for a leader before it returns an error. This timeout allows for two
-    // such waits.
+    // The default request timeout. A PD follower waits up to 3 s for a leader before it returns an
+    // error, and this timeout leaves room for two such waits.
     static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
     /** The built-in defaults. */

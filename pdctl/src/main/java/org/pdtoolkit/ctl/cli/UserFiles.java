@@ -13,7 +13,10 @@ import org.pdtoolkit.ctl.client.Json;
 public final class UserFiles {
     private UserFiles() {}
 
-    /** Expands a leading {@code ~/} in a file name, which is needed in pdctl's own shell. */
+    /**
+     * Expands a leading {@code ~/} in a file name to the home directory. Names typed in pdctl's
+     * interactive shell have not been expanded by a system shell.
+     */
     public static String expandHome(Invocation call, String name) {
         return name.startsWith("~/")
                 ? call.session().console().env("HOME") + name.substring(1)

@@ -7,7 +7,7 @@ import org.pdtoolkit.ctl.client.Json;
 
 /** Converts setting values from the command line to JSON values. */
 public final class Values {
-    /** Beyond this many digits, pd-ctl switches to exponent notation. */
+    /** The number of digits above which pd-ctl writes a number in exponent notation. */
     private static final int DIGITS_MAX = 21;
 
     private static final List<String> TRUE = List.of("1", "t", "T", "true", "TRUE", "True");

@@ -17,7 +17,7 @@ public final class WriteResults {
     /**
      * Posts a JSON object and prints PD's response.
      *
-     * @param what the action for error messages, such as "set the label"
+     * @param what describes the request in error messages, such as "set the label"
      */
     public static void post(Invocation call, String what, String path, Map<String, ?> body) {
         show(call, call.client().post(what, path, Json.compact(body)));
@@ -33,7 +33,8 @@ public final class WriteResults {
     }
 
     /**
-     * Returns the result of a write for which pd-ctl prints its own message.
+     * Returns the printable result of a write request for which pd-ctl prints a message of its own
+     * instead of PD's response.
      *
      * @param raw the exact output of pd-ctl
      */

@@ -6,10 +6,12 @@ import java.io.InterruptedIOException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Cancels the blocking I/O and sleeps of a command. The instance is thread-local, so that all
- * clients of a command find it and other threads are never affected.
+ * Lets Ctrl-C abort the blocking I/O and sleeps of a running command. The instance is held in a
+ * thread-local, so every client that the command creates shares it, and other threads are not
+ * affected.
  *
- * <p>Used by the thread that runs commands; {@link #cancel} may be called from any thread.
+ * <p>Use only on the thread that runs commands, except for {@link #cancel}, which any thread may
+ * call.
  */
 public final class Cancellation {
     private static final ThreadLocal<Cancellation> OF_THREAD = new ThreadLocal<>();
@@ -39,7 +41,7 @@ public final class Cancellation {
         open = null;
     }
 
-    /** Aborts the current wait and makes all later waits of the command fail. */
+    /** Cancels the command: aborts its current I/O or sleep, and makes all later ones fail. */
     public void cancel() {
         Closeable last;
         synchronized (this) {
@@ -50,7 +52,10 @@ public final class Cancellation {
         close(last);
     }
 
-    /** Registers the connection in use. Cancelling closes it, which unblocks its reader. */
+    /**
+     * Registers the connection that the command is using. {@link #cancel} closes that connection,
+     * which unblocks the thread that reads from it.
+     */
     void watch(Closeable connection) {
         boolean late;
         synchronized (this) {

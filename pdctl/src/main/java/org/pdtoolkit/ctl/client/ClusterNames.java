@@ -13,10 +13,11 @@ public final class ClusterNames {
     private static final String KEYSPACES = "v2/keyspaces";
 
     /**
-     * The location of candidates in a response.
+     * Describes where to find one kind of completion candidate in PD's HTTP API.
      *
      * @param path the endpoint
-     * @param steps the JSON fields that lead to the values; an empty step iterates over a list
+     * @param steps the nested JSON field names that lead to the values; an empty name means every
+     *     element of a list
      */
     private record Source(String path, String... steps) {}
 

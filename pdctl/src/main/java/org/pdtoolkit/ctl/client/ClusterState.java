@@ -46,7 +46,8 @@ public record ClusterState(
     private static final String REGION_COUNT = API + "regions/count";
 
     /**
-     * The endpoints that are read in parallel. The member list is read on the command's own thread.
+     * The endpoints that are read in parallel, each with its description for error messages. The
+     * member list is not among them, because the command's own thread reads it.
      */
     private static final Map<String, String> PARTS =
             Map.of(

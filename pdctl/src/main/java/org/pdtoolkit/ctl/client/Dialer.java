@@ -11,7 +11,8 @@ import javax.net.ssl.SSLSocketFactory;
 /**
  * Opens connections to members, with TLS for https endpoints.
  *
- * <p>Thread-safe. The calling thread's {@link Cancellation} closes the socket on cancel.
+ * <p>Thread-safe. If the calling thread's command is cancelled (see {@link Cancellation}), the
+ * socket is closed.
  */
 final class Dialer {
     /** Signals that the request was never sent, so it is safe to retry on another member. */
@@ -28,8 +29,8 @@ final class Dialer {
         }
     }
 
-    // Long enough for a member on the same continent, and short enough that a dead host does not
-    // use up the request timeout.
+    // The maximum connect timeout. It is long enough to reach a member on the same continent, and
+    // short enough that a dead host does not use up the whole request timeout.
     private static final int CONNECT_MILLIS_MAX = 2000;
 
     private final Connection connection;

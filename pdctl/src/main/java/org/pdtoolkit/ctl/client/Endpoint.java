@@ -14,8 +14,8 @@ public record Endpoint(String base) {
                     + " https://host:port or pd://host:port";
 
     /**
-     * Parses the comma-separated addresses of {@code -u}. A missing scheme and pd-ctl's {@code pd}
-     * and {@code tikv} schemes mean http.
+     * Parses the comma-separated addresses of {@code -u}. An address without a scheme, or with
+     * pd-ctl's scheme {@code pd://} or {@code tikv://}, uses http.
      *
      * @throws CtlException with {@link ExitCode#USAGE} if an address is invalid
      */
@@ -70,7 +70,7 @@ public record Endpoint(String base) {
                 return;
             }
         } catch (NumberFormatException e) {
-            // Reported below with the text the user typed.
+            // Fall through to the usage error below, which quotes the user's input.
         }
         throw bad(text, "the port must be a number from 1 to 65535");
     }

@@ -219,7 +219,10 @@ final class Failures {
                 || said.contains("etcdserver: unhealthy cluster");
     }
 
-    /** Returns whether this is Go's response to a plaintext request on a TLS port. */
+    /**
+     * Returns whether the message is the one that a Go HTTP server sends when it gets a plaintext
+     * request on a TLS port.
+     */
     private static boolean isPlainToTls(String said) {
         return said.contains("HTTP request to an HTTPS server");
     }

@@ -56,9 +56,9 @@ public final class GrpcCall {
     }
 
     /**
-     * Calls a method on one member.
+     * Calls a gRPC method on one member.
      *
-     * @param what the action for error messages, such as "get the GC state"
+     * @param what describes the call in error messages, such as "get the GC state"
      * @param method the full method name, such as {@code pdpb.PD/GetGCState}
      * @throws CtlException if the connection fails or the gRPC status is not OK
      */
@@ -93,7 +93,10 @@ public final class GrpcCall {
         }
     }
 
-    /** Returns the connection preface, the settings and the whole request, for a single write. */
+    /**
+     * Encodes the HTTP/2 connection preface, the SETTINGS frame and the whole request, so that they
+     * can be sent in a single write.
+     */
     private static byte[] request(Endpoint endpoint, String method, byte[] message)
             throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -130,7 +133,7 @@ public final class GrpcCall {
             {"content-type", "application/grpc"},
             {"user-agent", "pdctl"},
         };
-        // A dynamic table is of no use for a single request.
+        // Disable HPACK's dynamic table, which is of no use for a single request.
         HPackEncoder hpack = new HPackEncoder(0, StandardCharsets.US_ASCII);
         ByteArrayBuffer block = new ByteArrayBuffer(256);
         for (String[] header : headers) {
@@ -159,7 +162,8 @@ public final class GrpcCall {
         DataInputStream in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
         GrpcResponse response = new GrpcResponse();
         boolean streamEnded = false;
-        // END_STREAM is set on a HEADERS frame even if CONTINUATION frames follow.
+        // Track the end of the header block separately, because a HEADERS frame carries END_STREAM
+        // even if CONTINUATION frames still follow.
         boolean headersEnded = true;
         while (!streamEnded || !headersEnded) {
             socket.setSoTimeout(Dialer.millisTo(deadline));
@@ -194,7 +198,8 @@ public final class GrpcCall {
                     throw new IOException(
                             "the server reset the stream with HTTP/2 error " + frame.int32(0));
             case GO_AWAY -> {
-                // In a graceful shutdown, the server finishes the streams up to this id.
+                // GOAWAY names the last stream that the server will still finish during a graceful
+                // shutdown.
                 int lastStreamId = frame.int32(0) & Integer.MAX_VALUE;
                 if (lastStreamId < STREAM_ID || frame.int32(Integer.BYTES) != 0) {
                     throw new IOException("the server closed the connection (GOAWAY)");

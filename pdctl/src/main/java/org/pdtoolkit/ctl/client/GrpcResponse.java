@@ -26,7 +26,10 @@ final class GrpcResponse {
     /** A gRPC message starts with a compression flag and a four-byte length. */
     private static final int MESSAGE_PREFIX_BYTES = 5;
 
-    /** Decodes all header blocks, because trailers may refer to table entries from the headers. */
+    /**
+     * One decoder for both headers and trailers, because the trailers may refer to HPACK table
+     * entries that the headers added.
+     */
     private final HPackDecoder hpack = new HPackDecoder(HPACK_TABLE_BYTES, StandardCharsets.UTF_8);
 
     private final ByteArrayOutputStream headerBlock = new ByteArrayOutputStream();
@@ -79,10 +82,12 @@ final class GrpcResponse {
     String statusMessage() {
         String encoded = headers.getOrDefault("grpc-message", "");
         try {
-            // URLDecoder would turn a plus sign into a space, which gRPC does not do.
+            // Escape plus signs first: URLDecoder would turn them into spaces, but in gRPC they are
+            // literal.
             return URLDecoder.decode(encoded.replace("+", "%2B"), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            // The gRPC protocol forbids discarding a message whose encoding is invalid.
+            // Return the message undecoded. The gRPC protocol forbids discarding a status message
+            // because its percent-encoding is invalid.
             return encoded;
         }
     }

@@ -11,7 +11,10 @@ enum GrpcStatus {
     ALREADY_EXISTS(6, 409),
     PERMISSION_DENIED(7, 403),
     RESOURCE_EXHAUSTED(8, 429),
-    /** Uses 412 instead of 400, because pdctl has an exit code for an unmet precondition. */
+    /**
+     * Maps to HTTP 412 instead of the usual 400, so that pdctl uses its exit code for an unmet
+     * precondition.
+     */
     FAILED_PRECONDITION(9, 412),
     ABORTED(10, 409),
     OUT_OF_RANGE(11, 400),

@@ -11,8 +11,8 @@ import java.nio.charset.StandardCharsets;
  * A minimal HTTP/1.1 client. The JDK's clients load too slowly: {@code HttpURLConnection} doubles
  * the run time of a short command, and {@code HttpClient} takes half a second.
  *
- * <p>Each request uses a new connection. If a pooled connection were stale, it would be unknown
- * whether a write had arrived.
+ * <p>Each request uses a new connection. After a failure on a stale pooled connection, pdctl could
+ * not know whether a write request had reached PD.
  */
 final class HttpExchange {
     private static final int BODY_BYTES_MAX = 256 << 20;
@@ -55,7 +55,7 @@ final class HttpExchange {
         head.append("\r\nConnection: close\r\nAccept: */*\r\nUser-Agent: pdctl\r\n");
         head.append("X-Caller-ID: pdctl\r\n");
         if (!request.isRead()) {
-            // PD records the user name in its audit log.
+            // Send the user name, so that PD can record it in its audit log.
             String user =
                     URLEncoder.encode(System.getProperty("user.name"), StandardCharsets.UTF_8);
             head.append("X-Caller-User: ").append(user).append("\r\n");

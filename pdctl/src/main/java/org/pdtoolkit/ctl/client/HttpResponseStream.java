@@ -29,8 +29,8 @@ final class HttpResponseStream extends InputStream {
     /**
      * Reads the status line and headers.
      *
-     * @param deadline a {@link System#nanoTime} value that also covers the body; a per-read timeout
-     *     would never expire on a slowly trickling body
+     * @param deadline the {@link System#nanoTime} by which the whole response, including the body,
+     *     must arrive; a timeout per read would never expire while the body trickles in
      */
     HttpResponseStream(Socket socket, long deadline) throws IOException {
         this.socket = socket;
@@ -126,7 +126,7 @@ final class HttpResponseStream extends InputStream {
                 return number;
             }
         } catch (NumberFormatException e) {
-            // Reported below.
+            // Fall through to the exception below.
         }
         throw new IOException("the response is not HTTP");
     }

@@ -61,8 +61,8 @@ public record Members(String clusterId, List<Member> members, String leader, Str
         try {
             return text.isEmpty() ? 0 : Long.parseLong(text);
         } catch (NumberFormatException e) {
-            // The priority is only used for a hint, so a malformed value should not fail the
-            // command.
+            // Treat a malformed priority as 0 instead of failing the command. The priority is only
+            // used in a hint to the user.
             return 0;
         }
     }

@@ -8,7 +8,8 @@ import java.util.Map;
  * Runs several GET requests concurrently, one thread each, so that the total time is that of the
  * slowest request.
  *
- * <p>Used by the thread that runs commands. Cancelling the command cancels all requests.
+ * <p>Not thread-safe; use only on the thread that runs commands. Cancelling the command cancels all
+ * requests.
  */
 final class ParallelReads implements Closeable {
     private final Map<String, Read> reads = new HashMap<>();
@@ -16,7 +17,8 @@ final class ParallelReads implements Closeable {
     /**
      * Starts all requests.
      *
-     * @param deeds maps each path to its action for error messages, as in {@link PdClient#get}
+     * @param deeds maps each request path to its description for error messages, such as "get the
+     *     stores"
      */
     ParallelReads(PdClient client, Map<String, String> deeds) {
         deeds.forEach(

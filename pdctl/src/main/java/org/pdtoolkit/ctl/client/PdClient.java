@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 /**
  * The HTTP client for a PD cluster. Tries the endpoints in order until one succeeds.
  *
- * <p>A read fails over after any failure that may be specific to a member. A write fails over only
- * if it was never sent, so it is applied at most once.
+ * <p>A read request is retried on the next member after any failure that may be specific to one
+ * member. A write request is retried only if it was never sent, so it is applied at most once.
  *
  * <p>Not thread-safe. The caller's {@link Cancellation} aborts a request.
  */
@@ -37,8 +37,8 @@ public final class PdClient {
     }
 
     /**
-     * Returns a copy for another thread. The copy also waits for a leader, but prints no note about
-     * it.
+     * Returns a copy of this client for use on another thread. If this client waits for a leader,
+     * so does the copy, but without printing a note about the wait.
      */
     PdClient copyForThread() {
         PdClient other = new PdClient(connection, exchange);
@@ -54,7 +54,7 @@ public final class PdClient {
     /**
      * Sends a GET request.
      *
-     * @param what the action for error messages, such as "get the members"
+     * @param what describes the request in error messages, such as "get the members"
      * @throws CtlException if the request fails
      */
     public Response get(String what, String path) {
@@ -95,8 +95,9 @@ public final class PdClient {
     }
 
     /**
-     * Makes reads retry until the timeout while the cluster has no leader. {@code onWait} runs once
-     * per request if the first retry fails too.
+     * Makes read requests retry until the timeout while the cluster has no leader.
+     *
+     * @param onWait a callback that runs once per request, if the first retry also finds no leader
      */
     public PdClient waitingForLeader(Runnable onWait) {
         this.onWait = onWait;
@@ -183,8 +184,8 @@ public final class PdClient {
                 failure = Failures.notSent(endpoint, e.getCause());
                 next = true;
             } catch (IOException | RuntimeException e) {
-                // Cancelling closes the socket during a read, which the JDK may report as any
-                // exception.
+                // Check for cancellation first. Ctrl-C closes the socket in the middle of a read,
+                // and the JDK may report that as any kind of exception.
                 Cancellation.check();
                 if (e instanceof RuntimeException unexpected) {
                     throw unexpected;

@@ -19,7 +19,8 @@ import javax.net.ssl.HttpsURLConnection;
  */
 public record Probe(long skewMillis, Instant certificateExpiry) {
     private static final int MILLIS_MAX = 3_000;
-    // Compensates for the HTTP Date header, which is rounded down to whole seconds.
+    // Added to the time in the HTTP Date header, because that time is rounded down to whole
+    // seconds.
     private static final long HALF_SECOND = 500;
 
     /**
@@ -50,8 +51,8 @@ public record Probe(long skewMillis, Instant certificateExpiry) {
             }
             return new Probe(date == 0 ? 0 : date + HALF_SECOND - middle, until);
         } catch (IOException | RuntimeException e) {
-            // Cancelling closes the socket during a read, which the JDK may report as any
-            // exception.
+            // Check for cancellation first. Ctrl-C closes the socket in the middle of a read, and
+            // the JDK may report that as any kind of exception.
             Cancellation.check();
             throw e;
         } finally {

@@ -6,9 +6,10 @@ import java.util.TreeMap;
 /**
  * An HTTP request to PD.
  *
- * @param what the action for error messages, such as "get the members"
- * @param path starts with a slash and is already percent-encoded
- * @param body JSON unless a Content-Type header is set; {@code null} for no body
+ * @param what describes the request in error messages, such as "get the members"
+ * @param path the percent-encoded URL path, starting with a slash
+ * @param body the request body, which is JSON unless a Content-Type header is set; {@code null} for
+ *     no body
  * @param headers headers in addition to the standard ones
  */
 public record Request(
@@ -28,7 +29,10 @@ public record Request(
         return new Request(what, method, path, body, all);
     }
 
-    /** Returns a copy that a follower handles itself instead of forwarding it to the leader. */
+    /**
+     * Returns a copy of this request that asks a follower to handle it locally instead of
+     * forwarding it to the leader.
+     */
     public Request local() {
         return withHeader("PD-Allow-follower-handle", "true");
     }

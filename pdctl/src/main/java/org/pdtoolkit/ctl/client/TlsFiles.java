@@ -119,7 +119,7 @@ final class TlsFiles {
                 return certificates;
             }
         } catch (CertificateException | IllegalArgumentException e) {
-            // Reported below as a file without a certificate.
+            // Fall through to the error below, which says that the file has no certificate.
         }
         throw bad(
                 option,

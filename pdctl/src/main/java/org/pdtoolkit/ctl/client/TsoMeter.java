@@ -14,7 +14,8 @@ public final class TsoMeter {
     /**
      * Creates a meter.
      *
-     * @param connection the connection settings; its endpoints are replaced by the leader's
+     * @param connection the TLS and timeout settings; its endpoints are ignored, because the meter
+     *     connects to the leader
      */
     public TsoMeter(Connection connection) {
         this.connection = connection;

@@ -18,7 +18,7 @@ public final class CommandRunner implements Session.Runner {
      * The startup options from the process's command line.
      *
      * @param file the script to run, or {@code null}
-     * @param command whether the command line names a command
+     * @param command true if the command line contains a command to run, and not only flags
      */
     public record Start(
             Settings settings,

@@ -32,8 +32,8 @@ public final class CommandTree {
     }
 
     /**
-     * Builds the root with only the top-level command that the words name, or the whole tree if
-     * they name none.
+     * Builds a command tree that contains only the top-level command named on the command line.
+     * Builds the whole tree if no such command is named.
      */
     static CommandSpec forWords(String[] words) {
         int index = firstWord(words);

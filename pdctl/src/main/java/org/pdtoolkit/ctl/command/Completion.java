@@ -27,8 +27,8 @@ public final class Completion {
      * Returns the candidates for the word under the cursor.
      *
      * @param before the complete words to its left
-     * @param begun the typed prefix; only selects between flags and other words, and does not
-     *     filter
+     * @param begun the part of the word typed so far; it decides whether flags or other words are
+     *     suggested, but the result is not filtered by it
      * @param names looks up dynamic candidates; called only when they are needed
      */
     public static List<Suggestion> of(
@@ -94,7 +94,7 @@ public final class Completion {
         try {
             return List.of(Aliases.expanded(words.toArray(new String[0]), aliases));
         } catch (CtlException e) {
-            // A malformed alias is reported when it is run.
+            // Leave a malformed alias unexpanded. The error is reported when the user runs it.
             return words;
         }
     }
@@ -129,8 +129,8 @@ public final class Completion {
     }
 
     /**
-     * Returns whether a nested command starts here, as after {@code help} or {@code watch
-     * INTERVAL}.
+     * Returns whether the next word is itself a pdctl command, as it is after {@code help} or
+     * {@code watch INTERVAL}.
      */
     private static boolean holdsCommand(CommandSpec spec, int arguments) {
         String path = HelpPage.path(spec);
@@ -148,8 +148,8 @@ public final class Completion {
             }
         }
         for (PositionalParamSpec positional : spec.positionalParameters()) {
-            // A label such as "a | b" lists keywords that are only valid as the argument's first
-            // word.
+            // If the argument's label lists keywords, such as "a | b", suggest them only for the
+            // first word of the argument. They are not valid later.
             boolean begins = positional.paramLabel().contains(" | ");
             boolean here = !begins || positional.index().min() == arguments;
             if (here && positional.index().contains(arguments)) {

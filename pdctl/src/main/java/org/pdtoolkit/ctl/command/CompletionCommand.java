@@ -99,8 +99,8 @@ final class CompletionCommand {
     }
 
     /**
-     * Appends a separate case statement for flag values, which do not count as positional
-     * arguments.
+     * Appends a shell {@code case} statement that completes the values of the command's flags. It
+     * is separate because flag values do not count as positional arguments.
      */
     private static void addOptions(
             StringBuilder text, CommandSpec spec, List<OptionSpec> options, String indent) {
@@ -156,7 +156,10 @@ final class CompletionCommand {
         }
     }
 
-    /** Returns the command's path with a space before each word, as the script matches it. */
+    /**
+     * Returns the string by which the completion script identifies a command: its words, each
+     * preceded by a space, as in {@code " member leader"}.
+     */
     static String pattern(CommandSpec spec) {
         String path = HelpPage.path(spec);
         return path.isEmpty() ? "" : " " + path;

@@ -25,8 +25,8 @@ final class CompletionValues {
     private CompletionValues() {}
 
     /**
-     * Returns the candidates. An entry {@code @name} stands for the values of a {@link
-     * CompletionSource} source.
+     * Returns the completion candidates of an argument or flag. An entry of the form {@code @name}
+     * is a placeholder for values that a {@link CompletionSource} looks up at run time.
      */
     static List<String> values(CommandSpec spec, ArgSpec arg) {
         Iterable<String> known = arg.completionCandidates();
@@ -41,8 +41,9 @@ final class CompletionValues {
     }
 
     /**
-     * Searches the table under the command's path, then under its parents, then under the name
-     * alone.
+     * Looks up the candidates of an argument or flag in {@code completion-values.txt}. Tries the
+     * entry for this command first, then those for its parent commands, and finally the entry that
+     * applies to all commands.
      */
     private static List<String> fromTable(CommandSpec spec, ArgSpec arg) {
         String name = arg instanceof OptionSpec option ? option.longestName() : arg.paramLabel();

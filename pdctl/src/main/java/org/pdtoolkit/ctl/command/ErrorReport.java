@@ -62,8 +62,8 @@ final class ErrorReport {
         String said = failure.getMessage();
         if (failure.exit() == ExitCode.USAGE
                 && (said.startsWith("'" + next + "' ") || said.startsWith("unexpected '"))) {
-            // If a command takes both arguments and subcommands, a mistyped subcommand is parsed as
-            // an argument.
+            // Suggest a similar subcommand. If a command takes both arguments and subcommands, the
+            // parser mistakes a mistyped subcommand for an argument.
             String meant = ClosestMatch.to(next, node.children().keySet());
             return meant.isEmpty() ? failure.hint() : "did you mean '" + path + " " + meant + "'?";
         }

@@ -2,7 +2,10 @@ package org.pdtoolkit.ctl.command;
 
 import org.pdtoolkit.ctl.cli.CommandNode;
 
-/** {@code exit}: ends the shell or script. Does nothing as a single command. */
+/**
+ * {@code exit}: ends the interactive shell or the script. Does nothing when run directly as {@code
+ * pdctl exit}.
+ */
 final class ExitCommand {
     private ExitCommand() {}
 

@@ -13,7 +13,7 @@ import org.pdtoolkit.ctl.command.member.MemberNamesCommand;
 import org.pdtoolkit.ctl.command.region.KeyCommand;
 import org.pdtoolkit.ctl.command.schedule.ExplainCommand;
 
-/** The top-level commands that pdctl adds to those of pd-ctl. */
+/** The top-level commands that only pdctl has, and upstream's pd-ctl does not. */
 final class ExtraCommands {
     static final List<String> NAMES =
             List.of(

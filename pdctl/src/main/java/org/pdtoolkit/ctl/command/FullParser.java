@@ -63,7 +63,8 @@ final class FullParser {
     private static Action action(CommandSpec spec, Map<String, List<String>> flags) {
         String path = HelpPage.path(spec);
         if (flags.containsKey(GlobalOptions.HELP)) {
-            // The parser only built one top-level command, but the root help lists them all.
+            // Build the whole command tree for the root help, which lists every command. The tree
+            // used for parsing may hold only one top-level command.
             return call ->
                     call.session()
                             .console()

@@ -98,7 +98,7 @@ public final class HelpPage {
         LOOSE,
         /** Joins all paragraphs after the summary into one. */
         CLOSE,
-        /** Also lists the subcommands in columns, without summaries. */
+        /** Like {@link #CLOSE}, but lists the subcommands in columns, without their summaries. */
         TIGHT
     }
 
@@ -154,7 +154,8 @@ public final class HelpPage {
         String path = path(spec);
         String head = "Usage: ";
         if (isRunnable(spec)) {
-            // A long synopsis can omit the flags, because they are listed below.
+            // If the synopsis does not fit on one line, replace its flags with [FLAG...]. They are
+            // listed further down the page.
             String all = synopsis(spec);
             boolean fits = head.length() + all.length() <= SCREEN_COLUMNS;
             wrap(text, head, fits ? all : withoutFlags(spec) + " [FLAG...]");

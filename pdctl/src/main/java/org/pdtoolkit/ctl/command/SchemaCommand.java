@@ -13,7 +13,10 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.View;
 
-/** {@code schema}: prints the JSON schema of the output that pdctl generates itself. */
+/**
+ * {@code schema}: prints the JSON Schema of the results that pdctl builds itself, as opposed to PD
+ * responses that it passes through.
+ */
 final class SchemaCommand {
     private static final String DEFINITIONS = "$defs";
 

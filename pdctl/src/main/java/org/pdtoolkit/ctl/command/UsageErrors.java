@@ -96,7 +96,7 @@ final class UsageErrors {
     private static String elsewhere(String word, String path) {
         List<String> paths = new ArrayList<>();
         collect(CommandTree.all(), paths);
-        // Search below the valid part of the command first.
+        // Search the subcommands of the command typed so far first, and then the whole tree.
         for (String begin : path.isEmpty() ? List.of("") : List.of(path + " ", "")) {
             for (String candidate : paths) {
                 if (candidate.startsWith(begin) && candidate.endsWith(" " + word)) {

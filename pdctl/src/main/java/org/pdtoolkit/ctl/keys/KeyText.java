@@ -30,13 +30,14 @@ public final class KeyText {
     public static String of(byte[] key) {
         byte[] inner = Memcomparable.decode(key);
         String text = inner == null ? null : named(inner);
-        // Use the notation only if it round-trips; a truncated key or one with a suffix does not.
+        // Use the table notation only if parsing it gives back the same key. Otherwise, as for a
+        // truncated key or a key with a suffix, use backslash escapes.
         return text != null && Arrays.equals(key, parse(text)) ? text : plain(key);
     }
 
     /**
-     * Returns the notation of a key that is already decoded by {@link Memcomparable}, or {@code
-     * null} if it is not a table or keyspace key.
+     * Formats a key in table notation, such as {@code t45_r7}. The key must already be decoded by
+     * {@link Memcomparable}. Returns {@code null} if it is not a table or keyspace key.
      */
     static String named(byte[] key) {
         String text = ofKeyspace(key);

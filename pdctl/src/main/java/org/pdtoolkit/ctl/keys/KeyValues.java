@@ -11,8 +11,8 @@ import org.pdtoolkit.ctl.client.CtlException;
 /**
  * Formats and parses the column values in a TiDB key, each of which starts with a type byte (TiDB's
  * {@code util/codec}). The notation is {@code 7}, {@code 7u} (unsigned), {@code 'text'}, {@code
- * 1.5}, {@code 7ns} (duration), {@code NULL} and {@code MAX}. From the first unknown type on, the
- * rest is {@code #} and hex.
+ * 1.5}, {@code 7ns} (duration), {@code NULL} and {@code MAX}. After an unknown type byte, the rest
+ * of the key is written as {@code #} followed by hex digits.
  */
 final class KeyValues {
     private static final int NULL = 0;

@@ -3,8 +3,8 @@ package org.pdtoolkit.ctl.render;
 import java.util.Map;
 
 /**
- * Applies colours according to what a stream supports. Colour never carries information that the
- * text lacks.
+ * Adds ANSI colours to text if the output stream supports them. Colour is only for emphasis: the
+ * text must convey the same information without it.
  */
 public final class Colors {
     /** The instance for streams without colour. */

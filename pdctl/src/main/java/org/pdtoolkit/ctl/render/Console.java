@@ -15,7 +15,7 @@ import org.pdtoolkit.ctl.client.ExitCode;
  * The standard streams, the environment and the terminal properties. Results go to standard output,
  * everything else to standard error.
  *
- * <p>Used only by the thread that runs commands.
+ * <p>Not thread-safe; use only on the thread that runs commands.
  */
 public final class Console {
     /** The exception message for a write to a closed pipe. */
@@ -180,8 +180,8 @@ public final class Console {
     }
 
     /**
-     * Redraws the screen with text that is safe as for {@link #writeStyled}. Lines are overwritten
-     * in place to avoid flicker, and long lines are clipped.
+     * Redraws the screen with the given text, which must be sanitized as for {@link #writeStyled}.
+     * Lines are overwritten in place to avoid flicker, and long lines are clipped.
      */
     public void redraw(String text, boolean first) {
         if (!tty.out() || env("TERM").equals("dumb") || env("TERM").isEmpty()) {
@@ -216,7 +216,7 @@ public final class Console {
                 line.write(b);
             }
         } catch (IOException e) {
-            // Treat an I/O error as an empty reply, which declines.
+            // Treat an I/O error as an empty reply, which counts as "no".
         }
         return line.toString(StandardCharsets.UTF_8).strip();
     }
@@ -226,7 +226,7 @@ public final class Console {
         String safe = (tty.err() ? shown(text) : SafeText.lines(text)) + "\n";
         Colors paint = capturing ? Colors.NONE : Colors.of(env, tty.err(), tty.unicode());
         for (String head : paint.on() ? HEADS : List.<String>of()) {
-            // Colour only pdctl's own prefixes at the start of a line.
+            // Colour a prefix such as "pdctl:" only where it starts a line.
             Colors.Style style = head.equals("pdctl:") ? Colors.Style.BAD : Colors.Style.WARNING;
             safe = ("\n" + safe).replace("\n" + head, "\n" + paint.as(style, head)).substring(1);
         }

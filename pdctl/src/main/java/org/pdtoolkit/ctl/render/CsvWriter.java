@@ -24,8 +24,8 @@ final class CsvWriter {
     }
 
     /**
-     * Formats records, preceded by a header line unless the previous header already covers their
-     * fields.
+     * Formats the records as lines. Writes a header line first, unless the header from an earlier
+     * call already names all their fields.
      */
     String text(List<?> items) {
         List<Map<String, Object>> records = new ArrayList<>();
@@ -66,7 +66,8 @@ final class CsvWriter {
             if (FORMULA_STARTS.indexOf(c) >= 0) {
                 return cell.matches(NUMBER) ? cell : "'" + cell;
             }
-            // Skip leading spaces and quotes, because programs that import TSV strip them.
+            // Look past leading spaces and quotes for a formula character, because programs that
+            // import TSV strip them.
             if (c != ' ' && c != '"') {
                 return cell;
             }

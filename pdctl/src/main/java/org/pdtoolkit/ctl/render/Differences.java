@@ -5,8 +5,8 @@ public final class Differences {
     private Differences() {}
 
     /**
-     * Returns the new text with each word highlighted that differs from the old text at the same
-     * position.
+     * Returns the new text, highlighting each word that differs from the word at the same position
+     * in the old text.
      */
     public static String marked(String before, String now, Colors paint) {
         String[] old = before.split("\n", -1);
@@ -28,7 +28,7 @@ public final class Differences {
                 until++;
             }
             String word = line.substring(from, until);
-            // A word that is only a prefix of the old word has changed too.
+            // Also compare where the word ends, so that a change from "100" to "10" is highlighted.
             boolean same =
                     before.startsWith(word, from)
                             && (until >= before.length() || before.charAt(until) == ' ' || blank);

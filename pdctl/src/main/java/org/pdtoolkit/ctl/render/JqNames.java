@@ -10,9 +10,10 @@ import java.util.regex.Pattern;
 import net.thisptr.jackson.jq.Scope;
 
 /**
- * Finds undefined functions and variables in a jq expression. jackson-jq resolves names only when
- * the expression runs, which is after a write was sent, and its syntax tree is not public. This
- * class therefore scans the tokens of an expression that has already compiled.
+ * Finds undefined functions and variables in a jq expression before the command sends any request.
+ * jackson-jq would report them only when the expression runs, by which time the command may have
+ * changed the cluster. Its syntax tree is not public, so this class scans the tokens of an
+ * expression that has already compiled.
  *
  * <p>Scoping is left to the library: a name counts as defined if the expression binds it anywhere.
  */
@@ -32,17 +33,29 @@ final class JqNames {
                     "and", "or", "if", "then", "elif", "else", "end", "try", "catch", "reduce",
                     "foreach", "break", "true", "false", "null", "import", "include", "module");
 
-    /** An open bracket, a string interpolation, or the whole expression. */
+    /**
+     * One nesting level of the jq expression: a pair of brackets, a string interpolation, or the
+     * whole expression.
+     */
     private static final class Group {
         private final String opener;
 
-        /** The function whose arguments or parameters this group holds; otherwise null. */
+        /**
+         * The name of the function whose arguments or parameters these brackets enclose, or null if
+         * there is none.
+         */
         private final String function;
 
-        /** Whether the group is nested in a pattern or a function signature. */
+        /**
+         * Whether these brackets are inside a destructuring pattern or a function signature, where
+         * names are defined rather than used.
+         */
         private final boolean insideBinding;
 
-        /** Whether the scan is in a pattern or signature that started in this group. */
+        /**
+         * Whether the scanner is currently in a destructuring pattern or function signature that
+         * started at this nesting level.
+         */
         private boolean binding;
 
         private int arity = 1;
@@ -136,7 +149,7 @@ final class JqNames {
         if (token.matches("\\$" + NAME)) {
             (group.bindsNames() ? defined : used).add(token);
             if (group.bindsNames() && group.function != null) {
-                // The parameter $x also defines the function x.
+                // In jq, a parameter named $x also defines a function x without arguments.
                 defined.add(token.substring(1) + "/0");
             }
         } else if (token.matches("@?" + NAME) && !KEYWORDS.contains(token)) {

@@ -17,7 +17,8 @@ public final class Output {
     /**
      * Creates the output.
      *
-     * @param format the format; {@code null} chooses by stream and result
+     * @param format the output format; if {@code null}, a terminal gets a table where the result
+     *     prefers one, and everything else is printed as pd-ctl prints it
      * @param jq a filter for each result, or {@code null}
      * @throws CtlException if the filter is invalid, before the command sends any request
      */
@@ -80,7 +81,7 @@ public final class Output {
         return text.toString();
     }
 
-    /** Returns the single result, or the whole list if there is not exactly one. */
+    /** Returns the only jq result if there is exactly one, and otherwise the list of results. */
     private static Object whole(List<Object> results) {
         return results.size() == 1 ? results.get(0) : results;
     }

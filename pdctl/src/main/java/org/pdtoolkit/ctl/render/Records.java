@@ -11,8 +11,8 @@ import org.pdtoolkit.ctl.client.Json;
 /** Flattens a JSON value into records with flat fields, for tables and CSV. */
 final class Records {
     /**
-     * An object with more fields than this is a record, not a wrapper around a list with a count
-     * and a page token.
+     * The maximum number of fields in an object that merely wraps a list, such as the list plus a
+     * count and a page token. A larger object is treated as a single record.
      */
     private static final int WRAPPER_FIELDS_MAX = 5;
 

@@ -3,7 +3,10 @@ package org.pdtoolkit.ctl.render;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Fits several sections onto one screen by truncating the longest ones. */
+/**
+ * Fits several titled blocks of lines (sections) onto one terminal screen by truncating the longest
+ * ones.
+ */
 public final class Sections {
     private static final int LINES_MIN = 2;
 

@@ -6,7 +6,7 @@ import org.pdtoolkit.ctl.client.Json;
 
 /** A command result that can be printed in every {@link Format}. */
 public interface View {
-    /** Returns the output of pd-ctl, including the final newline. */
+    /** Returns the result exactly as pd-ctl would print it, including the final newline. */
     String raw();
 
     /** Returns the value for JSON output; see {@link Json}. */

@@ -76,7 +76,10 @@ final class ClusterCache {
         return current;
     }
 
-    /** Returns the cluster state, refreshed if it has expired and PD responds within the budget. */
+    /**
+     * Returns the cached member list, refreshing it first if it has expired. Returns the stale
+     * entry if PD does not respond within the wait limit.
+     */
     synchronized Snapshot current() {
         long end = System.nanoTime() + budget.toNanos();
         if (looked && System.nanoTime() - lookedAtNanos < FRESH_NANOS) {
@@ -106,7 +109,8 @@ final class ClusterCache {
         try {
             members = Members.parse(client.get("get the members", Members.PATH).body());
         } catch (CtlException e) {
-            // The prompt shows that PD is unreachable, and the next command reports the cause.
+            // Ignore the error. The prompt shows that PD is unreachable, and the next command
+            // reports the cause.
         }
         Runnable late;
         synchronized (this) {

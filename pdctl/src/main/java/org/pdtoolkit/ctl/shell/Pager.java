@@ -9,8 +9,8 @@ import org.pdtoolkit.ctl.render.Console;
 final class Pager {
     private static final String USUAL = "less";
 
-    // Runs the pager through sh, which splits the command into words. Exits with 127 if the pager
-    // is not installed.
+    // The sh script that starts the pager; sh splits the pager command into words. The script exits
+    // with 127 if the pager is not installed.
     private static final String RUN = "command -v ${0%% *} >/dev/null || exit 127; exec $0";
     private static final int NOT_FOUND = 127;
 

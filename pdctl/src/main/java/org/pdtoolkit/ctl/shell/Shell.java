@@ -85,8 +85,8 @@ public final class Shell {
                     new Shell(session, terminal, cluster, HistoryFile.prepare(session.console()));
             Runtime.getRuntime().addShutdownHook(new Thread(shell::resetTerminal, "pdctl-leave"));
             if (terminal instanceof DumbTerminal) {
-                // A dumb terminal does not install a SIGINT handler, so Ctrl-C would end the
-                // process.
+                // Install a SIGINT handler. JLine installs none for a dumb terminal, so Ctrl-C
+                // would otherwise exit the process.
                 Signals.register("INT", shell::interruptDumb);
             }
             return shell.loop();
@@ -100,8 +100,9 @@ public final class Shell {
     }
 
     private static Terminal terminal() throws IOException {
-        // Disable the grapheme cluster query. A remote terminal may reply after the user has
-        // started typing, and the reply would appear in the line.
+        // Stop JLine from asking the terminal whether it supports grapheme clusters. A remote
+        // terminal may reply after the user has started typing, and the reply would appear in the
+        // input line.
         return TerminalBuilder.builder().system(true).dumb(true).graphemeCluster(false).build();
     }
 
@@ -124,7 +125,8 @@ public final class Shell {
             } finally {
                 reading = false;
             }
-            // The window may have changed while the line was typed.
+            // Read the terminal size again, because the window may have been resized while the line
+            // was typed.
             measure();
             run(ShellWords.lines(text));
             if (cluster.connection().equals(session.settings().connection())) {
@@ -148,9 +150,9 @@ public final class Shell {
     }
 
     /**
-     * Handles Ctrl-C on a dumb terminal, where the tty driver has already discarded the line.
-     * Interrupting the reader too would lose the start of the next line if that arrives before the
-     * signal.
+     * Handles Ctrl-C on a dumb terminal. At the prompt, the tty driver has already discarded the
+     * typed line, so this only prints a new prompt. Interrupting the line reader as well could lose
+     * the start of the next line, which may arrive before the signal.
      */
     private void interruptDumb() {
         boolean quoteOpen = reader.getBuffer().toString().contains("\n");

@@ -12,7 +12,10 @@ import org.pdtoolkit.ctl.command.Completion;
 
 /** Supplies JLine with completion candidates from the command tree and the cluster. */
 final class ShellCompleter implements Completer {
-    /** The reader variable that holds the line for which candidates are currently listed. */
+    /**
+     * The name of the JLine variable that stores the input line for which completion candidates are
+     * currently displayed.
+     */
     static final String SHOWN_FOR = "pdctl-completions-shown-for";
 
     private final Map<String, String> aliases;

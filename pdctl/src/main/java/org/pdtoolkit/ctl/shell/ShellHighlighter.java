@@ -29,8 +29,8 @@ final class ShellHighlighter extends DefaultHighlighter {
     @Override
     public AttributedString highlight(LineReader reader, String line) {
         reader.setTailTip("");
-        // Disable the hint while candidates are listed, because after a space JLine would erase the
-        // list to show it.
+        // Turn off the argument hint while completion candidates are displayed. After a space,
+        // JLine would erase the candidates to show the hint.
         boolean listed = line.equals(reader.getVariable(ShellCompleter.SHOWN_FOR));
         reader.setAutosuggestion(
                 listed ? LineReader.SuggestionType.NONE : LineReader.SuggestionType.TAIL_TIP);

@@ -195,7 +195,10 @@ class ShellTest {
         assertTrue(out().contains("Balance:"), out());
     }
 
-    /** With typo matching on, JLine would list similar words under extra headings. */
+    /**
+     * Checks that Tab lists only prefix matches. If JLine's typo matching were on, it would also
+     * list similar words under extra headings.
+     */
     @Test
     void tabOffersOnlyPrefixMatches() throws Exception {
         type(PdServer.unusedUrl(), "wh\t\t" + CTRL_C + CTRL_D);
@@ -326,7 +329,8 @@ class ShellTest {
     }
 
     /**
-     * Covers the commands that open their own connections. The servers accept and never respond.
+     * Checks that Ctrl-C also cancels the commands that open their own connections. The test
+     * servers accept connections but never respond.
      */
     @ParameterizedTest
     @ValueSource(strings = {"gc-state all", "doctor"})
@@ -383,7 +387,8 @@ class ShellTest {
         pd.stall("GET /pd/api/v1/members");
         budget = ClusterCache.BUDGET;
 
-        // The shell would exit too late if the prompt waited for the request timeout.
+        // If the prompt waited for the full request timeout, the shell would not exit in time and
+        // this call would fail.
         type(pd.url(), "tso 1\n" + CTRL_D);
 
         assertTrue(screen().contains(" (no response)> "), screen());
@@ -401,7 +406,8 @@ class ShellTest {
 
             gate.countDown();
 
-            // JLine redraws only the changed part of the prompt.
+            // Wait only for the leader's name, because JLine redraws just the changed part of the
+            // prompt.
             awaitScreen("pd2");
             keyboard.write(CTRL_D.getBytes(StandardCharsets.UTF_8));
             keyboard.flush();

@@ -236,7 +236,10 @@ class TerminalTest {
         new ProcessBuilder("sh", "-c", "kill -" + name + " " + shell().pid()).start().waitFor();
     }
 
-    /** A late reply from a remote terminal would appear in the first input line. */
+    /**
+     * Checks that the shell sends no queries to the terminal. A late reply from a remote terminal
+     * would appear in the first input line.
+     */
     @Test
     void sendsNoTerminalQueries() throws Exception {
         Path record = home.resolve("record");

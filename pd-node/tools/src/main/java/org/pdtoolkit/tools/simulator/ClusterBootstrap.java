@@ -32,9 +32,9 @@ final class ClusterBootstrap {
      * The initial layout of the cluster.
      *
      * @param zones the number of zone labels; 0 for none
-     * @param emptyStores the number of stores, counted from the last, that start without regions
+     * @param emptyStores how many stores start without regions; these are the highest-numbered ones
      * @param leadersOnFirst whether store 1 initially leads every region
-     * @param slowStore the number of the store that reports itself as slow; 0 for none
+     * @param slowStore the one-based number of the store that reports itself as slow; 0 for none
      */
     record Plan(
             int stores,
@@ -124,7 +124,7 @@ final class ClusterBootstrap {
      * Restarts a stopped store. If PD has made the store a tombstone in the meantime, a new empty
      * store replaces it. Blocks for at most a few seconds.
      *
-     * @return the outcome, for the console
+     * @return a message for the user that describes the outcome
      */
     String restart(SimCluster world, SimStore store) {
         PDGrpc.PDBlockingStub calls = pd.blockingStub(PdSession.CALL_SECONDS);
@@ -179,8 +179,8 @@ final class ClusterBootstrap {
     }
 
     /**
-     * Creates the regions and distributes their peers round-robin over the stores that are not to
-     * start empty.
+     * Creates the regions and distributes their peers round-robin over the stores, skipping the
+     * stores that should start empty.
      */
     private List<SimRegion> layOut(long firstStore, int replicas) {
         int count = plan.regions();
@@ -212,8 +212,9 @@ final class ClusterBootstrap {
     }
 
     /**
-     * Returns whether this simulation bootstrapped the cluster. A retried Bootstrap call fails if
-     * the first one succeeded but its response was lost in a leader change.
+     * Returns whether this simulator is the one that bootstrapped the cluster. This tells a real
+     * conflict from a retried Bootstrap call, which also fails if the first attempt succeeded but
+     * its response was lost in a leader change.
      */
     private boolean isBootstrappedBy(long firstStore) {
         return stores().stream().anyMatch(store -> store.getId() == firstStore);

@@ -15,8 +15,8 @@ final class DecimalKeys {
     private DecimalKeys() {}
 
     /**
-     * Returns the start key of range {@code part} out of {@code parts} equal ranges. The first and
-     * last boundaries are empty.
+     * Divides the key space into {@code parts} equal ranges and returns the start key of the range
+     * with index {@code part}. Returns an empty key for the start and the end of the key space.
      */
     static ByteString boundary(long part, long parts) {
         return part == 0 || part == parts ? ByteString.EMPTY : key(COUNT / parts * part);

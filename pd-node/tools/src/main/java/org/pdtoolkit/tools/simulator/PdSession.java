@@ -89,8 +89,8 @@ final class PdSession implements SimCluster.Pd, AutoCloseable {
     }
 
     /**
-     * Tries to find the PD leader, blocking for a few seconds per URL at most. {@link #connected}
-     * returns the result.
+     * Tries to connect to the PD leader, blocking for at most a few seconds per URL. Call {@link
+     * #connected} afterwards to check for success.
      */
     void connect() {
         disconnect();
@@ -329,8 +329,8 @@ final class PdSession implements SimCluster.Pd, AutoCloseable {
     }
 
     /**
-     * Handles a store heartbeat response. Reports the result of a recovery plan immediately,
-     * because PD waits for the reports of all stores.
+     * Handles a store heartbeat response. If it carries an unsafe recovery plan, executes the plan
+     * and sends the store report immediately, because PD waits for the reports of all stores.
      */
     private void onStoreHeartbeatResponse(SimStore store, StoreHeartbeatResponse answer) {
         store.acknowledged = true;

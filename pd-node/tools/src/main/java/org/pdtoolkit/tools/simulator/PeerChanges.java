@@ -13,9 +13,10 @@ final class PeerChanges {
     /**
      * Applies the changes unless one of them is invalid for the region.
      *
-     * @param changes an empty list leaves the joint state, a single change applies directly, and
-     *     several changes enter a joint state
-     * @param snapshotEnd maps a store id to the time at which a new peer there has caught up
+     * @param changes the peer changes; an empty list exits joint consensus, a single change applies
+     *     directly, and several changes enter joint consensus
+     * @param snapshotEnd maps a store id to the time at which a new peer on that store has caught
+     *     up
      * @return whether the region changed
      */
     static boolean apply(

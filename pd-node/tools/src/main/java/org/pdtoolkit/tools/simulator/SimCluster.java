@@ -26,8 +26,8 @@ final class SimCluster {
     private static final long REPORT_MILLIS = 60_000;
 
     /**
-     * The heartbeat offset between consecutive region ids, chosen to spread any set of ids evenly
-     * over the interval.
+     * The delay between the heartbeats of two regions with consecutive ids. The value is chosen so
+     * that heartbeats spread evenly over the heartbeat interval for any set of ids.
      */
     private static final long REPORTS_APART_MILLIS = 37_081;
 
@@ -35,7 +35,9 @@ final class SimCluster {
     private static final long ELECTION_MILLIS = 10_000;
     private static final long SPLIT_RETRY_MILLIS = 5_000;
 
-    /** The time after which a forced leader steps down if PD has not ended the recovery. */
+    /**
+     * How long a leader forced by unsafe recovery stays in place if PD does not end the recovery.
+     */
     private static final long FORCED_MILLIS = 60_000;
 
     /** The rate at which a store receives snapshots. */
@@ -132,7 +134,7 @@ final class SimCluster {
         return text.append(']').toString();
     }
 
-    /** Schedules a heartbeat for every region, for a new PD leader. */
+    /** Schedules a heartbeat for every region, so that a new PD leader learns about all of them. */
     void reportAll() {
         regions.values().forEach(region -> region.reportedAt = UNREPORTED);
     }
@@ -188,7 +190,10 @@ final class SimCluster {
                 && region.majority(peer -> isPeerAlive(region, peer));
     }
 
-    /** Makes a peer the forced leader of a region without a quorum, until {@link #release}. */
+    /**
+     * Forces a peer to lead a region that has lost its quorum, as in unsafe recovery. The peer
+     * stays leader until {@link #release} is called.
+     */
     void force(SimRegion region, Peer peer, long now) {
         region.lead(peer.getId());
         region.forced = true;
@@ -211,8 +216,8 @@ final class SimCluster {
     }
 
     /**
-     * Returns the index of the region's one-minute heartbeat interval. Each region has its own
-     * offset, so that heartbeats do not arrive in bursts.
+     * Returns the number of the one-minute heartbeat period that contains {@code time}. The periods
+     * of each region start at a different offset, so that heartbeats do not arrive in bursts.
      */
     private static long heartbeatSlot(SimRegion region, long time) {
         return Math.floorDiv(time - region.id * REPORTS_APART_MILLIS, REPORT_MILLIS);

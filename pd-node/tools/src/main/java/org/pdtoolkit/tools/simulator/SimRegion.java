@@ -15,7 +15,7 @@ import org.pdtoolkit.wire.metapb.RegionEpoch;
 
 /** The state of a simulated region's Raft group. Used only on the simulator thread. */
 final class SimRegion {
-    /** Assumes one log entry per 1 KiB row. */
+    /** Raft log entries per MiB written, assuming one entry per 1 KiB row. */
     private static final double ENTRIES_PER_MIB = 1_024;
 
     /** The initial log index of a TiKV region. */
@@ -44,8 +44,8 @@ final class SimRegion {
     long splitAfter;
 
     /**
-     * True while the region has a forced leader without a quorum; it then accepts no writes or
-     * commands.
+     * True while unsafe recovery has forced a leader on this region, which has no quorum. The
+     * region then accepts no writes or scheduling commands.
      */
     boolean forced;
 
@@ -158,16 +158,16 @@ final class SimRegion {
     }
 
     /**
-     * Removes the peers that have caught up from the pending peers, and returns whether there were
-     * any.
+     * Clears the pending state of the peers that have caught up by {@code now}. Returns whether
+     * there were any.
      */
     boolean caughtUp(long now) {
         return !catchingUp.isEmpty() && catchingUp.values().removeIf(at -> at <= now);
     }
 
     /**
-     * Returns whether a majority of voters match the predicate, in both configurations of a joint
-     * state.
+     * Returns whether a majority of the voters match the predicate. During joint consensus, both
+     * the old and the new configuration need a majority.
      */
     boolean majority(Predicate<Peer> there) {
         return majority(there, PeerRole.DemotingVoter) && majority(there, PeerRole.IncomingVoter);

@@ -223,8 +223,8 @@ public final class StoresCommand implements Runnable {
         private ClusterBootstrap bootstrap;
 
         /**
-         * True once all stores and regions have been reported to PD. Store failures and time
-         * measurement start then.
+         * True once all stores and regions have been reported to PD. Simulated store failures and
+         * the timing of the run start only after that.
          */
         private boolean allRegistered;
 
@@ -270,7 +270,7 @@ public final class StoresCommand implements Runnable {
                 began = now;
                 cluster.stats.changedAt = now;
                 if (untilQuiet == 0) {
-                    // scripts/playground waits for this message.
+                    // Do not change this message: scripts/playground waits for it.
                     out.println("all " + cluster.stores().size() + " stores have joined");
                 }
             }

@@ -10,18 +10,21 @@ import org.pdtoolkit.tools.storage.ExitCode;
 import org.pdtoolkit.tools.storage.OfflineException;
 
 /**
- * Raises the stored id and timestamp limits in a snapshot, because the old cluster continued to
- * allocate after the snapshot was taken.
+ * Adds a safety margin to PD's id and TSO allocation limits in a snapshot that is being restored.
+ * The old cluster kept allocating after the snapshot was taken, so the stored limits are too low.
  *
  * <p>Every version of those keys is rewritten in place. Revisions therefore do not change, and the
  * result depends only on the snapshot and the margins, so all members restore the same data.
  */
 final class RestoreMargins {
 
-    /** The maximum id margin, which leaves most of the id space available. */
+    /**
+     * The largest allowed safety margin for the id allocation limit. It leaves most of the id space
+     * available.
+     */
     static final long IDS_MAX = 1L << 60;
 
-    /** The maximum timestamp margin: ten years. */
+    /** The largest allowed safety margin for the TSO limit: ten years. */
     static final long SECONDS_MAX = 10L * 365 * 24 * 3_600;
 
     private final long ids;
@@ -33,9 +36,10 @@ final class RestoreMargins {
     }
 
     /**
-     * Returns a history record with its margin added; other keys are returned unchanged.
+     * Adds the safety margin to the value of an MVCC record if its key holds an id or TSO
+     * allocation limit. Returns any other record unchanged.
      *
-     * @param key the key that the record changes
+     * @param key the etcd key that the record belongs to
      * @throws OfflineException if the sum overflows
      */
     Pair apply(Bytes key, Pair record) {

@@ -17,8 +17,9 @@ import org.pdtoolkit.tools.storage.ExitCode;
 import org.pdtoolkit.tools.storage.OfflineException;
 
 /**
- * Transforms a snapshot's content into the content of a member of a new cluster. Keeps the keys,
- * leases, users and alarms, and replaces the identity, the log and the members. Not thread-safe.
+ * Converts the data of an etcd snapshot, as it is streamed, into the initial data of a member of a
+ * new cluster. Keeps the keys, leases, users and alarms, and replaces the member identity, the Raft
+ * log and the member list. Not thread-safe.
  */
 final class RestoreTransformer implements ContentSink {
     private final ContentSink target;
@@ -27,12 +28,16 @@ final class RestoreTransformer implements ContentSink {
     private final RestoreMargins margins;
 
     /**
-     * The new {@code META} pairs still to be merged into the stream in key order. Each replaces a
-     * snapshot pair with the same key.
+     * The new cluster's key-value pairs for {@link Space#META} that have not been written yet. They
+     * are merged into the output in key order, and replace any pair of the snapshot that has the
+     * same key.
      */
     private final TreeMap<Bytes, Bytes> newMetaPairs;
 
-    /** The key of the last new pair that was written. */
+    /**
+     * The key of the last pair written from {@link #newMetaPairs}. The snapshot's own pair with
+     * this key is dropped.
+     */
     private Bytes replaced;
 
     private Space last = Space.HISTORY;
@@ -41,8 +46,8 @@ final class RestoreTransformer implements ContentSink {
     /**
      * Creates the transformer.
      *
-     * @param bump the amount to add to the revision, which also marks all history as compacted; 0
-     *     does neither
+     * @param bump the amount to add to the revision; a positive value also marks all history as
+     *     compacted, and 0 leaves both unchanged
      */
     RestoreTransformer(
             ContentSink target, BootstrapState group, long bump, RestoreMargins margins) {
@@ -64,7 +69,8 @@ final class RestoreTransformer implements ContentSink {
 
     @Override
     public void entry(LogRecord entry) {
-        // The decoder rejects entries in a stream without log metadata.
+        // Never called: a snapshot file has no Raft log metadata, and the decoder rejects log
+        // entries without it.
     }
 
     @Override
@@ -124,17 +130,17 @@ final class RestoreTransformer implements ContentSink {
 
     @Override
     public void snapshot(long index, long term) {
-        // A cluster snapshot contains no Raft snapshot.
+        // Nothing to do: a file saved by etcdctl contains no Raft snapshot.
     }
 
     @Override
     public void snapshotBytes(byte[] piece, int length) {
-        // A cluster snapshot contains no Raft snapshot.
+        // Nothing to do: a file saved by etcdctl contains no Raft snapshot.
     }
 
     @Override
     public void region(long id, Bytes value) {
-        // A cluster snapshot contains no regions.
+        // Nothing to do: a file saved by etcdctl contains no region metadata.
     }
 
     @Override

@@ -21,7 +21,7 @@ import org.pdtoolkit.tools.storage.OfflineException;
 /**
  * A file in {@link SnapshotFormat} that a client saved from etcd's Snapshot RPC.
  *
- * @param bytes the size of the content and padding, without the trailing digest
+ * @param bytes the file size without the trailing digest
  */
 record SnapshotFile(Path path, long bytes) {
     private static final int BUFFER_BYTES = 1 << 16;
@@ -33,10 +33,10 @@ record SnapshotFile(Path path, long bytes) {
     private static final int BBOLT = 0xed0cdaed;
 
     /**
-     * Validates the file's size, magic number and digest.
+     * Opens a snapshot file and validates its size, magic number and digest.
      *
-     * @param checkDigest if false, accepts a wrong or missing digest; the checksums inside the
-     *     content are still verified
+     * @param checkDigest if false, a wrong or missing digest is accepted; the block checksums
+     *     inside the file are still verified
      * @throws OfflineException if the file is not a valid snapshot
      */
     static SnapshotFile open(Path path, boolean checkDigest) throws IOException {
@@ -123,9 +123,10 @@ record SnapshotFile(Path path, long bytes) {
     }
 
     /**
-     * Passes the content to the sink.
+     * Decodes the snapshot and streams its data to the sink.
      *
-     * @throws OfflineException if the file is corrupt or is an export instead of a snapshot
+     * @throws OfflineException if the file is corrupt, or was written by {@code storage export} and
+     *     is not a snapshot
      */
     void read(ContentSink sink) throws IOException {
         try (InputStream file = new FileInputStream(path.toFile());

@@ -187,8 +187,8 @@ final class SnapshotRestoreCommand extends ProgressCommand {
     }
 
     /**
-     * Builds the new Raft group. The cluster flags are validated by the same loader as at node
-     * start.
+     * Builds the initial Raft membership of the new cluster from the command-line flags. The flags
+     * are validated by the same configuration loader that a starting node uses.
      */
     private BootstrapState group() {
         List<String> flags = new ArrayList<>();

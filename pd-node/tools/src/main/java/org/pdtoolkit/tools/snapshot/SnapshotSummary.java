@@ -23,7 +23,10 @@ final class SnapshotSummary implements ContentSink {
     private final Set<Bytes> keys = new HashSet<>();
     private long revision = StoredHistory.FIRST_REVISION;
 
-    /** Returns the CRC-32C of all pairs, which equals a member's response to the Hash RPC. */
+    /**
+     * Returns the CRC-32C of all key-value pairs. A member with the same data returns this value
+     * from etcd's Hash RPC.
+     */
     int hash() {
         return checksum.value();
     }
@@ -43,7 +46,10 @@ final class SnapshotSummary implements ContentSink {
         SnapshotSummary.requireSnapshot(head);
     }
 
-    /** Throws if the stream is an export, which differs from a snapshot in having log metadata. */
+    /**
+     * Throws if the input was written by {@code storage export} and is not a snapshot. Only an
+     * export has Raft log metadata.
+     */
     static void requireSnapshot(LogHead head) {
         if (head.metadata().isPresent()) {
             throw new OfflineException(
@@ -55,12 +61,14 @@ final class SnapshotSummary implements ContentSink {
 
     @Override
     public void entry(LogRecord entry) {
-        // The decoder rejects entries in a stream without log metadata.
+        // Never called: a snapshot file has no Raft log metadata, and the decoder rejects log
+        // entries without it.
     }
 
     @Override
     public void state(AppliedState applied) {
-        // The applied state belongs to the old cluster.
+        // Ignored: the applied Raft state belongs to the old cluster and is not part of the
+        // summary.
     }
 
     @Override
@@ -79,17 +87,17 @@ final class SnapshotSummary implements ContentSink {
 
     @Override
     public void snapshot(long index, long term) {
-        // A cluster snapshot contains no Raft snapshot.
+        // Nothing to do: a file saved by etcdctl contains no Raft snapshot.
     }
 
     @Override
     public void snapshotBytes(byte[] piece, int length) {
-        // A cluster snapshot contains no Raft snapshot.
+        // Nothing to do: a file saved by etcdctl contains no Raft snapshot.
     }
 
     @Override
     public void region(long id, Bytes value) {
-        // A cluster snapshot contains no regions.
+        // Nothing to do: a file saved by etcdctl contains no region metadata.
     }
 
     @Override

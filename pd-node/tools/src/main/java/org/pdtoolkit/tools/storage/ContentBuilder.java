@@ -16,12 +16,14 @@ import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.storage.Storage;
 
 /**
- * Writes the content that it receives into a new storage, using bounded memory.
+ * A {@link ContentSink} that writes the streamed log entries, key-value pairs, Raft snapshot and
+ * regions into a new storage, using bounded memory.
  *
  * <p>The storage sees these calls in order: {@code initialize} with the metadata; {@code reset} to
- * the log's base, if any; {@code append} for each chunk of entries, always with the final hard
- * state; {@code commit} for each batch of pairs; the snapshot and the regions; {@code sync}. Only
- * the last batch carries the applied state, so a partly filled storage reports applied index 0.
+ * the log's base index, if any; {@code append} for each chunk of entries, always with the final
+ * hard state; {@code commit} for each batch of pairs; the snapshot and the regions; {@code sync}.
+ * Only the last batch carries the applied state, so a partly filled storage reports applied index
+ * 0.
  */
 final class ContentBuilder implements ContentSink {
     private static final int CHUNK_BYTES = 1 << 20;

@@ -56,12 +56,13 @@ public final class ContentDecoder {
     private record Block(int type, long offset, ByteBuffer payload) {}
 
     /**
-     * Passes the content to {@code sink}. Calls {@link ContentSink#end} only if the digest matches.
+     * Decodes an export and streams its data to {@code sink}. Calls {@link ContentSink#end} only if
+     * the digest matches.
      *
      * @param name the stream's name in error messages
      * @return the digest in hex
      * @throws OfflineException if the stream is corrupt, has an unsupported version, or is a
-     *     snapshot
+     *     snapshot file instead of an export
      */
     static String decode(String name, InputStream in, ContentSink sink) throws IOException {
         return new ContentDecoder(name, in, sink, 0).decode();

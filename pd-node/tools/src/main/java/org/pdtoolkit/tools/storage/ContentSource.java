@@ -12,7 +12,10 @@ import org.pdtoolkit.storage.SnapshotStore;
 import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.storage.Storage;
 
-/** Streams the entire content of a storage to a {@link ContentSink}, using bounded memory. */
+/**
+ * Streams all data of a storage (Raft log, key-value pairs, snapshot and regions) to a {@link
+ * ContentSink}, using bounded memory.
+ */
 final class ContentSource {
     private static final int ENTRIES_MAX = 1 << 10;
     private static final int PIECE_BYTES = 64 << 10;
@@ -20,8 +23,8 @@ final class ContentSource {
     private ContentSource() {}
 
     /**
-     * Reads the storage. Must run on the thread that owns {@code storage}. Throws a storage
-     * exception if data is corrupt or a read fails; only damaged region records are skipped.
+     * Reads the storage. Must run on the thread that uses {@code storage}. Skips damaged region
+     * records, and throws a storage exception for any other corrupt data or failed read.
      *
      * @return a description of the skipped region records, if any
      */
@@ -52,7 +55,8 @@ final class ContentSource {
         long end = log.lastIndex() + 1;
         long next = base + 1;
         while (next < end) {
-            // Limit the count as well, because empty entries do not count toward the byte limit.
+            // Limit each read by the number of entries as well as by bytes, because empty entries
+            // do not count toward the byte limit.
             for (LogRecord entry : log.read(next, Math.min(end, next + ENTRIES_MAX), PIECE_BYTES)) {
                 sink.entry(entry);
                 next++;

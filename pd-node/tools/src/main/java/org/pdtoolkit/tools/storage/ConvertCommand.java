@@ -67,8 +67,8 @@ final class ConvertCommand extends ProgressCommand {
                                                 ContentSink.all(sink, encoder, progress)));
                                 return encoder.sha256();
                             });
-            // Copy the marker; otherwise a force-new-cluster left in the configuration would take
-            // effect again.
+            // Copy the file that records a completed force-new-cluster. Without it, a
+            // force-new-cluster setting left in the configuration would take effect again.
             Path marker = directory.resolve(ForcedCluster.MARKER);
             if (Files.exists(marker)) {
                 DurableFiles.replace(

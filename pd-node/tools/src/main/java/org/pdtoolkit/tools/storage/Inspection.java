@@ -41,8 +41,8 @@ record Inspection(
         Content content) {
 
     /**
-     * The hard state and the bounds of the log. The first and last term are 0 if the log has no
-     * entries.
+     * The Raft hard state and the first and last position of the Raft log. The first and last term
+     * are 0 if the log has no entries.
      */
     record Log(
             HardState hard,
@@ -79,14 +79,18 @@ record Inspection(
      */
     record MemberRole(Member member, String role) {}
 
-    /** Sizes on disk: the live pairs of the state, the whole state, and the whole directory. */
+    /**
+     * Sizes on disk: the live key-value pairs, the whole key-value store, and the whole data
+     * directory.
+     */
     record DiskUsage(long stateLive, long stateTotal, long directory) {}
 
     /** The number of regions and the size of their metadata. */
     record Regions(long count, long bytes) {}
 
     /**
-     * Statistics of the pairs by space, the regions, the latest snapshot, and any decoding errors.
+     * The results of scanning the stored data: key-value statistics for each {@link Space}, region
+     * totals, the latest Raft snapshot, and any decoding errors.
      */
     record Content(
             Map<Space, SpaceStats> spaces,
@@ -149,8 +153,8 @@ record Inspection(
     }
 
     /**
-     * Lists the members with their roles. A member that is in the Raft configuration but has no
-     * record yet has only an id.
+     * Lists the members with their roles. If a member is in the Raft configuration but its details
+     * are not stored yet, only its id is filled in.
      */
     private static List<MemberRole> parts(List<Member> members, ConfState group) {
         List<MemberRole> parts = new ArrayList<>();

@@ -50,9 +50,9 @@ public final class NewDirectory implements AutoCloseable {
         this.choice = choice;
     }
 
-    /** Supplies the content of the new directory. */
+    /** Supplies the data for the new data directory. */
     public interface Filler {
-        /** Writes the content to {@code target} and returns its digest. */
+        /** Streams the data to {@code target} and returns the digest of that data. */
         String fill(ContentSink target) throws IOException;
     }
 
@@ -114,8 +114,8 @@ public final class NewDirectory implements AutoCloseable {
     }
 
     /**
-     * Throws unless the staging directory is absent or holds only an earlier import's files,
-     * because it will be deleted.
+     * Checks that the staging directory is safe to delete: it must be absent or hold only files
+     * from an earlier import. Throws otherwise.
      */
     private static void requireOnlyImportFiles(Path workshop) throws IOException {
         if (!Files.exists(workshop, LinkOption.NOFOLLOW_LINKS)) {
@@ -142,7 +142,7 @@ public final class NewDirectory implements AutoCloseable {
     /**
      * Builds the storage, verifies it by reading it back, and renames it to the target.
      *
-     * @return the digest of the content
+     * @return the digest of the stored data
      * @throws OfflineException if the data read back differs from the data written
      */
     public String build(Filler filler) throws IOException {

@@ -13,7 +13,10 @@ import org.pdtoolkit.storage.OrderedStore.Pair;
 import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.units.ByteSize;
 
-/** Counts the content that it receives and prints progress once per second. Not thread-safe. */
+/**
+ * A {@link ContentSink} that counts the data streamed to it and prints progress once per second.
+ * Not thread-safe.
+ */
 public final class Progress implements ContentSink {
     private static final Path STANDARD_ERROR = Path.of("/proc/self/fd/2");
     private static final long INTERVAL_NANOS = 1_000_000_000;
@@ -53,7 +56,7 @@ public final class Progress implements ContentSink {
         }
     }
 
-    /** Returns a summary of the content received so far. */
+    /** Returns a summary of how much data has been processed so far. */
     public String counts() {
         return String.format(
                 Locale.ROOT,
@@ -81,7 +84,7 @@ public final class Progress implements ContentSink {
 
     @Override
     public void log(LogHead head) {
-        // Only the entries are counted.
+        // Nothing to count here: log entries are counted in entry().
     }
 
     @Override
@@ -92,7 +95,7 @@ public final class Progress implements ContentSink {
 
     @Override
     public void state(AppliedState applied) {
-        // Only the pairs are counted.
+        // Nothing to count here: key-value pairs are counted in pair().
     }
 
     @Override

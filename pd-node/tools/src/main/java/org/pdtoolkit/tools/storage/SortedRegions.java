@@ -12,7 +12,7 @@ import org.pdtoolkit.storage.RegionStore;
  * scans, so this class scans once for the ids, and then once for each batch of values that fits in
  * memory.
  *
- * <p>Must run on the thread that owns the storage.
+ * <p>Not thread-safe; use only on the thread that uses the storage.
  */
 final class SortedRegions {
     private static final int HEAP_SHARE = 4;
@@ -21,7 +21,10 @@ final class SortedRegions {
     private final RegionStore store;
     private final long heapBytes;
 
-    /** The region ids in ascending unsigned order, stored with the sign bit flipped. */
+    /**
+     * The region ids in ascending order. Each has its sign bit flipped, so that a signed sort
+     * yields unsigned order.
+     */
     private long[] ids = new long[1 << 10];
 
     private int count;

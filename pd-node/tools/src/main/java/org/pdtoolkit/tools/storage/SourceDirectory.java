@@ -13,11 +13,14 @@ import org.pdtoolkit.storage.support.StorageFormat;
  * The opened data directory of a stopped node. Opening locks the directory and, like a node start,
  * may run crash recovery and upgrade an older disk format. Nothing else is written.
  *
- * @param format empty if the directory predates the {@code FORMAT} file
+ * @param format the contents of the {@code FORMAT} file; empty for an old directory that has none
  */
 record SourceDirectory(Path path, String backend, Optional<StorageFormat> format, Storage storage)
         implements AutoCloseable {
-    /** The only backend that created directories without a {@code FORMAT} file. */
+    /**
+     * The backend assumed for a directory without a {@code FORMAT} file. No other backend ever
+     * created such directories.
+     */
     private static final String UNMARKED_BACKEND = "file";
 
     /**

@@ -3,7 +3,10 @@ package org.pdtoolkit.tools.storage;
 import java.util.zip.CRC32C;
 import org.pdtoolkit.storage.OrderedStore.Pair;
 
-/** The count, sizes and an order-independent checksum of the key-value pairs in one space. */
+/**
+ * The count, sizes and an order-independent checksum of the key-value pairs in one {@link
+ * org.pdtoolkit.storage.Space} of the store.
+ */
 final class SpaceStats {
     private long pairs;
     private long keyBytes;

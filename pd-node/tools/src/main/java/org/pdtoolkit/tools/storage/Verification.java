@@ -19,9 +19,9 @@ import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageException;
 
 /**
- * Checks that the log, the state and the snapshot are consistent with each other, and that a node
- * could load them. An inconsistency that a crash can cause and the next start repairs is reported
- * as a note, not as a problem. Not thread-safe.
+ * Checks that the Raft log, the key-value store and the Raft snapshot are consistent with each
+ * other, and that a node could load them. An inconsistency that a crash can cause and the next
+ * start repairs is reported as a note, not as a problem. Not thread-safe.
  */
 final class Verification implements ContentSink {
     private static final int PROBLEMS_MAX = 20;
@@ -119,7 +119,8 @@ final class Verification implements ContentSink {
 
     @Override
     public void region(long id, Bytes value) {
-        // Regions are a cache; the node drops inconsistent ones.
+        // No check is needed: stored regions are only a cache, and the node drops inconsistent
+        // ones.
     }
 
     @Override
@@ -128,8 +129,8 @@ final class Verification implements ContentSink {
     }
 
     /**
-     * Runs the remaining checks after the content has been read. Throws a storage exception if data
-     * is corrupt or a read fails.
+     * Runs the remaining checks after all data has been streamed to this object. Throws a storage
+     * exception if data is corrupt or a read fails.
      */
     void finish(Storage storage) {
         try (OrderedStore.View view = storage.ordered().view()) {

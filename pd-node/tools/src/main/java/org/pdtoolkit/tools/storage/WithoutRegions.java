@@ -8,7 +8,10 @@ import org.pdtoolkit.storage.LogRecord;
 import org.pdtoolkit.storage.OrderedStore.Pair;
 import org.pdtoolkit.storage.Space;
 
-/** Forwards all content except the regions, for a backend that does not store regions. */
+/**
+ * A {@link ContentSink} that forwards everything except region metadata. Used when the target
+ * backend does not store regions.
+ */
 class WithoutRegions implements ContentSink {
     private final ContentSink target;
 
@@ -48,7 +51,7 @@ class WithoutRegions implements ContentSink {
 
     @Override
     public void region(long id, Bytes value) {
-        // The stores report their regions again in heartbeats.
+        // Drop the region. TiKV stores report their regions again in heartbeats.
     }
 
     @Override

@@ -58,15 +58,15 @@ final class TsoTrainingClient implements AutoCloseable {
     }
 
     /**
-     * @param args the client URL of a node without TLS, and how many requests
+     * Sends the TSO requests and prints the last response.
+     *
+     * @param args the client URL of a node without TLS, and the number of requests
      */
     public static void main(String[] args) throws IOException {
         System.out.println(run(URI.create(args[0]), Integer.parseInt(args[1])));
     }
 
-    /**
-     * @return the last response
-     */
+    /** Sends the given number of TSO requests, one at a time, and returns the last response. */
     static TsoResponse run(URI url, int requests) throws IOException {
         byte[] request =
                 TsoRequest.newBuilder()

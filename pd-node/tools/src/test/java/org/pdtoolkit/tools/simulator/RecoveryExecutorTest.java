@@ -168,7 +168,10 @@ class RecoveryExecutorTest {
         assertEquals("1:Voter 2:Learner 3:Learner", roles(first));
     }
 
-    /** Covers a PD leader change: the new leader does not know about the recovery. */
+    /**
+     * Checks that a forced leader steps down by itself. This is needed after a PD leader change,
+     * because the new PD leader does not know about the recovery and never ends it.
+     */
     @Test
     void forcedLeaderStepsDownAfterTimeout() {
         force(1);

@@ -43,7 +43,7 @@ class SimClusterTest {
 
         @Override
         public void reportSplit(List<Region> regions) {
-            // The following heartbeats carry the same information.
+            // Not recorded: the region heartbeats that follow a split carry the same information.
         }
     }
 

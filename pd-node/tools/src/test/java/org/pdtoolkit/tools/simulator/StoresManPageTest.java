@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Option;
 
 class StoresManPageTest {
-    /** Relative to the module directory, where tests run. */
+    /** The man page's path, relative to the module directory in which tests run. */
     private static final Path PAGE = Path.of("../../man/pd-node-stores.8");
 
     @Test

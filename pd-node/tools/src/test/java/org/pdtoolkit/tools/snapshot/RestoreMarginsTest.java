@@ -29,7 +29,10 @@ class RestoreMarginsTest {
 
     @TempDir Path directory;
 
-    /** Stores a value, passes its history record through the margins, and returns the new value. */
+    /**
+     * Stores a value, applies {@link RestoreMargins} to its MVCC record, and returns the resulting
+     * value.
+     */
     private Bytes restored(Bytes key, Bytes value) {
         try (Storage storage = StorageChoice.of("file").open(directory)) {
             new KvMachine(storage.ordered())

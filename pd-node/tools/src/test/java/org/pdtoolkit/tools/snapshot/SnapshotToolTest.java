@@ -298,7 +298,8 @@ class SnapshotToolTest {
     }
 
     /**
-     * A snapshot and an export start with the same bytes, so only the trailer distinguishes them.
+     * Checks that {@code storage import} recognizes a snapshot file and names the right command. A
+     * snapshot and an export start with the same bytes and differ only in their trailers.
      */
     @Test
     void anImportOfASnapshotIsToldWhichCommandTakesIt() throws IOException {

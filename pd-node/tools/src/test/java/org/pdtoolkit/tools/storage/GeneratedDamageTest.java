@@ -108,7 +108,10 @@ class GeneratedDamageTest {
                 });
     }
 
-    /** Runs the reading commands on a directory, if it exists, and deletes it. */
+    /**
+     * Runs the read-only storage commands on a data directory, if it exists, and then deletes the
+     * directory.
+     */
     private static void examine(Path data) throws IOException {
         if (Files.exists(data)) {
             assertExplained(Tool.run("verify", data));

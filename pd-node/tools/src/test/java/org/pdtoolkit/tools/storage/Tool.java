@@ -71,7 +71,10 @@ public final class Tool {
         return result;
     }
 
-    /** Creates a data directory and returns its content. */
+    /**
+     * Creates a data directory, fills it with {@code content}, and returns a {@link Picture} of the
+     * stored data for later comparison.
+     */
     static Picture make(String backend, Path directory, Consumer<Storage> content) {
         try (Storage storage = StorageChoice.of(backend).open(directory)) {
             content.accept(storage);

@@ -32,7 +32,7 @@ class TsoTrainingClientTest {
                             CompletableFuture.completedFuture(
                                     HttpReply.of(200, "application/json", "{\"id\": 7}")));
 
-    /** Numbers its responses and ends the stream after a given count. */
+    /** A mock TSO service that numbers its responses and ends the stream after a given count. */
     private static final class Counting extends PDGrpc.PDImplBase {
         @Override
         public StreamObserver<TsoRequest> tso(StreamObserver<TsoResponse> client) {

@@ -157,7 +157,10 @@ final class PlacementRules {
         call.success(Map.of("rules", changes.size()));
     }
 
-    /** Returns the sign of a rule's count. A missing count is 0. */
+    /**
+     * Returns the signum (-1, 0 or 1) of the rule's replica {@code count} field, or 0 if the field
+     * is missing.
+     */
     private static int count(String file, Object rule) {
         Object count = Json.field(rule, "count");
         if (!(rule instanceof Map) || count != null && !(count instanceof Json.Num)) {

@@ -10,7 +10,9 @@ import org.pdtoolkit.ctl.cli.Confirmation;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.Json;
 
-/** Asks for confirmation before a rule file deletes existing placement rules. */
+/**
+ * Asks the user for confirmation if saving a placement rule file to PD would delete existing rules.
+ */
 final class RuleDeletionPrompt {
     private static final int NAMED_MAX = 5;
 

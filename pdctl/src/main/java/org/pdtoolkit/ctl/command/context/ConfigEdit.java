@@ -20,7 +20,8 @@ final class ConfigEdit {
         if (!Files.exists(link)) {
             return false;
         }
-        // Resolve symbolic links, so that the link itself is not replaced.
+        // Resolve symbolic links, so that the edit changes the target file instead of replacing the
+        // link.
         Path file = link.toRealPath();
         List<String> lines = new ArrayList<>(BomText.read(file).lines().toList());
         Pattern head =

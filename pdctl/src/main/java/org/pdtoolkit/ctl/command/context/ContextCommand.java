@@ -130,7 +130,7 @@ public final class ContextCommand {
                     "'" + name + "' has no table [contexts." + name + "] in " + file,
                     "edit the file that defines it, such as /etc/pdctl/config.toml");
         }
-        // Include the address in the result, so that the user can add the context again.
+        // Print the address of the removed context, so that the user can add it again if needed.
         call.success(Map.of("context", name, "pd", config.text(name, "pd")));
     }
 

@@ -33,7 +33,8 @@ public final class DoctorCommand {
         new UrlChecks(call.settings().connection(), members, checkup).run();
         new ClusterChecks(client, members, checkup).run();
         new FailureChecks(call.settings().connection(), members, checkup).run();
-        // After Ctrl-C the checks see members as unreachable, so do not print their findings.
+        // Stop without printing the findings if the user pressed Ctrl-C. The aborted checks would
+        // wrongly report members as unreachable.
         Cancellation.check();
         call.show(checkup);
         long failed = checkup.count(DoctorReport.Verdict.FAILED);

@@ -17,7 +17,8 @@ final class FailureChecks {
     private static final String RECORDS = "records";
 
     /**
-     * How long an internal error is reported as a warning. Older errors remain in the member's log.
+     * The maximum age of an internal error that still causes a warning. Older errors can be found
+     * in the member's log.
      */
     private static final Duration RECENT = Duration.ofHours(1);
 
@@ -43,7 +44,8 @@ final class FailureChecks {
                 PdClient client = new PdClient(connection.withEndpoints(urls));
                 failures = Json.parse(client.getLocal("get the failures", PATH).body());
             } catch (CtlException e) {
-                // pd-server lacks this endpoint, and the ports check reports unreachable members.
+                // Skip this member. Either it runs upstream's pd-server, which lacks this endpoint,
+                // or it is unreachable, which another check reports.
                 continue;
             }
             responses++;
@@ -56,7 +58,7 @@ final class FailureChecks {
     }
 
     private void invalidRecords(List<?> records) {
-        // Sort records that block scheduling first, because the list may be truncated.
+        // List first the invalid records that block scheduling, because the list may be truncated.
         List<?> shown =
                 records.stream()
                         .sorted((a, b) -> Boolean.compare(blocks(b), blocks(a)))

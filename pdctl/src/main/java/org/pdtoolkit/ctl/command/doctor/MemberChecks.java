@@ -19,7 +19,8 @@ import org.pdtoolkit.ctl.client.Probe;
 
 /** The per-member checks: port, clock, certificate, disk, swap and version. */
 final class MemberChecks {
-    // Allows for the one-second resolution of the HTTP Date header plus delays on a busy machine.
+    // The largest clock skew that passes the check. It allows for the one-second resolution of the
+    // HTTP Date header, plus delays on a busy machine.
     private static final long SKEW_MILLIS_MAX = 2_000;
     private static final long CERTIFICATE_DAYS = 30;
     private static final double SLOW_SECONDS = 0.1;
@@ -83,7 +84,8 @@ final class MemberChecks {
                 PdClient there = new PdClient(connection.withEndpoints(urls));
                 metrics.put(member.name(), Metrics.read(there));
             } catch (CtlException e) {
-                // A proxy may block /metrics. Skip only the checks that need them.
+                // The metrics are unavailable, perhaps because a proxy blocks /metrics. Skip the
+                // checks that need them and run the others.
             }
         }
     }

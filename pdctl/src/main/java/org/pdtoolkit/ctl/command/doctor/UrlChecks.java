@@ -68,7 +68,8 @@ final class UrlChecks {
             config =
                     Json.parse(there.getLocal("get the configuration", "/pd/api/v1/config").body());
         } catch (CtlException e) {
-            // The ports check reports unreachable members.
+            // Do not report the unreachable member here; the port check in MemberChecks already
+            // does.
             return false;
         }
         String name = Json.text(config, "name");

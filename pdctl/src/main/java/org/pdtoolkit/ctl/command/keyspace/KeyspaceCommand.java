@@ -25,8 +25,8 @@ public final class KeyspaceCommand {
     private static final String GET = "get the keyspace";
     private static final String REFRESH = "--force_refresh_group_id";
     private static final String UPDATE = "pdctl keyspace update-config ks1 --update a=1,b=2";
-    // The timeout for creating a keyspace. PD responds after the region split, for which it waits
-    // up to 30 s by default.
+    // The request timeout for creating a keyspace. PD responds only after regions are split at the
+    // keyspace boundaries, and by default waits up to 30 s for that.
     private static final Duration SPLIT_WAIT = Duration.ofSeconds(40);
     private static final List<String> STATES =
             List.of("enabled", "disabled", "archived", "tombstone");

@@ -45,7 +45,8 @@ final class ClusterChanges {
                 (name, state) -> {
                     String last = old.get(name);
                     if (last == null) {
-                        // PD reports a new store as Down until its first heartbeat.
+                        // PD shows a new store as Down until its first heartbeat, so do not report
+                        // it as down.
                         boolean silent = state.equals("Down");
                         String how = silent ? "has not sent a heartbeat yet" : "is " + state;
                         changes.add(kind + name + " has joined and " + how);

@@ -45,8 +45,8 @@ final class EndedOperators {
                 list.forEach(text -> all.add(String.valueOf(text)));
             }
         } catch (CtlException e) {
-            // PD returns ErrOperatorNotFound for an empty list, and very old versions lack the
-            // endpoint.
+            // Treat two errors as "no finished operators": ErrOperatorNotFound, which PD returns
+            // instead of an empty list, and a 404 from very old versions that lack the endpoint.
             boolean none = e.getMessage().contains("ErrOperatorNotFound");
             if (!none && e.exit() != ExitCode.NOT_FOUND) {
                 throw e;

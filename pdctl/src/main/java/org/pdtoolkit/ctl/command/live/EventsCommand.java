@@ -40,7 +40,8 @@ public final class EventsCommand {
     private static void run(Invocation call) {
         EndedOperators ended = new EndedOperators();
         if (call.flag(FOLLOW)) {
-            // Print the leader after one request, because a full snapshot can be slow on a busy PD.
+            // Fetch only the member list and print the leader right away, because reading the full
+            // cluster state can be slow on a busy PD.
             String body = call.client().get("get the members", Members.PATH).body();
             String leader = Members.parse(body).leader();
             printEvents(

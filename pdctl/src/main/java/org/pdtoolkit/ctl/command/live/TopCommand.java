@@ -21,7 +21,7 @@ public final class TopCommand {
     private static final String ONCE = "--once";
     private static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(2);
     private static final Duration TIMEOUT_MAX = Duration.ofSeconds(3);
-    // The first sampling period of the TSO rate, which delays the first screen.
+    // How long the TSO rate is sampled before the first screen is drawn.
     private static final long FIRST_COUNT_MILLIS = 250;
 
     private TopCommand() {}

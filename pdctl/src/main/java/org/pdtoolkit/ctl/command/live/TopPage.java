@@ -127,7 +127,10 @@ record TopPage(Settings settings, ClusterState state, double tsoRate, String las
         page.section(title, 3, ill);
     }
 
-    /** Formats the disk usage, highlighted from 80%, where PD stops moving regions to the store. */
+    /**
+     * Formats a store's disk usage as a percentage. Highlights 80% and above, because PD then stops
+     * moving regions to the store.
+     */
     private static String share(double used, Colors paint) {
         String text = SafeText.cell(" " + Math.round(used * 100) + "%", 6);
         if (used < FULL_SHARE) {

@@ -114,9 +114,9 @@ final class LeaderTransfer {
     }
 
     /**
-     * Polls until {@code wanted} is the leader or, if that is empty, until any member other than
-     * {@code unwanted} is. Requests may fail during a leader change, so an error is only reported
-     * on timeout.
+     * Polls until the member {@code wanted} is the leader. If {@code wanted} is empty, polls until
+     * any member other than {@code unwanted} is the leader. Requests may fail during a leader
+     * change, so errors are ignored until the timeout.
      */
     private static String awaitLeader(
             PdClient client, String deed, String wanted, String unwanted, long waitNanos) {
@@ -173,7 +173,7 @@ final class LeaderTransfer {
         }
     }
 
-    /** Returns the error for an unknown member name, after fetching the valid names. */
+    /** Fetches the member list and returns an "unknown member" error that lists the valid names. */
     static CtlException unknownMember(Invocation call, String name) {
         return unknownMember(name, members(call.client()));
     }

@@ -83,7 +83,7 @@ public final class MemberCommand {
                 return number;
             }
         } catch (NumberFormatException e) {
-            // Reported below with the text the user typed.
+            // Fall through to the usage error below, which quotes the user's input.
         }
         throw CtlException.usage(
                 "'"

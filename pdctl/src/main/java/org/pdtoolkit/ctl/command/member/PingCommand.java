@@ -33,7 +33,8 @@ public final class PingCommand {
     private static void run(Invocation call) {
         int count = count(call.option(COUNT));
         PdClient client = call.client();
-        // The first request loads classes, which would dominate the measured time.
+        // Send an untimed warm-up request first. Class loading would otherwise dominate the
+        // measured time.
         ping(client);
         for (int i = 0; i < count; i++) {
             if (i > 0) {

@@ -99,7 +99,10 @@ public final class HotCommand {
         return filteredPath(call, "buckets", "region_id", "region id");
     }
 
-    /** Returns the endpoint path with the arguments as query filters. */
+    /**
+     * Builds the request path, adding each command argument as a query parameter named {@code
+     * field}.
+     */
     private static String filteredPath(Invocation call, String page, String field, String what) {
         StringBuilder path = new StringBuilder(HOT).append(page);
         char separator = '?';

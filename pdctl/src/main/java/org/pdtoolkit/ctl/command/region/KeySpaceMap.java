@@ -22,8 +22,9 @@ record KeySpaceMap(List<RegionSummary> regions, String by) implements View {
 
     private static final int AROUND_LINES = 4;
     private static final int CELL_COLUMNS_MAX = 8;
-    // The minimum top of the colour scale, so that an idle cluster does not look hot: 1 MiB a
-    // minute for heat, and the region split size for size.
+    // Lower bounds for the value that gets the brightest colour, so that an idle cluster does not
+    // look hot. The bound is 1 MiB per minute in a heat map, and the region split size in a size
+    // map.
     private static final double WARM = 1 << 20;
     private static final double FULL = 96 << 20;
 
@@ -76,8 +77,8 @@ record KeySpaceMap(List<RegionSummary> regions, String by) implements View {
     }
 
     /**
-     * Returns a cell's value: the maximum flow for heat, so that cold regions do not hide a hot
-     * one, or the mean size.
+     * Returns the value that a cell shows for its regions. A size map uses their mean size. A heat
+     * map uses their highest traffic, so that cold regions do not hide a hot one.
      */
     private double amount(List<RegionSummary> slice) {
         return byHeat()

@@ -26,7 +26,9 @@ final class Slices {
         return cut;
     }
 
-    /** Returns the map's data for JSON output, in up to 100 slices. */
+    /**
+     * Returns the JSON output of {@code region map}: one object for each of up to 100 key ranges.
+     */
     static List<Map<String, Object>> tree(List<RegionSummary> regions) {
         List<Map<String, Object>> tree = new ArrayList<>();
         for (List<RegionSummary> slice : of(regions, JSON_SLICE_COUNT)) {

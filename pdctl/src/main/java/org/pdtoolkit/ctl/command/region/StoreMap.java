@@ -58,7 +58,8 @@ record StoreMap(List<RegionSummary> regions) implements View {
         List<List<RegionSummary>> slices = Slices.of(regions, room);
         ColorScale ramp = new ColorScale(paint);
         List<Map<Long, Double>> shares = slices.stream().map(StoreMap::shares).toList();
-        // Scale to at least twice the fair share, so that a balanced cluster does not look hot.
+        // Reserve the brightest colour for at least twice a store's even share of the leaders, so
+        // that a balanced cluster does not look hot.
         double most = Math.min(1, 2.0 / Math.max(1, stores.size()));
         for (Map<Long, Double> share : shares) {
             most = Math.max(most, share.values().stream().max(Double::compare).orElse(0.0));
@@ -86,8 +87,8 @@ record StoreMap(List<RegionSummary> regions) implements View {
     }
 
     /**
-     * Returns each store's share of the slice's leaders. Stores without a peer in the slice are
-     * absent.
+     * Returns, by store id, the fraction of the given regions that each store leads. Omits stores
+     * that have no peer in these regions.
      */
     private static Map<Long, Double> shares(List<RegionSummary> slice) {
         Map<Long, Double> shares = new HashMap<>();
@@ -98,7 +99,10 @@ record StoreMap(List<RegionSummary> regions) implements View {
         return shares;
     }
 
-    /** Returns the axis labels: the start keys of as many slices as fit. */
+    /**
+     * Returns the labels of the horizontal axis: the start keys of the displayed key ranges, as
+     * many as fit the width.
+     */
     private static String keys(List<List<RegionSummary>> slices, int width, Colors paint) {
         StringBuilder line = new StringBuilder(" ".repeat(KeySpaceMap.LABEL_COLUMNS));
         int every = Math.max(1, (KeySpaceMap.LABEL_COLUMNS + width) / width);

@@ -17,13 +17,17 @@ import org.pdtoolkit.ctl.keys.Memcomparable;
 import org.pdtoolkit.ctl.render.View;
 
 /**
- * {@code region invalid-tiflash-key}: finds regions whose end key is a row key with a ninth handle
- * byte. TiFlash cannot read such a boundary; merging the region with the next one removes it.
+ * {@code region invalid-tiflash-key}: finds regions whose end key is a TiDB row key with an extra
+ * byte after the 8-byte row handle. TiFlash cannot read such a boundary; merging the region with
+ * the next one removes it.
  */
 final class TiflashKeys {
     private static final int LIMIT = 8_192;
 
-    /** The layout of a row key: "t", the 8-byte table id at this offset, "_r", then the handle. */
+    /**
+     * The offset of the table id in a row key. A row key consists of "t", the 8-byte table id, "_r"
+     * and the row handle.
+     */
     private static final int TABLE = 1;
 
     private static final int MARK = 9;

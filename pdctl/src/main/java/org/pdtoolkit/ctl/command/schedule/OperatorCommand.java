@@ -63,8 +63,8 @@ public final class OperatorCommand {
     private static void show(Invocation call) {
         List<String> words = call.arguments();
         if (!words.isEmpty() && !KINDS.contains(words.get(0))) {
-            // For an unknown kind PD returns an empty list, which would look as if no operator were
-            // running.
+            // Reject an unknown operator kind here. PD would return an empty list, which would look
+            // as if no operator were running.
             throw CtlException.usage(
                     "'"
                             + words.get(0)
@@ -169,7 +169,10 @@ public final class OperatorCommand {
                 .argument("STORE", "the store id", CompletionSource.STORES);
     }
 
-    /** Adds an operator, sending each argument as an id under the matching field name. */
+    /**
+     * Asks PD to add the named operator. Each command argument is parsed as an id and sent in the
+     * JSON field at the same position in {@code fields}.
+     */
     private static void post(Invocation call, String name, String... fields) {
         Map<String, Object> body = new TreeMap<>();
         body.put("name", name);

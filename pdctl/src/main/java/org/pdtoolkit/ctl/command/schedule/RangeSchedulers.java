@@ -91,8 +91,8 @@ final class RangeSchedulers {
     }
 
     /**
-     * Builds a request body with the scheduler name and the two keys at argument index {@code
-     * first}.
+     * Builds a request body with the scheduler name and a key range. The start and end keys are the
+     * command arguments at {@code first} and {@code first + 1}.
      */
     private static Map<String, Object> body(Invocation call, String name, int first) {
         String format = call.option("--format");

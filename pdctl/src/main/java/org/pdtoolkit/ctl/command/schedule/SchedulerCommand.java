@@ -176,8 +176,8 @@ public final class SchedulerCommand {
     }
 
     /**
-     * Adds a store to an evict-leader or grant-leader scheduler. One instance serves all stores, so
-     * it is only created if it is not running.
+     * Adds a store to the evict-leader or grant-leader scheduler. A single scheduler instance
+     * handles all stores, so the scheduler is created only if it is not running yet.
      */
     private static void addStore(Invocation call, String name, String store) {
         Map<String, Object> body = new TreeMap<>();
@@ -324,7 +324,7 @@ public final class SchedulerCommand {
                 requireRunning(call, name);
                 throw e;
             }
-            // Older PD versions only serve /roles for this scheduler.
+            // Fall back to /roles, where older PD versions serve this scheduler's settings.
             settings = call.client().get("get the scheduler settings", path + "/roles");
         }
         Object tree = name.equals(HOT_REGION) ? Json.parse(settings.body()) : null;
@@ -355,8 +355,8 @@ public final class SchedulerCommand {
     }
 
     /**
-     * Converts a value as pd-ctl does: to a list for priorities, otherwise to a boolean, a number
-     * or a string.
+     * Converts a scheduler setting to JSON as pd-ctl does. The value of a {@code *-priorities} key
+     * becomes a list; any other value becomes a boolean, a number or a string.
      */
     private static Object value(String key, String text) {
         if (key.endsWith("-priorities")) {

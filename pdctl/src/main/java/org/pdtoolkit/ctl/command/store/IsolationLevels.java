@@ -9,8 +9,8 @@ import java.util.Set;
 import org.pdtoolkit.ctl.client.Json;
 
 /**
- * Computes a region's isolation level: the highest location label at which all its replicas are
- * separated.
+ * Computes a region's isolation level: the highest-level location label (such as zone, rack or
+ * host) at which all its replicas are in different locations.
  */
 final class IsolationLevels {
     private static final String NONE = "none";

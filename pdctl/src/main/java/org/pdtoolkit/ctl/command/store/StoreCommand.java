@@ -113,8 +113,8 @@ public final class StoreCommand {
     }
 
     /**
-     * Returns a view with the table of {@link StoreView}, but with PD's unfiltered response as
-     * JSON.
+     * Returns a printable store list. The table format uses the layout of {@link StoreView}; the
+     * JSON format prints PD's response with no fields removed.
      */
     static View listed(String body) {
         return new TabularResponse(body + "\n", tree -> new StoreView(body, Set.of()).table());
@@ -311,7 +311,7 @@ public final class StoreCommand {
                 return new Json.Num(value == (long) value ? whole : Double.toString(value));
             }
         } catch (NumberFormatException e) {
-            // Reported below with the text the user typed.
+            // Fall through to the usage error below, which quotes the user's input.
         }
         throw CtlException.usage(
                 "'"

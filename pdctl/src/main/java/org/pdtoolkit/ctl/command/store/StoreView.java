@@ -10,8 +10,8 @@ import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.View;
 
 /**
- * Shows stores as JSON or as a table with one row per store. Like pd-ctl, the JSON omits the
- * numeric state fields, because {@code state_name} is there.
+ * Shows stores as JSON or as a table with one row per store. As in pd-ctl, the JSON omits the
+ * numeric state fields, because {@code state_name} already shows the state.
  *
  * @param hidden the store fields to omit
  */
