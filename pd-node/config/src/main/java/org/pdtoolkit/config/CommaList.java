@@ -7,7 +7,9 @@ import java.util.List;
 final class CommaList {
     private CommaList() {}
 
-    /** Returns the non-blank items, or a single empty string if there are none. */
+    /**
+     * Returns the non-blank items. If there are none, returns a list that holds one empty string.
+     */
     static List<String> items(String text) {
         List<String> items =
                 Arrays.stream(text.split(","))

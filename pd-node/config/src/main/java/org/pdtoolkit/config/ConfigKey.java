@@ -196,7 +196,10 @@ public final class ConfigKey<T> {
             return this;
         }
 
-        /** Sets the description of a default that is derived from other options. */
+        /**
+         * Sets the text that the help shows as the default, for an option whose default is derived
+         * from other options.
+         */
         Builder<T> derived(String words) {
             derivedDefault = words;
             return this;

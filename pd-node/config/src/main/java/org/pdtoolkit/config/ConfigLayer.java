@@ -5,11 +5,12 @@ import java.util.List;
 import org.apache.commons.configuration2.BaseConfiguration;
 
 /**
- * The raw values from one source: the flags, the environment, the file or the defaults.
+ * The raw option values from one source: the flags, the environment, the file or the defaults.
  *
- * <p>An option is stored under its name as a {@link Value}, whichever alias set it. The value
- * carries its origin because {@code CompositeConfiguration.getSource} throws for a key that several
- * layers define. An unimplemented etcd flag is stored as a string under {@link #UNIMPLEMENTED}.
+ * <p>Each option is stored as a {@link Value} under its canonical name, even if it was set through
+ * an alias. The value records its own origin, because {@code CompositeConfiguration.getSource}
+ * throws if several layers define a key. Unimplemented etcd flags are stored as strings under the
+ * prefix {@link #UNIMPLEMENTED}.
  */
 final class ConfigLayer extends BaseConfiguration {
     /** The key prefix of etcd flags that pd-node does not implement. */
@@ -71,7 +72,10 @@ final class ConfigLayer extends BaseConfiguration {
         return problems;
     }
 
-    /** Returns the parsed value, or the string if it is invalid, which the loader reports later. */
+    /**
+     * Returns the parsed value, or the raw string if parsing fails. {@link ConfigLoader} reports
+     * the parse error later.
+     */
     private static Object parsed(ConfigKey<?> option, String text) {
         try {
             return option.parse(text);

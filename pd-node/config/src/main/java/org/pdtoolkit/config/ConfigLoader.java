@@ -41,13 +41,18 @@ public final class ConfigLoader {
     private final List<String> problems = new ArrayList<>();
     private final List<String> unsupported = new ArrayList<>();
 
-    /** Validates the replicated settings in the file, whose rules this package does not know. */
+    /**
+     * Validates the cluster-wide settings in the configuration file, such as {@code
+     * replication.max-replicas}. The caller supplies this check, because this package does not know
+     * those settings.
+     */
     public interface ClusterSettingsCheck {
         /**
          * Adds a message to {@code problems} or {@code warnings} for each invalid or questionable
          * setting.
          *
-         * @param keys see {@link NodeConfig#clusterSettings}
+         * @param keys the cluster-wide settings in the file by dotted key, as in {@link
+         *     NodeConfig#clusterSettings}
          */
         void check(Map<String, Object> keys, List<String> problems, List<String> warnings);
     }
@@ -99,7 +104,7 @@ public final class ConfigLoader {
             return errorResult();
         }
         if (config.find(ConfigSchema.CONFIG_CHECK).orElse(false)) {
-            // Same message as pd-server.
+            // Print the same success message as pd-server.
             String found =
                     warnings.isEmpty() ? "config check successful" : String.join("\n", warnings);
             return new LoadResult.Exit(LoadResult.EXIT_OK, found + "\n", "");
@@ -137,7 +142,8 @@ public final class ConfigLoader {
         try {
             return StorageFormat.of(dataDir).isPresent();
         } catch (IOException | StorageException e) {
-            // The storage backend reports what is wrong with the directory.
+            // Assume that the directory has data. The storage backend reports the error when it
+            // opens the directory.
             return true;
         }
     }

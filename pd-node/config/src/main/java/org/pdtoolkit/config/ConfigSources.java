@@ -31,8 +31,8 @@ final class ConfigSources {
     private static final String ETCD_PREFIX = "ETCD_";
 
     /**
-     * The {@link ConfigLayer} in order of precedence. Read values with {@code getProperty}: the
-     * typed getters would expand variable references in the user's values.
+     * The {@link ConfigLayer} instances in order of precedence. Read values with {@code
+     * getProperty}: the typed getters would expand variable references in the user's values.
      */
     private final CompositeConfiguration layers =
             new CompositeConfiguration(ConfigLayer.defaults());
@@ -54,7 +54,10 @@ final class ConfigSources {
         reportUnimplementedFlags();
     }
 
-    /** See {@link NodeConfig#clusterSettings}. */
+    /**
+     * Returns the cluster-wide settings in the file by dotted key; see {@link
+     * NodeConfig#clusterSettings}.
+     */
     Map<String, Object> clusterSettings() {
         return clusterSettings;
     }
@@ -85,7 +88,10 @@ final class ConfigSources {
         return value(option).text();
     }
 
-    /** Adds a layer below the existing ones, but above the defaults. */
+    /**
+     * Adds a layer with lower precedence than the layers added so far, but higher than the
+     * defaults.
+     */
     private void addLayer(ConfigLayer source) {
         layers.addConfiguration(source);
         problems.addAll(source.problems());
@@ -121,7 +127,8 @@ final class ConfigSources {
                 reportUnsupported(flag, "--" + flag, text);
             }
         }
-        // This flag is not ignored: peer certificates are always required once a CA is set.
+        // Do not warn that this flag is ignored: peer certificates are always required once a CA is
+        // set, so the flag is in effect.
         ignored.remove("--peer-client-cert-auth");
         if (ConfigType.isTrue((String) flags.getProperty("peer-client-cert-auth"))
                 && text(ConfigSchema.CACERT).isEmpty()
@@ -145,8 +152,8 @@ final class ConfigSources {
                                 source.add(option, text, variable);
                             } else if (variable.startsWith(ENVIRONMENT_PREFIX)
                                     && !variable.equals(JAVA_OPTIONS)) {
-                                // Only warn: Kubernetes sets such variables for a service named
-                                // pd-node.
+                                // Warn instead of failing: Kubernetes sets PD_NODE_* variables for
+                                // a service named pd-node.
                                 warnings.add(
                                         "unknown environment variable "
                                                 + variable
@@ -157,9 +164,9 @@ final class ConfigSources {
     }
 
     /**
-     * Adds the {@code ETCD_*} variables below the {@code PD_NODE_*} variables, so that the output
-     * of {@code etcdctl member add} can be exported unchanged. Unknown variables cause no warning,
-     * because other programs use the prefix too.
+     * Adds the {@code ETCD_*} variables with lower precedence than the {@code PD_NODE_*} variables,
+     * so that the output of {@code etcdctl member add} can be exported unchanged. Unknown variables
+     * cause no warning, because other programs use the prefix too.
      */
     private void addEtcdEnvironment(Map<String, String> environment) {
         if (environment.keySet().stream().noneMatch(name -> name.startsWith(ETCD_PREFIX))) {

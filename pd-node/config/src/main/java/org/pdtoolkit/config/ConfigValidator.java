@@ -184,8 +184,9 @@ final class ConfigValidator {
     }
 
     /**
-     * Requires advertised client URLs if the listen URLs are set under etcd's name. Scripts for
-     * etcd rely on this check; pd-server does not have it.
+     * Requires {@code advertise-client-urls} if the client listen URLs were set with etcd's flag,
+     * {@code listen-client-urls}. Scripts written for etcd rely on this check; pd-server does not
+     * have it.
      */
     private void advertisedClientUrls() {
         boolean mayBeProxy =
@@ -375,7 +376,8 @@ final class ConfigValidator {
         try (Stream<Path> entries = Files.list(directory)) {
             return entries.findAny().isEmpty();
         } catch (IOException e) {
-            // The storage backend reports what is wrong with the directory.
+            // Treat the directory as non-empty. The storage backend reports the error when it opens
+            // the directory.
             return false;
         }
     }

@@ -313,7 +313,10 @@ public final class NodeConfig {
         return Math.toIntExact(get(ConfigSchema.LEASE));
     }
 
-    /** Returns the size of the persisted TSO window in milliseconds. */
+    /**
+     * Returns how far ahead, in milliseconds, the TSO allocator persists its upper bound ({@code
+     * tso-save-interval}).
+     */
     public long tsoSaveIntervalMillis() {
         return get(ConfigSchema.TSO_SAVE_INTERVAL);
     }

@@ -35,11 +35,12 @@ final class SecurityValidator {
     private final Set<ConfigKey<?>> broken;
 
     /**
-     * Receives TLS findings: the error list if a listener uses TLS, and otherwise the warning list.
+     * The list that TLS problems are added to: the error list if a listener uses TLS, and otherwise
+     * the warning list.
      */
     private final List<String> problems;
 
-    /** Receives the findings that are errors whether or not TLS is used. */
+    /** The list for problems that are errors whether or not TLS is used. */
     private final List<String> errors;
 
     private final List<String> warnings;
@@ -280,8 +281,8 @@ final class SecurityValidator {
                                 + " permissions");
             }
         } catch (IOException | UnsupportedOperationException e) {
-            // A missing file is reported elsewhere, and some file systems have no POSIX
-            // permissions.
+            // Skip the permission check: a missing file is reported elsewhere, and some file
+            // systems have no POSIX permissions.
             return;
         }
     }

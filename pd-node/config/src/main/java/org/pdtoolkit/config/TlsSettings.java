@@ -50,10 +50,10 @@ public final class TlsSettings {
     }
 
     /**
-     * Returns the allowed common names of client certificates. PD applies {@code cert-allowed-cn}
-     * to clients only if it has more than one name. The name in {@code cert} is then added, because
-     * members use that certificate on each other's client ports, and the list may name only their
-     * peer certificates.
+     * Returns the allowed common names of client certificates. As in PD, {@code cert-allowed-cn}
+     * restricts clients only if it lists more than one name. In that case the common name of this
+     * member's {@code cert} is allowed too: members present that certificate on each other's client
+     * ports, and the list may contain only the names of their peer certificates.
      */
     private static List<String> clientNames(NodeConfig config) {
         List<String> shared = config.find(TlsKeys.CERT_ALLOWED_CN).orElse(List.of());

@@ -117,8 +117,8 @@ public final class UnimplementedOptions {
                     new String[] {"log-file", "log.file.filename"});
 
     /**
-     * The ignored keys of pd-server's file, by table. An asterisk matches any key in the table or
-     * its subtables.
+     * The ignored keys of pd-server's file, by TOML table. An asterisk matches any key in the table
+     * or its subtables.
      */
     private static final Map<String, String> PD_KEYS =
             Map.ofEntries(
@@ -239,7 +239,7 @@ public final class UnimplementedOptions {
         return flags;
     }
 
-    /** Returns the ignored keys of pd-server's file by table, with tables and keys sorted. */
+    /** Returns the ignored keys of pd-server's file by TOML table, with tables and keys sorted. */
     static Map<String, List<String>> pdTables() {
         Map<String, List<String>> tables = new TreeMap<>();
         PD_KEYS.forEach(

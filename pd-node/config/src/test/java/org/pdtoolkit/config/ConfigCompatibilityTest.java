@@ -281,7 +281,10 @@ class ConfigCompatibilityTest {
                 start.warnings().stream().filter(w -> w.contains("not implemented")).toList());
     }
 
-    /** pd-server also warns and uses the newer key. */
+    /**
+     * If a file has both a deprecated key and its replacement, the replacement wins and a warning
+     * is logged, as in pd-server.
+     */
     @Test
     void newKeyOverridesDeprecatedKey() throws IOException {
         Path file =
@@ -405,7 +408,10 @@ class ConfigCompatibilityTest {
         assertTrue(text.contains(because), text);
     }
 
-    /** etcd has separate TLS files for clients and peers, whereas PD has a single set. */
+    /**
+     * Clients and peers may use different CAs, because etcd has separate TLS files for each. PD has
+     * a single set.
+     */
     @ParameterizedTest
     @CsvSource(
             useHeadersInDisplayName = true,
@@ -463,7 +469,10 @@ class ConfigCompatibilityTest {
                 Optional.of(made.get(side + "key-file")));
     }
 
-    /** etcd also ignores invalid TLS files while all its URLs use http. */
+    /**
+     * TLS options cause only warnings while all URLs use http, because etcd also ignores invalid
+     * TLS files in that case.
+     */
     @ParameterizedTest
     @ValueSource(
             strings = {

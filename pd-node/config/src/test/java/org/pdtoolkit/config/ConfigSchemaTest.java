@@ -73,7 +73,8 @@ class ConfigSchemaTest {
         assertEquals(flags.size(), new HashSet<>(flags).size(), flags.toString());
         assertEquals(fileKeys.size(), new HashSet<>(fileKeys).size(), fileKeys.toString());
         for (String key : fileKeys) {
-            // In these tables, some keys are implemented and the others are ignored.
+            // Exempt the metric and labels sections of the file, in which some keys are implemented
+            // and the others are ignored.
             boolean partly = key.startsWith("metric") || key.startsWith("labels.");
             assertTrue(UnimplementedOptions.ofFileKey(key).isEmpty() || partly, key);
         }

@@ -266,7 +266,8 @@ final class ManPages {
             boolean number =
                     ConfigDuration.isWholeNumber(row.defaultText())
                             && !row.placeholder().equals("DURATION");
-            // A default that is only a description is not a valid value, so leave it out.
+            // Show a derived default only if it is a template with a <placeholder>. A default
+            // described in prose is not a valid value, so leave it out.
             boolean isValue = row.defaultText().isEmpty() && row.shownDefault().contains("<");
             String text = isValue ? row.shownDefault() : row.defaultText();
             String value = row.isSwitch() || number ? text : "\"" + text + "\"";

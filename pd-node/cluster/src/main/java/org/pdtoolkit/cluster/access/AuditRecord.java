@@ -10,7 +10,7 @@ import org.pdtoolkit.wire.JsonTree;
  *
  * @param status the HTTP status; 0 if the request is recorded before it runs
  * @param result the beginning of the response body
- * @param note why {@code changes} is incomplete, or the empty string
+ * @param note the reason why the list of changed fields is incomplete; empty if it is complete
  */
 public record AuditRecord(
         Request request, long status, String result, List<FieldChange> changes, String note) {
@@ -20,7 +20,7 @@ public record AuditRecord(
      * @param member the member that served the request
      * @param certificate the name in the caller's TLS certificate
      * @param via the address and certificate name of the forwarding member, or the empty string
-     * @param target the path and query
+     * @param target the path and query of the request URL
      * @param body the beginning of the request body
      */
     public record Request(
@@ -35,7 +35,10 @@ public record AuditRecord(
             String target,
             String body) {}
 
-    /** A changed field. Its values are {@link JsonTree} values; null if the field is absent. */
+    /**
+     * A field that the audited request changed. The old and new values are {@link JsonTree} values,
+     * or null if the field is absent.
+     */
     public record FieldChange(String field, Object before, Object after) {
         /** Returns the stored form, as a {@link JsonTree} value. */
         public Map<String, Object> toJson() {
@@ -47,7 +50,10 @@ public record AuditRecord(
         }
     }
 
-    /** Returns the stored form without the fields that {@link AuditStore} adds. */
+    /**
+     * Returns the stored form of this record, without the bookkeeping fields (such as the previous
+     * record's hash) that {@link AuditStore} adds.
+     */
     public Map<String, Object> toJson() {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("time", request.time());

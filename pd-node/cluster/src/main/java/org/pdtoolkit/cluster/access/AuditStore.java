@@ -24,23 +24,26 @@ import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.wire.JsonTree;
 
 /**
- * Stores the most recent audit records as a hash chain in the replicated store.
+ * Stores the most recent audit records as a hash chain in the replicated KV store.
  *
- * <p>Each record contains the SHA-256 of its predecessor, and {@link KeyPath#AUDIT_HEAD} holds the
- * number and hash of the last. An edited or deleted record is therefore detected, unless all later
- * records were rewritten too.
+ * <p>Each record contains the SHA-256 of its predecessor, and the head key ({@link
+ * KeyPath#AUDIT_HEAD}) holds the number and hash of the newest record. An edited or deleted record
+ * is therefore detected, unless all later records were rewritten too.
  *
- * <p>Appends deliberately bypass the leader guard of {@link org.pdtoolkit.placement.PdKv}: any
+ * <p>Appends deliberately bypass the PD leader check of {@link org.pdtoolkit.placement.PdKv}: any
  * member must be able to append, for example a leader that has just transferred its leadership. A
- * comparison on the head orders concurrent appends.
+ * compare-and-swap on the head key orders concurrent appends.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe; no method blocks.
  */
 public final class AuditStore {
     /** The number of records that can be read back. */
     public static final int KEPT_MAX = 2_000;
 
-    /** Extra records to keep, so that pruning during a read does not look like tampering. */
+    /**
+     * The number of records kept in addition to {@link #KEPT_MAX}, so that a record pruned during a
+     * read is not mistaken for tampering.
+     */
     private static final int SPARE = 100;
 
     private static final Pattern NUMBER =
@@ -52,11 +55,12 @@ public final class AuditStore {
     private final Executor executor;
 
     /**
-     * A record as it was read back.
+     * An audit record read from the KV store.
      *
      * @param json the stored JSON object, untyped because it may have been edited; empty if the
      *     record is missing or unparsable
-     * @param intact whether its hash matches the one in its successor, or in the head
+     * @param intact whether the record's hash matches the hash stored in the next record or, for
+     *     the newest record, in {@link KeyPath#AUDIT_HEAD}
      */
     public record Entry(long number, Map<?, ?> json, boolean intact) {}
 
@@ -121,7 +125,8 @@ public final class AuditStore {
         }
 
         /**
-         * Makes one attempt. Attempts must not overlap.
+         * Tries once to store the audit record. Do not call again until the returned future
+         * completes.
          *
          * @return true if the record is stored, false if the caller should retry; never fails
          */
@@ -160,7 +165,8 @@ public final class AuditStore {
             if (result.succeeded()) {
                 return true;
             }
-            // An earlier attempt may have succeeded although its response was lost.
+            // Report success if the key already holds this record: an earlier attempt may have
+            // succeeded although its response was lost.
             KeyValue existing = ((OpResult.Range) result.responses().get(0)).first();
             return existing != null && existing.value().equals(value);
         }
@@ -202,8 +208,9 @@ public final class AuditStore {
     }
 
     /**
-     * Reads the head. If it is missing or invalid, uses the number of the last record, so that no
-     * record is ever overwritten.
+     * Reads the number and hash of the newest audit record from {@link KeyPath#AUDIT_HEAD}. If that
+     * key is missing or invalid, takes the number from the last stored record, so that no record is
+     * ever overwritten.
      */
     private CompletableFuture<Head> head() {
         return kv.range(Op.Range.of(headKey()))

@@ -70,8 +70,8 @@ public record ServiceMiddlewareConfig(boolean audit, Limits http, Limits grpc) {
     }
 
     /**
-     * Returns the name of the section that contains this switch, or null if there is no such
-     * switch.
+     * Returns the name of the config section that contains the given boolean setting, or null if
+     * there is no such setting.
      */
     public static String sectionOf(String switchName) {
         if (switchName.equals(ENABLE_AUDIT)) {
@@ -91,7 +91,10 @@ public record ServiceMiddlewareConfig(boolean audit, Limits http, Limits grpc) {
                 || name.equals(Section.GRPC.text);
     }
 
-    /** Returns a copy with a switch set. {@link #sectionOf} must know the name. */
+    /**
+     * Returns a copy with a boolean setting changed. {@code name} must be a setting for which
+     * {@link #sectionOf} returns a section.
+     */
     public ServiceMiddlewareConfig withSwitch(String name, boolean on) {
         if (name.equals(ENABLE_AUDIT)) {
             return new ServiceMiddlewareConfig(on, http, grpc);
@@ -124,8 +127,8 @@ public record ServiceMiddlewareConfig(boolean audit, Limits http, Limits grpc) {
     }
 
     /**
-     * Decodes the stored configuration. An unreadable part gets its default, so that it can be set
-     * again.
+     * Decodes the stored configuration. A part that cannot be parsed falls back to its default
+     * instead of failing, so that an administrator can still overwrite it.
      */
     static ServiceMiddlewareConfig decode(Bytes stored) {
         Map<?, ?> json;

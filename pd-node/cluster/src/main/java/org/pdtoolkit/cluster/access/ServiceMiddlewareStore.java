@@ -17,14 +17,17 @@ import org.pdtoolkit.wire.JsonTree;
 /**
  * Reads and updates the replicated {@link ServiceMiddlewareConfig}.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe; no method blocks.
  */
 public final class ServiceMiddlewareStore {
     private static final int ATTEMPTS = 5;
 
     private final PdKv kv;
 
-    /** A configuration and the revision at which it was written; 0 for the defaults. */
+    /**
+     * A configuration and the KV revision at which it was written. The revision is 0 if nothing is
+     * stored and the defaults apply.
+     */
     public record Versioned(ServiceMiddlewareConfig config, long revision) {}
 
     public ServiceMiddlewareStore(PdKv kv) {

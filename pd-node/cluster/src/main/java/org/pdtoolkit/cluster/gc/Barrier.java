@@ -15,7 +15,10 @@ public record Barrier(Bytes id, long ts, long expirySeconds) {
 
     private static final long MILLIS = 1_000;
 
-    /** PD holds a TTL in nanoseconds, and treats a TTL that exceeds 63 bits as infinite. */
+    /**
+     * The largest finite TTL. PD holds a TTL in nanoseconds, and treats a TTL that exceeds 63 bits
+     * as infinite.
+     */
     private static final long TTL_SECONDS_MAX = Long.MAX_VALUE / 1_000_000_000;
 
     /**

@@ -5,10 +5,10 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyRange;
 
 /**
- * The barriers that a request has to read. Setting or deleting a barrier reads only that barrier,
- * so its cost does not depend on the others.
+ * Selects which GC barriers a request reads from storage. Setting or deleting a barrier reads only
+ * that barrier, so its cost does not depend on the number of barriers.
  *
- * @param id empty selects all ids
+ * @param id the id of the only barrier to read, or empty to read barriers with any id
  */
 record BarrierSelection(boolean scoped, boolean global, boolean sessions, Optional<Bytes> id) {
     static final BarrierSelection NONE =
@@ -20,7 +20,10 @@ record BarrierSelection(boolean scoped, boolean global, boolean sessions, Option
     static final BarrierSelection SCOPED_AND_GLOBAL =
             new BarrierSelection(true, true, false, Optional.empty());
 
-    /** Everything that can block the txn safe point. */
+    /**
+     * Selects all barriers and TiDB transactions that can prevent the txn safe point from
+     * advancing.
+     */
     static final BarrierSelection BLOCKERS =
             new BarrierSelection(true, true, true, Optional.empty());
 

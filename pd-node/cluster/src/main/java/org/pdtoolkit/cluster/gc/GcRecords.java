@@ -78,7 +78,7 @@ final class GcRecords {
         return pair == null ? 0 : decimal(pair);
     }
 
-    /** Reads both safe points and the selected barriers. */
+    /** Reads the txn safe point, the GC safe point and the selected barriers. */
     GcState state(GcScope scope, BarrierSelection selection, StoreSnapshot store) {
         return new GcState(
                 readTxnSafePoint(scope, store),
@@ -107,8 +107,8 @@ final class GcRecords {
     }
 
     /**
-     * Reads the selected barriers. Ids come from the keys, because JSON cannot hold arbitrary
-     * bytes.
+     * Reads the selected barriers. Each id is taken from the storage key rather than the JSON
+     * value, because JSON cannot hold arbitrary bytes.
      */
     private Map<Bytes, Barrier> readBarriers(
             Bytes prefix,
@@ -145,8 +145,8 @@ final class GcRecords {
     }
 
     /**
-     * Returns the TiDB server with the oldest transaction. A start TS of 0 means none and is
-     * skipped.
+     * Returns the TiDB server with the oldest transaction. Skips servers that report a start TS of
+     * 0, which means no running transaction.
      */
     private static Optional<GcState.Session> oldestSession(GcScope scope, StoreSnapshot store) {
         Bytes prefix = sessions(scope);

@@ -39,14 +39,15 @@ public final class GcRules {
     /**
      * The txn safe point before and after an advance.
      *
-     * @param blocker empty if the target was reached without a blocker
+     * @param blocker the barrier or TiDB transaction that stopped the advance; empty if nothing
+     *     blocked it
      */
     public record TxnAdvance(long before, long reached, Optional<Blocker> blocker) {}
 
     /**
-     * A txn safe point and its keyspace.
+     * A txn safe point and the keyspace that it belongs to.
      *
-     * @param owner describes the keyspace in error messages
+     * @param owner a description of that keyspace, for error messages
      */
     public record OwnedTxnSafePoint(long ts, String owner) {}
 
@@ -167,7 +168,8 @@ public final class GcRules {
     /**
      * Sets a global barrier, which applies to all keyspaces.
      *
-     * @param newest the largest txn safe point of all scopes
+     * @param newest the largest txn safe point of any keyspace, including the one shared under
+     *     unified GC
      */
     public static GcChange<Barrier> setGlobalBarrier(
             GcState state,

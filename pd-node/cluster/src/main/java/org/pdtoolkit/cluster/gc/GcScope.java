@@ -7,7 +7,10 @@ package org.pdtoolkit.cluster.gc;
  * @param name the keyspace name for error messages
  */
 public record GcScope(long keyspaceId, String name) {
-    /** PD's null keyspace id, which selects the shared scope in requests. */
+    /**
+     * PD's null keyspace id. In a request, it selects the GC state that is shared by all data under
+     * unified GC.
+     */
     public static final long NO_KEYSPACE = 0xffff_ffffL;
 
     public static final GcScope SHARED = new GcScope(NO_KEYSPACE, "<null_keyspace>");

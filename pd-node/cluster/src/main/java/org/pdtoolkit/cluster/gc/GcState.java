@@ -16,7 +16,7 @@ import org.pdtoolkit.bytes.Bytes;
  * @param txnSafePoint data visible at this timestamp and later remains readable
  * @param gcSafePoint versions that are visible only at older timestamps may be deleted
  * @param barriers the barriers of this scope, by id
- * @param globalBarriers the barriers that apply to all scopes, by id
+ * @param globalBarriers the barriers that apply to all keyspaces, by id
  * @param oldestSession the oldest min start TS, which older TiDB servers write instead of a barrier
  */
 public record GcState(

@@ -18,19 +18,26 @@ import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 
 /**
- * Reads and changes GC state. Changes run one at a time from a bounded queue; the revision key
- * ensures that no other member wrote between a change's read and its write.
+ * Reads and changes GC state. Changes run one at a time from a bounded queue. Each change commits
+ * only if the GC revision counter is unchanged since its read, so it cannot overwrite another
+ * member's write.
  *
- * <p>Thread: any; never blocks. Futures fail with {@link PlacementException}, or with the exception
- * of the caller's function.
+ * <p>Thread-safe; no method blocks. Futures fail with {@link PlacementException}, or with the
+ * exception of the caller's function.
  */
 final class GcStore {
     static final int WAITING_MAX = 4_096;
 
-    /** A transaction holds at most 128 operations, counted along one path through its nesting. */
+    /**
+     * The number of operations per nested transaction. Large writes are nested, because a
+     * transaction allows at most 128 operations along any one path through its nesting.
+     */
     private static final int GROUP_OPS = 64;
 
-    /** Keeps a batch of deletions to about 1 MiB, even with the longest ids. */
+    /**
+     * The maximum number of barrier deletions per batch. Keeps a batch to about 1 MiB, even with
+     * the longest barrier ids.
+     */
     private static final int PURGE_OPS = 4 * GROUP_OPS;
 
     private final PdKv kv;
@@ -39,7 +46,7 @@ final class GcStore {
     private final GcRecords records;
     private final SerialQueue changes = new SerialQueue(WAITING_MAX);
 
-    /** The GC state of all scopes at one revision. */
+    /** A snapshot of the GC state of every {@link GcScope} at one KV revision. */
     record View(GcRecords records, StoreSnapshot store) {
         GcState state(GcScope scope, BarrierSelection selection) {
             return records.state(scope, selection, store);
@@ -51,8 +58,8 @@ final class GcStore {
     }
 
     /**
-     * @param reader runs reads and the callers' functions, which may take too long for the apply
-     *     thread
+     * @param reader the executor for reads and for the callers' functions, which may be too slow to
+     *     run on the Raft apply thread
      */
     GcStore(PdKv kv, Executor reader, UnreadableKeys unreadable) {
         this.kv = kv;
@@ -61,7 +68,7 @@ final class GcStore {
         this.records = new GcRecords(kv, unreadable);
     }
 
-    /** Runs a query on a linearizable view. */
+    /** Runs a query on a linearizable snapshot of the GC state. */
     <T> CompletableFuture<T> read(Function<View, T> query) {
         return kv.read(Op.Range.of(records.revision()))
                 .thenApply(found -> new StoreSnapshot(kv::read, found.revision()))
@@ -76,7 +83,10 @@ final class GcStore {
         }
     }
 
-    /** Reads the selected state of a scope, applies {@code decision}, and writes the difference. */
+    /**
+     * Reads the safe points and selected barriers of a {@link GcScope}, computes the new state with
+     * {@code decision}, and persists the difference.
+     */
     <T> CompletableFuture<T> change(
             GcScope scope,
             BarrierSelection selection,
@@ -93,9 +103,9 @@ final class GcStore {
     }
 
     /**
-     * Persists the writes and increments the revision counter. A large change consists of deletions
-     * of expired barriers. Those protect no data, so they are committed in batches before the
-     * transaction that moves the safe point.
+     * Persists the writes and increments the GC revision counter. If there are too many writes for
+     * one transaction, the deletions of expired barriers are committed first, in batches. That is
+     * safe because expired barriers protect no data. The last transaction moves the safe point.
      */
     private CompletableFuture<Void> write(KeyValue revision, List<Op> writes) {
         CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
@@ -123,8 +133,9 @@ final class GcStore {
     }
 
     /**
-     * Returns the revision counter. An unreadable counter may restart, because conflicts are
-     * detected by the key's mod revision.
+     * Returns the value of the GC revision counter, or the key's version if the value cannot be
+     * parsed. The fallback is safe, because conflicts are detected by the key's mod revision, not
+     * by its value.
      */
     private static long counter(KeyValue revision) {
         try {

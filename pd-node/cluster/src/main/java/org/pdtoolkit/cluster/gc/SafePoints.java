@@ -22,10 +22,12 @@ import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
  * Manages the GC safe points and barriers of all keyspaces.
  *
  * <p>Methods take a keyspace id. {@link GcScope#NO_KEYSPACE}, or any number outside the id range,
- * selects the shared scope of unified GC. Timestamps are unsigned.
+ * selects the shared {@link GcScope}, which covers all data under unified GC. Timestamps are
+ * unsigned.
  *
- * <p>Thread: any; never blocks. A {@link ApiException} is thrown or fails the future. Futures may
- * also fail with {@code PlacementException}.
+ * <p>Thread-safe; no method blocks. An invalid request causes an {@link ApiException}, which is
+ * either thrown or fails the returned future. Futures may also fail with {@code
+ * PlacementException}.
  */
 public final class SafePoints {
     private final GcStore store;
@@ -33,21 +35,25 @@ public final class SafePoints {
     private final LongSupplier wallMillis;
 
     /**
-     * The GC state of a keyspace or of the shared scope.
+     * The GC state of a keyspace or of the shared {@link GcScope} of unified GC.
      *
      * @param ownGc whether the keyspace uses keyspace-level GC
      */
     public record KeyspaceGcState(long keyspaceId, boolean ownGc, GcState state) {}
 
-    /** Creates an instance that reads on the thread that completes the store's calls. */
+    /**
+     * Creates an instance without a read executor: reads run on whichever thread completes the KV
+     * store's future.
+     */
     public SafePoints(PdKv kv, KeyspaceDirectory keyspaces, LongSupplier wallMillis) {
         this(kv, keyspaces, wallMillis, Runnable::run, new UnreadableKeys());
     }
 
     /**
-     * @param wallMillis the Unix time, used to expire barriers
-     * @param reader runs reads, whose cost grows with the number of barriers and keyspaces
-     * @param unreadable receives the barriers that cannot be parsed
+     * @param wallMillis supplies the Unix time, used to expire barriers
+     * @param reader the executor for reads, whose cost grows with the number of barriers and
+     *     keyspaces
+     * @param unreadable collects the keys of barriers that cannot be parsed
      */
     public SafePoints(
             PdKv kv,
@@ -66,7 +72,8 @@ public final class SafePoints {
     }
 
     /**
-     * Returns the scope that protects a keyspace's data: its own scope or the shared scope.
+     * Returns the {@link GcScope} that protects a keyspace's data: the keyspace's own scope under
+     * keyspace-level GC, or else the shared scope of unified GC.
      *
      * @throws ApiException if the keyspace does not exist
      */
@@ -138,7 +145,7 @@ public final class SafePoints {
 
     public CompletableFuture<Barrier> setBarrier(
             long keyspaceId, Bytes id, long ts, long ttlSeconds) {
-        // PD validates the TTL before the keyspace.
+        // Validate the TTL before looking up the keyspace, in the same order as PD.
         mapRuleException(
                 () -> {
                     GcRules.requirePositiveTtl(ttlSeconds);
@@ -157,8 +164,9 @@ public final class SafePoints {
     }
 
     /**
-     * Deletes a barrier of the shared scope, given its id or its {@linkplain BarrierIds#display
-     * displayed form}.
+     * Deletes a barrier of unified GC, and returns it if it existed.
+     *
+     * @param name the barrier id, either raw or in its {@linkplain BarrierIds#display escaped form}
      */
     public CompletableFuture<Optional<Barrier>> removeService(Bytes name) {
         return change(
@@ -198,12 +206,15 @@ public final class SafePoints {
                 s -> GcRules.deleteGlobalBarrier(s, id));
     }
 
-    /** Returns the largest txn safe point of all scopes. */
+    /** Returns the largest txn safe point across unified GC and all keyspaces. */
     CompletableFuture<GcRules.OwnedTxnSafePoint> newestTxnSafePoint() {
         return store.read(this::newestTxnSafePoint);
     }
 
-    /** Includes keyspaces with unreadable records, because they may have their own safe points. */
+    /**
+     * Finds the largest txn safe point across unified GC and all keyspaces. Also checks keyspaces
+     * whose metadata cannot be parsed, because they may have their own safe points.
+     */
     private GcRules.OwnedTxnSafePoint newestTxnSafePoint(GcStore.View view) {
         List<GcScope> scopes = new ArrayList<>();
         enabled().stream()
@@ -234,7 +245,8 @@ public final class SafePoints {
     }
 
     /**
-     * Returns the state of the scope that protects a keyspace's data.
+     * Returns the GC state that applies to a keyspace: its own under keyspace-level GC, or else
+     * that of unified GC.
      *
      * @param barriers whether to read the barriers too, which costs more
      */
@@ -255,8 +267,8 @@ public final class SafePoints {
     }
 
     /**
-     * Returns the state of the shared scope, followed by the states of all enabled keyspaces. Only
-     * the first entry has the global barriers. Keyspaces that use unified GC have an empty state.
+     * Returns the state of unified GC, followed by the states of all enabled keyspaces. Only the
+     * first entry has the global barriers. Keyspaces that use unified GC have an empty state.
      */
     public CompletableFuture<List<KeyspaceGcState>> states(boolean barriers) {
         BarrierSelection own = barriers ? BarrierSelection.SCOPED : BarrierSelection.NONE;

@@ -35,7 +35,7 @@ public final class ServiceSafePoints {
     public record MinSafePoint(Bytes service, long ts) {}
 
     /**
-     * The service safe points of the shared scope.
+     * The service safe points of unified GC.
      *
      * @param services all barriers including expired ones, followed by the GC worker's safe point
      * @param minTs the smallest timestamp of the unexpired services
@@ -46,7 +46,7 @@ public final class ServiceSafePoints {
         this.safePoints = safePoints;
     }
 
-    /** Returns the service safe points of the shared scope. */
+    /** Returns the service safe points of unified GC. */
     public CompletableFuture<Listing> list() {
         return safePoints
                 .state(GcScope.NO_KEYSPACE, true)

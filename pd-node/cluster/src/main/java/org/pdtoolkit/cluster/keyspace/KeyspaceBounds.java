@@ -40,7 +40,7 @@ final class KeyspaceBounds {
         }
     }
 
-    /** The padding marker for a group in which four of the eight bytes are data. */
+    /** The memcomparable padding marker for an eight-byte group that holds four data bytes. */
     private static final byte FOUR_OF_EIGHT = (byte) 0xfb;
 
     /** Prefix of the ids of the keyspaces' region label rules. */

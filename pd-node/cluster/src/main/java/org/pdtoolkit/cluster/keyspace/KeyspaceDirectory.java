@@ -13,9 +13,10 @@ import org.pdtoolkit.wire.DataErrors;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
 
 /**
- * Looks up keyspaces in the cached records. There are none until the cluster is bootstrapped.
+ * Looks up keyspaces in the cached copy of the stored metadata ({@link Records}). Finds no
+ * keyspaces until the cluster is bootstrapped.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe; no method blocks.
  */
 public final class KeyspaceDirectory {
     /** The largest keyspace id. Keys hold the id in three bytes. */
@@ -38,7 +39,7 @@ public final class KeyspaceDirectory {
     private final Supplier<Records> records;
 
     /**
-     * @param records supplies the current records of the running cluster
+     * @param records supplies the current snapshot of the cluster's stored metadata
      */
     public KeyspaceDirectory(Supplier<Records> records) {
         this.records = records;

@@ -27,7 +27,7 @@ public final class KeyspaceRecords implements RecordReader {
     private final LongSupplier wallMillis;
 
     /**
-     * @param wallMillis the Unix time
+     * @param wallMillis supplies the Unix time
      */
     public KeyspaceRecords(LongSupplier wallMillis) {
         this.wallMillis = wallMillis;
@@ -78,7 +78,10 @@ public final class KeyspaceRecords implements RecordReader {
         return Integer.toUnsignedLong(Integer.parseUnsignedInt(value.toUtf8()));
     }
 
-    /** Returns all records of one keyspace by path, including its region label rule. */
+    /**
+     * Returns the key-value pairs to store for one keyspace, including its region label rule, keyed
+     * by path.
+     */
     private static Map<String, Bytes> stored(KeyspaceMeta keyspace, KeyspaceBounds.Kind kind) {
         long id = keyspace.getId();
         return Map.of(
@@ -98,7 +101,10 @@ public final class KeyspaceRecords implements RecordReader {
         return groups.withAddresses(keyspace);
     }
 
-    /** Returns the default keyspace and those of {@code keyspace.pre-alloc}, if absent. */
+    /**
+     * Returns the records to store for the default keyspace and for the keyspaces in {@code
+     * keyspace.pre-alloc}, skipping keyspaces that already exist.
+     */
     @Override
     public Map<String, Bytes> missing(Records records) {
         KeyspaceSettings settings = KeyspaceSettings.of(records);

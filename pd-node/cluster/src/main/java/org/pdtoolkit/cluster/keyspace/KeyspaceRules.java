@@ -138,7 +138,8 @@ final class KeyspaceRules {
                                 () -> changed.removeConfig(name)));
         KeyspaceMeta result = changed.build();
         if (KeyspaceDirectory.managesOwnGc(result) != KeyspaceDirectory.managesOwnGc(keyspace)) {
-            // The other GC scope has neither this keyspace's barriers nor its safe points.
+            // Reject a switch between unified and keyspace-level GC: the keyspace's barriers and
+            // safe points would not carry over to the other mode.
             throw new ApiException(
                     DataErrors.KEYSPACE_CONFIG_FIXED,
                     KeyspaceDirectory.GC_MODE

@@ -29,8 +29,9 @@ import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
  * no region spans two keyspaces. {@link #create} may wait until regions are split at the
  * boundaries.
  *
- * <p>Thread: any; never blocks. A {@link ApiException} is thrown or fails the future. Futures may
- * also fail with {@code PlacementException}.
+ * <p>Thread-safe; no method blocks. An invalid request causes an {@link ApiException}, which is
+ * either thrown or fails the returned future. Futures may also fail with {@code
+ * PlacementException}.
  */
 public final class Keyspaces {
     private static final long MILLIS_PER_SECOND = 1_000;
@@ -41,7 +42,7 @@ public final class Keyspaces {
     private final ScheduledExecutorService timer;
 
     /**
-     * @param wallMillis the Unix time
+     * @param wallMillis supplies the Unix time
      * @param timer runs the short tasks that poll for region splits
      */
     public Keyspaces(
@@ -83,8 +84,8 @@ public final class Keyspaces {
     private record Created(KeyspaceMeta keyspace, boolean awaitsSplit) {}
 
     /**
-     * Returns the change that creates a keyspace. Given the id and name of an existing keyspace, it
-     * repairs an unreadable record or name index instead.
+     * Returns the change that creates a keyspace. If a keyspace with this id and name exists but
+     * its metadata or name index entry cannot be parsed, the change repairs that entry instead.
      */
     private Change<Created> creation(OptionalLong wanted, String name, Map<String, String> config) {
         Records records = cluster.records();
@@ -107,7 +108,8 @@ public final class Keyspaces {
         if (wanted.isEmpty()) {
             writes.put(KeyPath.KEYSPACE_ALLOC_ID, Bytes.ofLong(id));
         }
-        // A repaired keyspace has data, so a split timeout must not remove it.
+        // Wait for the region split only for a new keyspace. A split timeout removes the keyspace,
+        // and a keyspace that is being repaired already has data.
         boolean waits = !indexed && record.isEmpty() && KeyspaceSettings.of(records).waits();
         KeyspaceState state = waits ? KeyspaceState.DISABLED : KeyspaceState.ENABLED;
         KeyspaceMeta keyspace =
@@ -168,7 +170,8 @@ public final class Keyspaces {
                 state -> {
                     KeyspaceMeta now = directory.get(id).orElse(keyspace);
                     if (now.getState() != KeyspaceState.DISABLED) {
-                        // An administrator has changed its state, so it may have data and barriers.
+                        // Keep the keyspace: an administrator has changed its state during the
+                        // wait, so it may already have data and GC barriers.
                         return Change.none(now);
                     }
                     Change.Writes writes = new Change.Writes();
@@ -186,7 +189,7 @@ public final class Keyspaces {
     /**
      * Changes the state of a keyspace.
      *
-     * @param to the number of a {@link KeyspaceState}
+     * @param to the protobuf enum number of the new {@link KeyspaceState}
      */
     public CompletableFuture<KeyspaceMeta> updateState(long id, int to) {
         if (id == KeyspaceRules.DEFAULT_ID) {
@@ -229,7 +232,8 @@ public final class Keyspaces {
     private CompletableFuture<KeyspaceMeta> update(
             Supplier<Optional<KeyspaceMeta>> find, UnaryOperator<KeyspaceMeta> rule) {
         if (find.get().isEmpty()) {
-            // Check early, so that this error is also returned before the cluster is bootstrapped.
+            // Check here, so that "keyspace not found" is also returned before the cluster is
+            // bootstrapped.
             throw new ApiException(DataErrors.KEYSPACE_NOT_FOUND);
         }
         return cluster.change(

@@ -20,9 +20,9 @@ import org.pdtoolkit.wire.JsonTree;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
 
 /**
- * The meta-service groups in one version of the records. A group is an external service that stores
- * metadata for keyspaces. A new keyspace is assigned to the enabled group with the fewest
- * keyspaces. Methods return writes and do not execute them.
+ * The meta-service groups in one snapshot of the stored metadata. A group is an external service
+ * that stores metadata for keyspaces. A new keyspace is assigned to the enabled group with the
+ * fewest keyspaces. Methods return writes and do not execute them.
  *
  * <p>Source: PD's {@code pkg/keyspace/meta_service_group.go}.
  */
@@ -124,7 +124,8 @@ public final class MetaServiceGroups {
     }
 
     /**
-     * Checks that no keyspace uses the group. Ignores the stored count, which users can overwrite.
+     * Checks that no keyspace uses the group. Does not rely on the group's stored keyspace count,
+     * because users can overwrite it.
      */
     private void requireUnused(String id) {
         for (KeyspaceMeta keyspace : new KeyspaceDirectory(() -> records).all()) {
@@ -174,7 +175,8 @@ public final class MetaServiceGroups {
     }
 
     /**
-     * Updates the counts when a keyspace changes its group. {@code after} is null if it is removed.
+     * Updates the groups' keyspace counts when a keyspace moves to another group. {@code after} is
+     * null if the keyspace is being removed.
      */
     void updateCounts(KeyspaceMeta before, KeyspaceMeta after, Change.Writes writes) {
         String from = before.getConfigMap().get(GROUP);

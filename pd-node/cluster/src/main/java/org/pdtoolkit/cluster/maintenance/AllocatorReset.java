@@ -7,7 +7,7 @@ import org.pdtoolkit.placement.PdRestore;
 /**
  * Raises the timestamp and id allocators above the values in a restored backup.
  *
- * <p>Thread: any; never blocks. Futures fail with {@code PlacementException}.
+ * <p>Thread-safe; no method blocks. Futures fail with {@code PlacementException}.
  */
 public final class AllocatorReset {
     private final PdRestore restore;
@@ -15,7 +15,8 @@ public final class AllocatorReset {
     private final LongSupplier aheadMillis;
 
     /**
-     * @param aheadMillis how far ahead an unforced request may move the timestamp
+     * @param aheadMillis supplies the maximum distance, in milliseconds, by which a request without
+     *     the force flag may advance the timestamp
      */
     public AllocatorReset(PdRestore restore, RestoreMarkers markers, LongSupplier aheadMillis) {
         this.restore = restore;
@@ -41,7 +42,8 @@ public final class AllocatorReset {
     /**
      * Makes all future ids larger than {@code id}.
      *
-     * @return false, without any change, unless a snapshot recovery is running
+     * @return true on success; false if no snapshot recovery is running, in which case nothing
+     *     changes
      */
     public CompletableFuture<Boolean> raiseIds(long id) {
         return markers.marked(RestoreMarkers.Marker.SNAPSHOT_RECOVERING)

@@ -17,7 +17,7 @@ import org.pdtoolkit.wire.JsonTree;
 /**
  * Registers maintenance tasks of external tools. At most one task, of any type, runs at a time.
  *
- * <p>Thread: any; never blocks. Futures fail with {@code PlacementException}.
+ * <p>Thread-safe; no method blocks. Futures fail with {@code PlacementException}.
  */
 public final class MaintenanceTasks {
     private static final long MILLIS_PER_SECOND = 1_000;

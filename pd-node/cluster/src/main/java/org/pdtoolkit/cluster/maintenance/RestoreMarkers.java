@@ -10,10 +10,10 @@ import org.pdtoolkit.placement.keys.KeyPath;
 /**
  * Cluster-wide flags that restore tools set while they run.
  *
- * <p>Thread: any; never blocks. Futures fail with {@code PlacementException}.
+ * <p>Thread-safe; no method blocks. Futures fail with {@code PlacementException}.
  */
 public final class RestoreMarkers {
-    /** The available markers. */
+    /** The flags that a restore tool can set. */
     public enum Marker {
         /** Stores are being restored from disk snapshots, and must start in recovery mode. */
         SNAPSHOT_RECOVERING(KeyPath.SNAPSHOT_RECOVERING),

@@ -12,12 +12,15 @@ import org.pdtoolkit.schedule.scheduler.Schedulers;
  * Logs when a scheduler automatically starts or stops evicting leaders from a store. A new PD
  * leader logs the evictions that it inherits.
  *
- * <p>Thread: "regions".
+ * <p>Not thread-safe; use only on the "regions" thread.
  */
 final class EvictionLog {
     private static final Logger LOG = LogManager.getLogger(EvictionLog.class);
 
-    /** Identifies the term in which {@link #logged} was written. */
+    /**
+     * The schedulers from which {@link #logged} was computed. A different instance means that this
+     * member has become PD leader again, so all evictions must be logged again.
+     */
     private WeakReference<Schedulers> term = new WeakReference<>(null);
 
     private Set<String> logged = Set.of();

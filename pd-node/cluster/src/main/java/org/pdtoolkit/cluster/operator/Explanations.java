@@ -22,7 +22,7 @@ import org.pdtoolkit.wire.RequestErrors;
  * Explains why a region or a store is or is not being scheduled. {@code pdctl explain} prints the
  * result.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe; no method blocks.
  */
 public final class Explanations {
     private static final List<StoreFilter.Role> ROLES =
@@ -71,8 +71,8 @@ public final class Explanations {
         }
         DiagnosisListener skipped =
                 (checker, reason, regionId, storeId) -> {
-                    // The merge checker also rejects neighbours, and then passes the neighbour's
-                    // id.
+                    // The merge checker may report that a neighbour is too large, in which case
+                    // regionId is the neighbour's id. Name that neighbour in the message.
                     String text =
                             reason == Reason.REGION_TOO_LARGE && regionId != id
                                     ? "adjacent region %s is too large to merge into"

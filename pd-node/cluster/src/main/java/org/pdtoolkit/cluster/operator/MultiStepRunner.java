@@ -15,19 +15,22 @@ import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
 /**
- * Runs requests that need several scheduling steps, such as splits and scatters. Each request is
- * stepped every 100 ms until it completes or times out, or this member loses leadership.
+ * Runs requests that need several scheduling steps, such as splits and scatters. Runs one step of
+ * each request every 100 ms, until it completes or times out, or this member loses leadership.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe; no method blocks.
  */
 public final class MultiStepRunner {
     /**
-     * Limit on the keys and regions of all running requests. A larger request is admitted only if
-     * no other request is running.
+     * The maximum total number of keys and regions in all running requests. A single request above
+     * this limit is admitted only if no other request is running.
      */
     static final int ITEMS_MAX = 262_144;
 
-    /** The minimum weight of a request, which limits concurrent requests to 4,096. */
+    /**
+     * Each request counts as at least this many items towards {@link #ITEMS_MAX}, which limits
+     * concurrent requests to 4,096.
+     */
     static final int ITEMS_MIN = 64;
 
     /** After this timeout a request completes with its partial result. */
@@ -45,7 +48,7 @@ public final class MultiStepRunner {
     }
 
     /**
-     * Runs a request. The future fails with a {@link ApiException} if too many requests are
+     * Runs a request. The future fails with an {@link ApiException} if too many requests are
      * running.
      *
      * @param size the number of keys or regions in the request

@@ -16,7 +16,7 @@ import org.pdtoolkit.wire.RequestErrors;
 /**
  * Lists and cancels operators. {@link RegionRequests} starts them.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe; no method blocks.
  */
 public final class OperatorControl {
     private final PdScheduling cluster;
@@ -25,7 +25,7 @@ public final class OperatorControl {
     /**
      * An operator in PD's text format.
      *
-     * @param endedAt monotonic milliseconds; valid only if the operator has ended
+     * @param endedAt the end time in monotonic milliseconds; valid only if the operator has ended
      * @param durationMillis the time from start to end, or 0 if the operator has not both started
      *     and ended
      */

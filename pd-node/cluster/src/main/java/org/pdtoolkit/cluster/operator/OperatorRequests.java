@@ -39,7 +39,7 @@ public final class OperatorRequests {
     /** A parsed request that has not yet been validated against the cluster state. */
     public sealed interface Request {
         /**
-         * Validates the request and starts its operator. Thread: "regions".
+         * Validates the request and starts its operator. Must be called on the "regions" thread.
          *
          * @throws ApiException if the request conflicts with the current cluster state
          * @throws OperatorRefused if the operator cannot be built
@@ -292,8 +292,8 @@ public final class OperatorRequests {
     }
 
     /**
-     * Rejects keys for which TiKV would refuse the whole split, because the operator would then
-     * only time out.
+     * Rejects split keys for which TiKV would refuse the whole split. Without this check, the
+     * operator would run until it times out.
      */
     private static void checkSplitKeys(Region region, List<Bytes> keys) {
         if (keys.stream().allMatch(region.startKey()::equals)) {

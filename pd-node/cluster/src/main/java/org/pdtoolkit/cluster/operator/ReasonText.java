@@ -16,7 +16,7 @@ import org.pdtoolkit.units.GoDuration;
  * Describes a {@link Reason} for users. A description names the setting or scheduler that causes
  * it, with the current value.
  *
- * <p>Thread: "regions".
+ * <p>Not thread-safe; use only on the "regions" thread.
  */
 final class ReasonText {
     private final Scheduling state;
@@ -25,7 +25,9 @@ final class ReasonText {
         this.state = state;
     }
 
-    /** Like {@link #of}, for a store that was rejected as a source. */
+    /**
+     * Like {@link #of}, but for a store that was rejected as the source of a leader or peer move.
+     */
     String ofSource(Reason reason, String component, long storeId) {
         return reason == Reason.STORE_REJECT_LEADER
                 ? "grant-leader-scheduler is set on this store"

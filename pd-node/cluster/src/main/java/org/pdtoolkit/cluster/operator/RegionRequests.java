@@ -20,7 +20,7 @@ import org.pdtoolkit.schedule.scheduler.SplitRequest;
 /**
  * Runs client requests to scatter, split and re-check regions and to start operators.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe; no method blocks.
  */
 public final class RegionRequests {
     private static final Logger LOG = LogManager.getLogger(RegionRequests.class);
@@ -35,7 +35,8 @@ public final class RegionRequests {
     }
 
     /**
-     * Makes the checkers visit the regions in the key ranges ahead of the patrol.
+     * Makes the checkers check the regions in the key ranges with priority, without waiting for the
+     * regular region patrol.
      *
      * @param limit maximum number of regions per range; 0 or less means all
      */
@@ -61,8 +62,8 @@ public final class RegionRequests {
     }
 
     /**
-     * Returns whether at least one of the regions is cached. Fails unless this member runs the
-     * cluster.
+     * Returns whether at least one of the regions is cached. Fails unless this member is the PD
+     * leader of a bootstrapped cluster.
      */
     public CompletableFuture<Boolean> anyExists(Collection<Long> regionIds) {
         return cluster.query(
@@ -125,8 +126,8 @@ public final class RegionRequests {
     }
 
     /**
-     * Retries starting an operator while no ids for new peers are available. The first operator
-     * always has to wait for them.
+     * Starts an operator, retrying until ids for its new peers have been allocated. The first
+     * operator always has to wait for that allocation.
      */
     private static final class OperatorStart {
         private final Scheduling state;

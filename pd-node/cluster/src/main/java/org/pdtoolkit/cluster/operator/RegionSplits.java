@@ -29,7 +29,7 @@ import org.pdtoolkit.wire.pdpb.SplitReason;
  * <p>Source: {@code HandleAskBatchSplit} and related functions in PD's {@code
  * server/cluster/cluster_worker.go}.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe; no method blocks.
  */
 public final class RegionSplits {
     private static final StoreVersion BATCH_SPLIT = StoreVersion.parse("2.1.0-rc.1");
@@ -150,7 +150,8 @@ public final class RegionSplits {
             throw new ApiException(ClusterErrors.SPLIT_PAUSED);
         }
         if (reason != SplitReason.ADMIN && state.cluster().affinity().blocksAutoSplit(known)) {
-            // Without this, the store would request the split again at every split check.
+            // Tell the store to stop auto-splitting this region. Otherwise it would request the
+            // rejected split again at every split check.
             state.operators().disableAutoSplit(known);
             throw new ApiException(ClusterErrors.SPLIT_OF_GROUP);
         }
@@ -189,7 +190,10 @@ public final class RegionSplits {
                 });
     }
 
-    /** Keeps the allocator above the ids that a store already uses. */
+    /**
+     * Raises the id allocator above the region and peer ids in these regions, so that those ids are
+     * never allocated again.
+     */
     private static void observe(Scheduling state, List<Region> regions) {
         for (Region region : regions) {
             if (!state.cluster().ids().observe(RegionMessages.region(region))) {

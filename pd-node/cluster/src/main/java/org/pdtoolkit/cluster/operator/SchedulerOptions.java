@@ -63,7 +63,10 @@ public final class SchedulerOptions {
                 name);
     }
 
-    /** Returns start and end keys in alternation. Both fields may hold comma-separated lists. */
+    /**
+     * Returns the key ranges as a flat list: start, end, start, end and so on. The start key and
+     * end key options may each hold a comma-separated list.
+     */
     public List<String> keys() {
         String start = key("start-key");
         String end = key("end-key");

@@ -49,8 +49,9 @@ public final class SchedulerRecords implements RecordReader {
     }
 
     /**
-     * Applies the persisted records. A scheduler with an invalid record runs with its creation
-     * arguments until it is configured again.
+     * Applies the persisted scheduler list and configurations. If a scheduler's stored
+     * configuration is invalid, the scheduler runs with the arguments that it was created with
+     * until it is reconfigured.
      */
     @Override
     public void read(Set<String> changed, Records records, Scheduling into) {
@@ -91,7 +92,8 @@ public final class SchedulerRecords implements RecordReader {
     private Map<String, Object> parse(String name, Bytes record) {
         Object json = JsonTree.parse(record);
         if (name.equals(SchedulerType.BALANCE_RANGE.text()) && !(json instanceof Map<?, ?>)) {
-            // PD stores only the list of jobs.
+            // For balance-range, PD stores a bare array of jobs. Wrap it in an object like the
+            // other schedulers' configurations.
             json = Collections.singletonMap("jobs", json);
         }
         if (!(json instanceof Map<?, ?> config)) {

@@ -18,10 +18,13 @@ import org.pdtoolkit.wire.RequestErrors;
  * Adds, removes, pauses and configures schedulers, and pauses checkers. Methods that persist a
  * change complete with PD's response message, which may be null. Pauses are not persisted.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe; no method blocks.
  */
 public final class SchedulerRequests {
-    /** Only scatter-range can run more than once. Each scheduler costs time in every tick. */
+    /**
+     * The maximum number of schedulers, because each one costs time in every tick. Only
+     * scatter-range can have more than one instance.
+     */
     private static final int SCHEDULERS_MAX = 256;
 
     private static final List<SchedulerType> DIAGNOSABLE =
@@ -134,8 +137,8 @@ public final class SchedulerRequests {
     }
 
     /**
-     * Returns the result of a scheduler's recent rounds. The status is PENDING until there is a
-     * result.
+     * Returns the diagnostic result of a scheduler's recent scheduling attempts. The status is
+     * PENDING until there is a result.
      *
      * @throws ApiException if the scheduler does not support diagnosis
      */

@@ -21,14 +21,14 @@ import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.JsonTree;
 
 /**
- * The record {@link KeyPath#CONFIG}: PD's settings as JSON, by section and name. An absent setting
- * has its default, and unknown names are preserved.
+ * PD's cluster-wide settings, stored as JSON under {@link KeyPath#CONFIG} and organized by section
+ * and name. An absent setting has its default, and unknown names are preserved.
  *
  * <p>Every value is validated against {@link ConfigTable} when it is set. A stored value that is
  * invalid stays in the record and is listed by {@link #problems} until it is set again; readers get
  * the nearest valid value or the default.
  *
- * <p>Thread: safe, immutable.
+ * <p>Immutable and thread-safe.
  */
 public final class ConfigDocument {
     /** All settings at their defaults. */
@@ -38,12 +38,15 @@ public final class ConfigDocument {
     private static final String REMOVE_PEER = "remove-peer";
 
     /**
-     * Top-level marker of a record that lost settings. It survives other writes, and is removed
-     * when the operator sets {@code max-replicas}.
+     * Top-level JSON key that marks the stored configuration as having lost settings to corruption.
+     * The key survives other writes, and is removed when an administrator sets {@code
+     * max-replicas}.
      */
     private static final String DAMAGED = "damaged";
 
-    /** Path of the placement rule pd/default, which repeats the replication settings. */
+    /**
+     * Path of the placement rule pd/default, which holds a second copy of the replication settings.
+     */
     private static final String DEFAULT_RULE = KeyPath.rulePath("pd", "default");
 
     private final Map<String, Object> tree;
@@ -52,21 +55,24 @@ public final class ConfigDocument {
         this.tree = tree;
     }
 
-    /** Loads the record; never throws because of its content. */
+    /** Loads the stored configuration. Does not throw if the stored value is malformed. */
     public static ConfigDocument of(Records records) {
         return parse(records.get(KeyPath.CONFIG), records.get(DEFAULT_RULE));
     }
 
     /**
-     * Like {@link #of(Records)}, from the record alone.
+     * Like {@link #of(Records)}, but reads only the given JSON and no other stored key.
      *
-     * @param json null if nothing is stored
+     * @param json the stored configuration, or null if nothing is stored
      */
     public static ConfigDocument of(Bytes json) {
         return parse(json, null);
     }
 
-    /** Loads a section that has a record of its own; never throws because of its content. */
+    /**
+     * Loads a config section that is stored under its own key. Does not throw if the stored value
+     * is malformed.
+     */
     public static ConfigDocument ofSection(String section, Bytes json) {
         return EMPTY.put(object(LenientJson.parse(json).value()), section);
     }
@@ -93,7 +99,10 @@ public final class ConfigDocument {
         return intact ? document : document.recovered(defaultRule);
     }
 
-    /** Marks the document as damaged, and takes lost replication settings from the default rule. */
+    /**
+     * Marks the document as damaged, and recovers lost replication settings from the default
+     * placement rule.
+     */
     private ConfigDocument recovered(Bytes defaultRule) {
         Map<String, Object> rule =
                 object(defaultRule == null ? null : LenientJson.parse(defaultRule).value());
@@ -162,7 +171,10 @@ public final class ConfigDocument {
         return value != null && !row.range().contains(value);
     }
 
-    /** Returns whether setting this row corrects a problem, even to the value now in effect. */
+    /**
+     * Returns whether the setting must be set again to clear one of the {@link #problems}. If so,
+     * the setting must be written even when the new value equals the value in effect.
+     */
     public boolean needsCorrection(Row<?> row) {
         return isOutOfRange(row) || (row.equals(MAX_REPLICAS) && isDamaged());
     }
@@ -171,7 +183,10 @@ public final class ConfigDocument {
         return tree.containsKey(DAMAGED);
     }
 
-    /** Returns whether the number or the placement of replicas is in doubt. */
+    /**
+     * Returns whether the replication settings cannot be trusted, because one of them is stored
+     * with an invalid value or the stored configuration is damaged.
+     */
     public boolean replicationInDoubt() {
         return ConfigTable.rows().stream()
                 .anyMatch(row -> row.path().startsWith("replication.") && needsCorrection(row));
@@ -300,7 +315,8 @@ public final class ConfigDocument {
                         all.compute(
                                 Long.toUnsignedString(storeId),
                                 (id, old) -> limit == null ? null : checked(limit)));
-        // Compared as JSON, because a rate of 15.0 is parsed back as a Long.
+        // Compare the encoded JSON, not the maps: a rate of 15.0 is parsed back as a Long, which
+        // does not equal the Double.
         boolean unchanged = JsonTree.encode(all).equals(JsonTree.encode(before));
         return unchanged ? this : put(all, STORE_LIMIT.names());
     }

@@ -20,8 +20,8 @@ public final class ConfigRecords implements RecordReader {
     }
 
     /**
-     * Checks only the outer form. Values are validated when they are set, and an invalid stored
-     * value must not block other changes.
+     * Checks only that the stored configuration is a JSON object. Individual settings are validated
+     * when they are set, and an invalid stored setting must not block changes to other settings.
      */
     @Override
     public void validate(String path, Bytes value) {
@@ -38,7 +38,8 @@ public final class ConfigRecords implements RecordReader {
         StoreLimitConfig limits = new StoreLimitConfig(config);
         cluster.stores().all().forEach(store -> limits.apply(store.info(), cluster.limits()));
         if (records.under(KeyPath.RULES).isEmpty()) {
-            // Until a rule is stored, the default rule follows the replication settings.
+            // While no placement rule is stored, derive the default rule from the replication
+            // settings.
             RuleSet standard = RuleSet.defaults(cluster.settings());
             if (!List.copyOf(standard.all()).equals(List.copyOf(cluster.rules().all()))) {
                 cluster.rules(standard);

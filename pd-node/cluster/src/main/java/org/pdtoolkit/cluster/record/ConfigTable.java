@@ -65,7 +65,10 @@ public final class ConfigTable {
             return goField(path);
         }
 
-        /** Returns whether PD omits the setting while it has its default. */
+        /**
+         * Returns whether PD omits the setting from its JSON output while the setting has its
+         * default value.
+         */
         public boolean shownIfSet() {
             return equals(ScheduleRows.HALT_SCHEDULING) || ScheduleRows.DEPRECATED.contains(this);
         }

@@ -11,7 +11,7 @@ import org.pdtoolkit.schedule.cluster.Failures.InvalidRecord;
 /**
  * Lists and deletes the stored records that the leader could not load.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe; no method blocks.
  */
 public final class InvalidRecords {
     private final PdScheduling scheduling;
@@ -33,9 +33,10 @@ public final class InvalidRecords {
     }
 
     /**
-     * Returns whether {@link #delete} may delete this record. Deleting the configuration would
-     * reset its valid settings too, and deleting the cluster record would allow a second bootstrap.
-     * Records that scheduling does not load have their own API.
+     * Returns whether {@link #delete} may delete the record at this path. Three kinds are excluded:
+     * the configuration, because its valid settings would be reset too; the cluster record, because
+     * its absence would allow a second bootstrap; and records that scheduling does not load,
+     * because they have their own API.
      */
     public boolean isDeletable(String path) {
         return !path.equals(KeyPath.CONFIG)

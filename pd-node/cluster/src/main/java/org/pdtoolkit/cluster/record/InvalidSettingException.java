@@ -1,6 +1,9 @@
 package org.pdtoolkit.cluster.record;
 
-/** Thrown when the value for a setting has the wrong JSON type or syntax. The message is Go's. */
+/**
+ * Thrown when the value for a setting has the wrong JSON type or syntax. The message matches the
+ * error that PD's Go code returns.
+ */
 public final class InvalidSettingException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -9,8 +12,8 @@ public final class InvalidSettingException extends RuntimeException {
     /**
      * Creates the exception.
      *
-     * @param ofDecoder true if Go's JSON decoder reports this error, false if the setting's own
-     *     type does; PD's HTTP status differs between the two
+     * @param ofDecoder true if in PD this error comes from Go's JSON decoder, false if it comes
+     *     from the parser of the setting's type; PD returns a different HTTP status for each
      */
     public InvalidSettingException(String text, boolean ofDecoder) {
         super(text, null, false, false);

@@ -14,12 +14,12 @@ public final class LabelFormat {
 
     private LabelFormat() {}
 
-    /** Throws a {@link ApiException} if the label key is malformed. */
+    /** Throws an {@link ApiException} if the label key is malformed. */
     public static void checkKey(String key) {
         check(key, KEY);
     }
 
-    /** Throws a {@link ApiException} if the label value is malformed. */
+    /** Throws an {@link ApiException} if the label value is malformed. */
     public static void checkValue(String value) {
         check(value, VALUE);
     }

@@ -15,7 +15,7 @@ import org.pdtoolkit.wire.JsonTree;
  * The readable part of a stored JSON document that {@link JsonTree} rejects. Values that are nested
  * too deeply or are too long are replaced by a placeholder, and a syntax error ends the document.
  *
- * @param value in the form of {@link JsonTree}; null if nothing is readable
+ * @param value the readable part as a {@link JsonTree} value; null if nothing is readable
  * @param complete false if the rest of the document was lost to a syntax error
  */
 public record LenientJson(Object value, boolean complete) {
@@ -35,7 +35,9 @@ public record LenientJson(Object value, boolean complete) {
                                     .build())
                     .build();
 
-    /** Parses a stored document; never throws because of its content. */
+    /**
+     * Parses as much of a stored document as possible. Does not throw if the document is malformed.
+     */
     public static LenientJson parse(Bytes json) {
         try {
             return new LenientJson(JsonTree.parse(json), true);

@@ -20,10 +20,12 @@ final class RowList {
     /**
      * Adds a setting.
      *
-     * @param byDefault null for a list or map that PD shows as null while it is unset
+     * @param byDefault the default value; null for a list or map that PD shows as null while it is
+     *     unset
      */
     <T> Row<T> add(String path, SettingType<T> type, ValueRange range, T byDefault, String help) {
-        // The round trip gives numbers the Java types that stored values have.
+        // Encode and re-parse the default, so that its numbers have the same Java types as numbers
+        // parsed from storage.
         Object json =
                 byDefault == null
                         ? null

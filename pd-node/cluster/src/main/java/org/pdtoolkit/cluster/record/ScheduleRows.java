@@ -383,7 +383,10 @@ public final class ScheduleRows {
                     false,
                     "Deprecated; use enable-location-replacement.");
 
-    /** Settings that PD still reads, but rejects and shows only if they are set. */
+    /**
+     * Deprecated settings. PD still parses them, but rejects a configuration that sets them, and
+     * omits them from its output while they are unset.
+     */
     public static final List<Row<?>> DEPRECATED =
             List.of(
                     STORE_BALANCE_RATE,

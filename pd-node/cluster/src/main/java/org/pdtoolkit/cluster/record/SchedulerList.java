@@ -31,9 +31,9 @@ public final class SchedulerList {
     }
 
     /**
-     * Returns the configured schedulers; empty if the setting is unset, which means the defaults.
-     * Default schedulers that the list omits are added, because a removed one is listed as
-     * disabled.
+     * Returns the configured schedulers, or an empty list if the setting is unset and the default
+     * schedulers apply. Adds any default scheduler that the stored list omits: omission does not
+     * mean removal, because a removed default scheduler stays in the list as disabled.
      */
     public static List<Schedulers.Entry> of(ConfigDocument config) {
         List<Schedulers.Entry> entries =

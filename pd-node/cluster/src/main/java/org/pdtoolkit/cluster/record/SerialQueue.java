@@ -12,7 +12,7 @@ import org.pdtoolkit.placement.PlacementException;
 /**
  * A bounded queue of asynchronous tasks, each of which starts when the previous one has completed.
  *
- * <p>Thread: any; never blocks. A task starts on the submitting thread, or on the thread that
+ * <p>Thread-safe; no method blocks. A task starts on the submitting thread, or on the thread that
  * completed its predecessor.
  */
 public final class SerialQueue {

@@ -14,7 +14,8 @@ import org.pdtoolkit.wire.JsonTree;
  * Converts between the Java value of a setting and PD's JSON for it, as a {@link JsonTree} value.
  *
  * @param form the JSON form, which decodes the values of requests
- * @param fromJson takes a value that is within the setting's range, or its default
+ * @param fromJson converts JSON to the Java value; its argument must be within the setting's range,
+ *     or be the default
  */
 public record SettingType<T>(
         ValueForm form, Function<Object, T> fromJson, Function<T, Object> toJson) {
@@ -85,7 +86,10 @@ public record SettingType<T>(
         return new SettingType<>(form, type::cast, value -> value);
     }
 
-    /** Rounds a duration below one millisecond up, because timers have that resolution. */
+    /**
+     * Converts a duration to milliseconds. Rounds a positive duration below 1 ms up to 1 ms, which
+     * is the resolution of the timers.
+     */
     private static long millis(Object json) {
         long nanos = GoDuration.parseNanos((String) json);
         return nanos > 0 ? Math.max(1, nanos / NANOS_PER_MILLI) : 0;

@@ -20,7 +20,7 @@ import org.pdtoolkit.schedule.store.StoreLimits;
  * <p>Code that changes the default, or a store's engine or state, must call {@link #with} to keep
  * the limits that are not meant to change.
  *
- * <p>Thread: safe, immutable.
+ * <p>Immutable and thread-safe.
  */
 public final class StoreLimitConfig {
     /** PD's value for an unlimited rate. */
@@ -68,9 +68,10 @@ public final class StoreLimitConfig {
     }
 
     /**
-     * Returns a document in which each of the stores has the given limit, with no redundant entry.
+     * Sets the limits of the given stores, omitting each {@code store-limit} entry that equals the
+     * store's default limit.
      *
-     * @return the same document if no entry changes
+     * @return the updated configuration, or the same instance if no entry changes
      */
     public ConfigDocument with(
             Collection<StoreInfo> stores, Function<StoreInfo, StoreLimit> limit) {
@@ -82,7 +83,9 @@ public final class StoreLimitConfig {
         return config.withStoreLimits(entries);
     }
 
-    /** Returns the document as the API shows it, with an entry for each store that has a limit. */
+    /**
+     * Returns the configuration as the API shows it, with an entry for each store that has a limit.
+     */
     public ConfigDocument expanded(Collection<StoreInfo> stores) {
         Map<Long, StoreLimit> entries = new HashMap<>();
         stores.forEach(store -> entries.put(store.id(), of(store)));

@@ -17,9 +17,10 @@ public final class StoredJson {
     private StoredJson() {}
 
     /**
-     * Parses a record that scheduling must not run without.
+     * Parses a stored record that scheduling depends on, such as a placement rule. If the record is
+     * invalid, reports it as a failure that blocks scheduling.
      *
-     * @return null if the record is deleted, or is invalid and has been reported
+     * @return the parsed value, or null if the record is deleted or invalid
      */
     public static <T> T orReport(
             Cluster cluster, String path, Bytes record, BiFunction<String, Bytes, T> parser) {
@@ -62,7 +63,10 @@ public final class StoredJson {
         return field(json, name, List.class, "an array", List.of());
     }
 
-    /** Returns the items of an array; an item that is not an object has no fields. */
+    /**
+     * Returns the items of a JSON array as objects. An item that is not an object becomes an empty
+     * map.
+     */
     public static List<Map<?, ?>> objects(List<?> items) {
         return items.stream()
                 .<Map<?, ?>>map(item -> item instanceof Map<?, ?> fields ? fields : Map.of())

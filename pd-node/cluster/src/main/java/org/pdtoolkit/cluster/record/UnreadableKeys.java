@@ -12,7 +12,7 @@ import org.pdtoolkit.kv.Op;
  * The keys whose values could not be parsed, each with the reason and the remedy. Covers records
  * that no {@code RecordReader} loads: GC barriers and resource groups.
  *
- * <p>Thread: safe.
+ * <p>Thread-safe.
  */
 public final class UnreadableKeys {
     private final SortedMap<Bytes, String> reasons = new TreeMap<>();
@@ -21,7 +21,10 @@ public final class UnreadableKeys {
         reasons.put(key, reason);
     }
 
-    /** Removes the key that a put or a delete has corrected. */
+    /**
+     * Removes the keys that a put or a delete has overwritten, because their unparsable values are
+     * gone.
+     */
     public void written(Op write) {
         remove(
                 write instanceof Op.Put put
@@ -29,7 +32,7 @@ public final class UnreadableKeys {
                         : ((Op.Delete) write).range());
     }
 
-    /** Removes a key or a prefix that is about to be read again. */
+    /** Removes the entries for a key or a prefix before it is read again. */
     public synchronized void remove(KeyRange keys) {
         if (keys.isSingle()) {
             reasons.remove(keys.key());

@@ -43,7 +43,8 @@ public enum ValueForm {
      * Decodes a value into the form in which it is stored.
      *
      * @param field the setting's name in error messages
-     * @param old the current value, which null keeps and into which maps are merged
+     * @param old the current value; it is kept if {@code json} is null, and a map in {@code json}
+     *     is merged into it
      * @throws InvalidSettingException if the value has the wrong type or syntax
      */
     public Object read(Object json, String field, Object old) {
@@ -135,7 +136,7 @@ public enum ValueForm {
             throw new InvalidSettingException(e.getMessage(), false);
         }
         if (nanos < 0) {
-            // PD accepts a negative duration, and then crashes when a timer uses it.
+            // Reject a negative duration. PD accepts one, and then crashes when a timer uses it.
             throw new InvalidSettingException("time: invalid duration \"" + text + "\"", false);
         }
         return GoDuration.formatNanos(nanos);

@@ -143,7 +143,10 @@ public record ValueRange(
         return GoDuration.parseNanos((String) duration);
     }
 
-    /** Returns a range of fixed words. An invalid stored value is read as the first word. */
+    /**
+     * Returns a range that allows only the given strings. An invalid stored value is read as the
+     * first of them.
+     */
     static ValueRange words(String... allowed) {
         List<String> words = List.of(allowed);
         return new ValueRange(
@@ -181,7 +184,10 @@ public record ValueRange(
         };
     }
 
-    /** Returns a range of lists. An invalid stored list is read without its invalid items. */
+    /**
+     * Returns a range that allows lists whose items all pass {@code item}. Invalid items of a
+     * stored list are skipped when it is read.
+     */
     private static ValueRange list(String description, Predicate<Object> item) {
         return new ValueRange(
                 description,
@@ -193,7 +199,7 @@ public record ValueRange(
     }
 
     /**
-     * Returns a range of JSON objects.
+     * Returns a range that allows JSON objects whose entries are all valid.
      *
      * @param nearest takes an entry and returns its value if valid, else the closest valid value or
      *     null
@@ -249,7 +255,10 @@ public record ValueRange(
                 && !((String) addresses).isBlank();
     }
 
-    /** Returns the limit with both rates within their range, or null if it is unreadable. */
+    /**
+     * Returns a store limit with its add-peer and remove-peer rates clamped to the allowed range,
+     * or null if the limit cannot be parsed.
+     */
     static Map<String, Object> nearestStoreLimit(String id, Object limit) {
         if (!isStoreId(id) || !(limit instanceof Map<?, ?> rates)) {
             return null;

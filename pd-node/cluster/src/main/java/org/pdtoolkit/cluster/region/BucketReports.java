@@ -18,7 +18,7 @@ import org.pdtoolkit.wire.metapb.Buckets;
  * Handles {@code ReportBuckets}: caches the bucket boundaries with the region, for clients, and
  * passes the load of each bucket to the hot region statistics.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe; no method blocks.
  */
 public final class BucketReports {
     /**
@@ -37,11 +37,11 @@ public final class BucketReports {
     private final Listener listener;
     private final AtomicInteger waiting = new AtomicInteger();
 
-    /** Receives a callback for each valid report. Thread: "regions". */
+    /** Listener for valid bucket reports. Called on the "regions" thread. */
     public interface Listener {
         /**
          * @param storeId the store of the region's leader, or 0 if unknown
-         * @param taken false if the region does not exist
+         * @param taken whether the report was accepted; false if the region does not exist
          * @param periodMillis the period that the report covers
          */
         void reported(long storeId, boolean taken, long periodMillis);
@@ -53,8 +53,8 @@ public final class BucketReports {
     }
 
     /**
-     * Processes a report. Ignores it if it is older than the cached buckets or its keys are not
-     * ascending.
+     * Processes a bucket report from a store. Ignores the report if it is older than the cached
+     * buckets or its keys are not ascending.
      */
     public void onReport(Buckets buckets) {
         if (buckets.getKeysCount() < 2 || buckets.getKeysCount() > KEYS_MAX) {
@@ -69,13 +69,16 @@ public final class BucketReports {
             return;
         }
         List<Load> loads = loads(buckets);
-        // A failure is ignored, because the next report replaces this one.
+        // A failure is ignored, because the region's next bucket report replaces this one.
         var unused =
                 cluster.query(state -> apply(state, buckets, keys, loads))
                         .whenComplete((taken, failure) -> waiting.decrementAndGet());
     }
 
-    /** The last key may be empty, which stands for the end of the key space. */
+    /**
+     * Returns whether the bucket keys are in ascending order. The last key may be empty, which
+     * stands for the end of the key space.
+     */
     private static boolean ascending(List<Bytes> keys) {
         int end = keys.get(keys.size() - 1).isEmpty() ? keys.size() - 1 : keys.size();
         return IntStream.range(1, end).allMatch(i -> keys.get(i - 1).compareTo(keys.get(i)) < 0);

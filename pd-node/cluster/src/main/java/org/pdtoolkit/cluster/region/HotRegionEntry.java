@@ -9,10 +9,10 @@ import org.pdtoolkit.schedule.region.Region;
 /**
  * One hot peer at one point in time, as {@link HotRegionStorage} stores it.
  *
- * @param updateTime Unix milliseconds
+ * @param updateTime the time of the sample in Unix milliseconds
  * @param type "read" or "write"
- * @param startKey upper-case hex
- * @param endKey upper-case hex
+ * @param startKey the region's start key in upper-case hex
+ * @param endKey the region's end key in upper-case hex
  */
 public record HotRegionEntry(
         long updateTime,

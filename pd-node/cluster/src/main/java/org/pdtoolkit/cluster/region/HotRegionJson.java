@@ -31,7 +31,10 @@ public final class HotRegionJson {
         return json;
     }
 
-    /** Returns null for an invalid line, such as the partial line that a crash can leave. */
+    /**
+     * Parses one line of a history file. Returns null for an invalid line, such as the partial line
+     * that a crash can leave.
+     */
     static HotRegionEntry parse(String line) {
         try {
             Map<?, ?> json = StoredJson.object(Bytes.utf8(line));

@@ -41,7 +41,7 @@ import org.pdtoolkit.wire.JsonTree;
  *
  * <p>Source: PD's {@code pkg/storage/hot_region_storage.go}.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe; no method blocks.
  */
 public final class HotRegionStorage {
     private static final Logger LOG = LogManager.getLogger(HotRegionStorage.class);

@@ -8,8 +8,8 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.wire.metapb.Peer;
 
 /**
- * Decodes and encodes a {@link Peer} without generated protobuf objects. {@link
- * RegionHeartbeatDecoder} explains why.
+ * Decodes and encodes a {@link Peer} without generated protobuf objects. This avoids allocations
+ * for each heartbeat; see {@link RegionHeartbeatDecoder}.
  */
 final class PeerCodec {
     private static final int NUMBER = WireFormat.WIRETYPE_VARINT;

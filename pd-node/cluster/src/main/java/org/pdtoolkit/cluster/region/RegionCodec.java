@@ -17,14 +17,14 @@ import org.pdtoolkit.wire.metapb.Region;
 import org.pdtoolkit.wire.metapb.RegionEpoch;
 
 /**
- * Decodes and encodes a {@link Region} without generated protobuf objects. {@link
- * RegionHeartbeatDecoder} explains why.
+ * Decodes and encodes a {@link Region} without generated protobuf objects. This avoids allocations
+ * for each heartbeat; see {@link RegionHeartbeatDecoder}.
  */
 public final class RegionCodec {
     private static final int NUMBER = WireFormat.WIRETYPE_VARINT;
     private static final int BYTES = WireFormat.WIRETYPE_LENGTH_DELIMITED;
 
-    /** The buffer that the key offsets refer to. */
+    /** The encoded message being decoded. The start and end key offsets point into this buffer. */
     private byte[] message;
 
     private long id;
@@ -36,10 +36,15 @@ public final class RegionCodec {
     private long confVer;
     private int peerCount;
 
-    /** All other fields, concatenated in their encoded form. */
+    /**
+     * The protobuf fields other than id, keys, epoch and peers, concatenated in their encoded form.
+     */
     private Bytes rest = Bytes.EMPTY;
 
-    /** Accumulates {@link #rest}; null until the first such field. */
+    /**
+     * Collects the bytes of {@link #rest} during decoding; null until the first unparsed field is
+     * copied.
+     */
     private ByteArrayOutputStream copied;
 
     private PeerCodec[] peers = {new PeerCodec(), new PeerCodec(), new PeerCodec()};
@@ -112,7 +117,8 @@ public final class RegionCodec {
     void finish() throws InvalidProtocolBufferException {
         if (copied != null) {
             byte[] fields = copied.toByteArray();
-            // RegionMessages parses these fields for every response and must not fail there.
+            // Parse the copied fields once now to reject malformed ones. RegionMessages parses them
+            // for every response and must not fail there.
             Region.parseFrom(fields);
             rest = Bytes.wrap(fields);
         }
@@ -222,7 +228,8 @@ public final class RegionCodec {
     }
 
     /**
-     * Encodes a region for storage: its id, keys, epoch and peers, and the fields that were copied.
+     * Encodes a region for storage: its id, keys, epoch and peers, and any other protobuf fields,
+     * which are kept in encoded form.
      */
     public static byte[] encode(org.pdtoolkit.schedule.region.Region region) {
         Epoch epoch = region.epoch();

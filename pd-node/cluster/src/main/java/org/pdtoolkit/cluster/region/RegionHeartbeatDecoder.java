@@ -27,7 +27,7 @@ import org.pdtoolkit.wire.replication_modepb.RegionReplicationStatus;
  * more time compiling their code than processing regions. This class decodes into reused fields and
  * shares unchanged keys and peers with the cached region.
  *
- * <p>Thread: not thread-safe.
+ * <p>Not thread-safe.
  */
 public final class RegionHeartbeatDecoder {
     /** A byte or key counter above this value is treated as a store bug and ignored. */

@@ -15,7 +15,7 @@ import org.pdtoolkit.schedule.region.RegionReader;
  *
  * <p>Source: PD's {@code pkg/syncer/history_buffer.go}.
  *
- * <p>Thread: safe.
+ * <p>Thread-safe.
  */
 public final class RegionHistory {
     static final int KEPT_MAX = 20_000;

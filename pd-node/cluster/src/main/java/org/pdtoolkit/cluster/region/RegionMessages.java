@@ -82,8 +82,8 @@ public final class RegionMessages {
     }
 
     /**
-     * Returns the region with its leader and its down and pending peers. An unknown leader is an
-     * empty peer.
+     * Returns the region with its leader and its down and pending peers. If the leader is unknown,
+     * the leader field is set to an empty peer.
      */
     public static org.pdtoolkit.wire.pdpb.Region full(Region region) {
         return org.pdtoolkit.wire.pdpb.Region.newBuilder()
@@ -97,7 +97,10 @@ public final class RegionMessages {
                 .build();
     }
 
-    /** Like {@link #full}, for {@code QueryRegion}, which omits an unknown leader. */
+    /**
+     * Like {@link #full}, but for {@code QueryRegion}: the leader field is left unset if the leader
+     * is unknown.
+     */
     public static RegionResponse response(Region region, boolean withBuckets) {
         RegionResponse.Builder response =
                 RegionResponse.newBuilder()

@@ -24,7 +24,7 @@ import org.pdtoolkit.storage.StorageException;
  * before the stores have sent heartbeats. The data is only a cache, so a slow or broken disk never
  * blocks a caller. Writes that fail on a full disk are retried every second.
  *
- * <p>Thread: any; all I/O runs on the dedicated "region-disk" thread.
+ * <p>Thread-safe. All I/O runs on the dedicated "region-disk" thread.
  */
 public final class RegionPersister {
     private static final Logger LOG = LogManager.getLogger(RegionPersister.class);
@@ -47,7 +47,7 @@ public final class RegionPersister {
      */
     private Map<Long, Optional<Region>> waiting = new LinkedHashMap<>();
 
-    /** Guarded by this. */
+    /** Whether {@link #stop} has been called. Guarded by this. */
     private boolean stopping;
 
     /**
@@ -86,7 +86,10 @@ public final class RegionPersister {
         thread.start();
     }
 
-    /** Queues the writes for a change of a region's metadata. Other changes are ignored. */
+    /**
+     * Queues the disk writes for a change of a region's metadata. Ignores changes that affect only
+     * the leader or statistics.
+     */
     public void onChange(RegionChange change) {
         if (change.metadataChanged()) {
             change.displaced().forEach(this::delete);
@@ -176,7 +179,10 @@ public final class RegionPersister {
         }
     }
 
-    /** Delivers a batch in key order, which makes insertion into the index CPU-cache friendly. */
+    /**
+     * Passes a batch of loaded regions to the consumer in key order, which makes insertion into the
+     * region index CPU-cache friendly.
+     */
     private void deliver(List<Region> some) {
         some.sort(Comparator.comparing(Region::startKey));
         found.accept(List.copyOf(some));
@@ -206,7 +212,8 @@ public final class RegionPersister {
     }
 
     /**
-     * Returns null for an invalid region, and queues its deletion unless a newer write is pending.
+     * Decodes a stored region. If the region is invalid, returns null and queues its deletion,
+     * unless a newer write for it is pending.
      */
     private Region decode(long id, Bytes value, RegionCodec fields) {
         String problem;

@@ -14,8 +14,9 @@ import org.pdtoolkit.schedule.region.RegionIndex;
 import org.pdtoolkit.schedule.region.RegionValidator;
 
 /**
- * Loads the first region, which the bootstrap stored and which is the only region in the replicated
- * records. It is added only if the cache has no region with its id or in its range.
+ * Loads the cluster's first region, which bootstrap wrote to the replicated KV store; no other
+ * region is stored there. The region is added to the region cache only if no cached region has its
+ * id or overlaps its range.
  */
 public final class RegionRecords implements RecordReader {
 

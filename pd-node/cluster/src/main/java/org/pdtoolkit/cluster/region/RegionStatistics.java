@@ -30,7 +30,7 @@ import org.pdtoolkit.wire.RequestErrors;
  * Takes snapshots of the region and hot spot statistics, which only the "regions" thread may read.
  * The results can be used on any thread.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe; no method blocks.
  */
 public final class RegionStatistics {
     private final PdScheduling cluster;
@@ -48,7 +48,7 @@ public final class RegionStatistics {
      * The statistics of one hot peer.
      *
      * @param stores the stores of all peers of the region
-     * @param updatedAt monotonic milliseconds
+     * @param updatedAt the time of the last update, in monotonic milliseconds
      */
     public record PeerLoad(
             long regionId,
@@ -69,7 +69,10 @@ public final class RegionStatistics {
      */
     public record HotStore(long storeId, Loads rates, Loads hotRates, List<PeerLoad> peers) {}
 
-    /** The hot peers of each store, once for all peers and once for leaders only. */
+    /**
+     * The hot peers grouped by store: {@code asPeer} includes all hot peers, and {@code asLeader}
+     * only the leaders.
+     */
     public record HotRegions(List<HotStore> asPeer, List<HotStore> asLeader) {}
 
     /** The current read and write rates of one store. */
@@ -89,7 +92,9 @@ public final class RegionStatistics {
         this.cluster = cluster;
     }
 
-    /** Returns a snapshot in which regions can be searched by condition. */
+    /**
+     * Returns a snapshot for finding regions by state, such as regions with missing or down peers.
+     */
     public CompletableFuture<RegionStateCounts> survey() {
         return cluster.query(state -> RegionStateCounts.of(state.cluster()));
     }
@@ -193,7 +198,10 @@ public final class RegionStatistics {
     }
 
     /**
-     * @param engine {@code tikv} or {@code tiflash}; any other value selects all stores
+     * Returns the read and write load of each hot peer, and the engine of each selected store.
+     *
+     * @param engine selects the stores by engine, {@code tikv} or {@code tiflash}; any other value
+     *     selects all stores
      */
     public CompletableFuture<HotLoads> hotLoads(String engine) {
         return cluster.query(state -> hotLoads(state.cluster(), engine));

@@ -50,7 +50,10 @@ final class DrRecord {
         return JsonTree.encode(fields);
     }
 
-    /** Returns the JSON field for the state's start time, or an empty string if it has none. */
+    /**
+     * Returns the name of the JSON field that holds the time at which this DR state began, or an
+     * empty string if the state has no such field.
+     */
     private static String since(DrState state) {
         return switch (state) {
             case ASYNC -> "async_start";

@@ -22,7 +22,7 @@ import org.pdtoolkit.placement.keys.KeyPath;
  * Copies the dr-auto-sync status to the file {@code DR_STATE} on every member. An administrator
  * reads the file to recover the cluster from one datacentre when PD is down.
  *
- * <p>Thread: one at a time.
+ * <p>Not thread-safe; calls must not overlap.
  */
 public final class DrStateFile {
     private static final Logger LOG = LogManager.getLogger(DrStateFile.class);
@@ -36,7 +36,7 @@ public final class DrStateFile {
 
     /**
      * @param dataDir this member's data directory
-     * @param writer runs the file writes, which may block briefly
+     * @param writer the executor for the file writes, which may block briefly
      */
     public DrStateFile(PdKv kv, Path dataDir, Executor writer) {
         this.kv = kv;
@@ -56,7 +56,10 @@ public final class DrStateFile {
                                 });
     }
 
-    /** Reads a record from this member's store. A stale value is acceptable. */
+    /**
+     * Reads a key from this member's local copy of the KV store. The value may be stale, which is
+     * acceptable here.
+     */
     private CompletableFuture<OpResult.Range> local(String path) {
         return kv.read(Op.Range.of(kv.key(path)).asSerializable());
     }

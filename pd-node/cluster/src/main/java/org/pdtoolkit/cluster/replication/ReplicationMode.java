@@ -32,7 +32,7 @@ import org.pdtoolkit.wire.replication_modepb.StoreDRAutoSyncStatus;
  * progress, and changes the state. Each new state gets a cluster-wide unique id and is persisted
  * before it is sent to any store.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe; no method blocks.
  */
 public final class ReplicationMode {
     private static final Logger LOG = LogManager.getLogger(ReplicationMode.class);
@@ -41,8 +41,8 @@ public final class ReplicationMode {
     private static final int WAIT_SYNC_SECONDS = 60;
 
     /**
-     * No state change happens for this long after a leader change, so that all stores can send
-     * heartbeats first.
+     * The DR state does not change for this long after a PD leader change, so that all stores can
+     * first send heartbeats to the new leader.
      */
     private static final long IDLE_MILLIS = 60_000;
 
@@ -53,22 +53,28 @@ public final class ReplicationMode {
 
     private final LongAdder ticks = new LongAdder();
 
-    /** The state change in progress. {@link #status} waits for it. */
+    /**
+     * Completes when the DR state change in progress has finished; already complete if there is
+     * none. {@link #status} waits for this future.
+     */
     private volatile CompletableFuture<Void> entering = CompletableFuture.completedFuture(null);
 
-    /** The scheduling state of the last checked term, to detect a new term. Thread: "regions". */
+    /**
+     * The scheduling state seen by the last check. A different instance means that this member has
+     * become PD leader again. Accessed only by the "regions" thread.
+     */
     private Scheduling term;
 
     private long termSinceMillis;
 
-    /** Single writer: "regions". */
+    /** DR recovery progress. Written only by the "regions" thread. */
     private volatile DrRecovery recovery = new DrRecovery(0);
 
     /**
      * The replication status and recovery progress for the HTTP API.
      *
      * @param mode the configured mode name
-     * @param status empty unless the mode is {@code dr-auto-sync}
+     * @param status the DR status; empty unless the mode is {@code dr-auto-sync}
      */
     public record Progress(
             String mode,
@@ -79,8 +85,9 @@ public final class ReplicationMode {
             double recovered) {}
 
     /**
-     * @param records must be one of the record readers of {@code cluster}
-     * @param wallMillis the Unix time
+     * @param records detects a switch to dr-auto-sync; must be registered as a record reader of
+     *     {@code cluster}
+     * @param wallMillis supplies the Unix time
      */
     public ReplicationMode(
             PdScheduling cluster, PdIds ids, ReplicationRecords records, LongSupplier wallMillis) {
@@ -199,7 +206,8 @@ public final class ReplicationMode {
         long now = wallMillis.getAsLong();
         Optional<DrStatus> status = DrRecord.of(cluster.records());
         if (status.isEmpty()) {
-            // If the stored status is unreadable, regions must first confirm that they are in sync.
+            // Start in SYNC if no status was ever stored. If the stored status cannot be parsed,
+            // start in SYNC_RECOVER, so that regions must first confirm that they are in sync.
             boolean first = cluster.records().get(KeyPath.DR_STATE) == null;
             DrState start = first ? DrState.SYNC : DrState.SYNC_RECOVER;
             return Optional.of(new DrAutoSync.Transition(start, List.of()));

@@ -12,15 +12,19 @@ import org.pdtoolkit.schedule.Scheduling;
 public final class ReplicationRecords implements RecordReader {
     private Runnable onSwitch = () -> {};
 
-    /** The scheduling state of the last read. Loading the records in a new term is not a switch. */
+    /**
+     * The scheduling state passed to the last {@link #read}. A different instance means that a
+     * newly elected PD leader is loading its state, which must not be mistaken for a switch of the
+     * replication mode.
+     */
     private Scheduling seen;
 
     private boolean drAutoSync;
 
     /**
-     * Sets the callback for a switch. Call before the cluster starts.
+     * Sets the callback for a switch to dr-auto-sync replication. Call before the cluster starts.
      *
-     * @param action runs on the "regions" thread
+     * @param action the callback, which runs on the "regions" thread
      */
     void onSwitch(Runnable action) {
         onSwitch = action;

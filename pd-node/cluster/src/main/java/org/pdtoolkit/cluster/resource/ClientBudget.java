@@ -3,10 +3,10 @@ package org.pdtoolkit.cluster.resource;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Bounds the per-client state of all groups together. Clients choose their own ids, so without a
- * bound one connection could fill the heap.
+ * Limits the total number of clients that are tracked across all resource groups. Clients choose
+ * their own ids, so without a bound one connection could fill the heap.
  *
- * <p>Thread: safe.
+ * <p>Thread-safe.
  */
 final class ClientBudget {
     /**
@@ -16,8 +16,8 @@ final class ClientBudget {
     static final int GROUP_CLIENTS_MAX = 1_024;
 
     /**
-     * Heap size required per client: a client uses about 256 bytes, and all clients together may
-     * use a sixteenth of the heap.
+     * The maximum heap size is divided by this value to get the client limit. A client uses about
+     * 256 bytes, and all clients together may use a sixteenth of the heap.
      */
     private static final long HEAP_BYTES_PER_CLIENT = 256 * 16;
 

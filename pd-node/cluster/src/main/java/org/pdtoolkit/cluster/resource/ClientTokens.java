@@ -9,12 +9,15 @@ package org.pdtoolkit.cluster.resource;
  */
 final class ClientTokens {
     /**
-     * Number of loan tiers. A client whose burst limit is positive and at most its fill rate has
-     * only one tier.
+     * The number of tiers in which a client can borrow tokens; each further tier lends at a lower
+     * rate. A client whose burst limit is positive and at most its fill rate has only one tier.
      */
     private static final int ROUNDS = 2;
 
-    /** The minimum grant as a fraction of one period's refill, regardless of the client's debt. */
+    /**
+     * The minimum grant, as a fraction of the tokens that refill during one request period. Applies
+     * however large the client's debt is.
+     */
     private static final double LEAST_SHARE = 0.5;
 
     private static final double MILLIS_PER_SECOND = 1_000;

@@ -16,7 +16,7 @@ import org.pdtoolkit.wire.resource_manager.TokenLimitSettings;
 /**
  * The leader's state of one resource group: settings, token bucket and consumption statistics.
  *
- * <p>Thread: safe.
+ * <p>Thread-safe.
  */
 final class Group {
     static final int PRIORITY_MAX = 16;
@@ -70,7 +70,8 @@ final class Group {
     }
 
     /**
-     * Parses stored settings, which may predate the checks on numbers and size.
+     * Parses a group's stored settings. Tolerates values stored by older versions, which did not
+     * check numeric ranges or size.
      *
      * @throws IllegalArgumentException if the record is not a valid group with this id
      */
@@ -93,7 +94,8 @@ final class Group {
 
     private static Group checked(GroupId id, ResourceGroup message) {
         String name = message.getName();
-        // A name with an unpaired surrogate would be stored under another group's key.
+        // Also reject a name with an unpaired surrogate: its UTF-8 encoding is lossy, so it would
+        // be stored under another group's key.
         if (name.isEmpty()
                 || name.length() > NAME_MAX
                 || !Bytes.utf8(name).toUtf8().equals(id.name())) {
@@ -147,7 +149,8 @@ final class Group {
             TokenBucket.Builder bucket = message.getRUSettingsBuilder().getRUBuilder();
             bucket.setTokens(tokens.tokens());
             if (bucket.getSettings().getFillRate() == 0) {
-                // A fill rate of 0 is replaced with a default on the first token request.
+                // Report the fill rate in effect: a configured rate of 0 is replaced with a default
+                // on the first token request.
                 bucket.getSettingsBuilder().setFillRate((long) tokens.limit().fillRate());
             }
         }
@@ -225,7 +228,8 @@ final class Group {
         if (rate == 0) {
             tokens.share(null);
         } else if (!tokens.shared() && tokens.limit().burst() < 0) {
-            // Impose a burst limit, because an unlimited client would not request tokens again.
+            // The keyspace has a service limit, so impose a burst limit on this unlimited group.
+            // Otherwise its clients would not request tokens again.
             tokens.share(new ServiceShares.Share(ServiceShares.OWN, (long) rate));
         }
         int clients = tokens.clientCount();

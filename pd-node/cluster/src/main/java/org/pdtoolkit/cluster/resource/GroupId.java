@@ -28,12 +28,15 @@ public record GroupId(long keyspace, String name) implements Comparable<GroupId>
         return name.equals(DEFAULT);
     }
 
-    /** Returns the key of the group's resource_manager.ResourceGroup. */
+    /**
+     * Returns the storage key of the group's settings, a {@code resource_manager.ResourceGroup}
+     * message.
+     */
     Bytes settingsKey() {
         return key(KeyPath.RESOURCE_GROUP_SETTINGS, KeyPath.KEYSPACE_RESOURCE_GROUP_SETTINGS);
     }
 
-    /** Returns the key of the group's {@link SavedState}. */
+    /** Returns the storage key of the group's {@link SavedState}. */
     Bytes statesKey() {
         return key(KeyPath.RESOURCE_GROUP_STATES, KeyPath.KEYSPACE_RESOURCE_GROUP_STATES);
     }

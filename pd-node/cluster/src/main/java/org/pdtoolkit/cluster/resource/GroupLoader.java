@@ -35,8 +35,8 @@ record GroupLoader(StoreSnapshot store, UnreadableKeys unreadable) {
     }
 
     /**
-     * Restores tokens and statistics. An unreadable state is overwritten after the group's next
-     * use.
+     * Restores a group's token balance and consumption statistics. A saved state that cannot be
+     * parsed is skipped, and is overwritten after the group is next used.
      */
     private static void restore(Group group, KeyValue state) {
         try {
@@ -70,7 +70,10 @@ record GroupLoader(StoreSnapshot store, UnreadableKeys unreadable) {
                 });
     }
 
-    /** Rejects a key that differs from its re-encoded form, such as a key that is not UTF-8. */
+    /**
+     * Rejects a stored key that differs from the key rebuilt from its parsed id, as happens if the
+     * key is not valid UTF-8.
+     */
     private static void requireKey(Bytes expected, KeyValue pair) {
         if (!expected.equals(pair.key())) {
             throw new IllegalArgumentException("malformed key; delete it with etcdctl");

@@ -28,7 +28,10 @@ final class GroupTokens {
     private final Map<Long, Demand> demands = new TreeMap<>();
     private TokenLimit limit;
 
-    /** Overrides {@link #limit}, except for components that are {@link ServiceShares#OWN}. */
+    /**
+     * This group's share of the keyspace's service limit. Its fill rate and burst each override
+     * {@link #limit}, unless set to {@link ServiceShares#OWN}.
+     */
     private ServiceShares.Share share = NO_SHARE;
 
     private double tokens;
@@ -104,7 +107,10 @@ final class GroupTokens {
         tokens = TokenAmounts.balance(tokens + more);
     }
 
-    /** Returns tokens that the service limit withheld from a grant to the bucket. */
+    /**
+     * Puts tokens back into the bucket that were granted by this group but withheld by the
+     * keyspace's service limit.
+     */
     void giveBack(double granted) {
         if (current().burst() > 0) {
             surplus += granted;

@@ -30,11 +30,11 @@ import org.pdtoolkit.wire.JsonTree;
 import org.pdtoolkit.wire.resource_manager.ResourceGroup;
 
 /**
- * Manages all resource groups on the PD leader. Groups are loaded at the start of a term and cached
- * for that term. Changes are persisted before they take effect; token balances and statistics are
- * persisted periodically.
+ * Manages all resource groups on the PD leader. Groups are loaded when this member becomes PD
+ * leader, and stay cached until it loses the leadership. Changes are persisted before they take
+ * effect; token balances and statistics are persisted periodically.
  *
- * <p>Thread: any; never blocks. Futures fail with {@link ApiException} or {@link
+ * <p>Thread-safe; no method blocks. Futures fail with {@link ApiException} or {@link
  * PlacementException}.
  */
 public final class ResourceGroups implements LeaderService {
@@ -51,18 +51,18 @@ public final class ResourceGroups implements LeaderService {
     private final ClientBudget clientBudget = ClientBudget.ofHeap();
 
     /**
-     * Serializes writes, so that the cache is updated in store order and each quota check includes
+     * Serializes writes, so that the cache is updated in commit order and each quota check includes
      * the previous write.
      */
     private final SerialQueue changes = new SerialQueue(WAITING_MAX);
 
-    /** Null while this member is not leader. */
+    /** The cached groups and service limits; null while this member is not PD leader. */
     private volatile TermState held;
 
     /**
-     * The cached state of one leader term.
+     * The state that is cached for one period of PD leadership.
      *
-     * @param writer writes only while the term lasts
+     * @param writer commits writes only while that leadership lasts
      * @param limits the service limits by keyspace id; a keyspace without an entry is unlimited
      */
     private record TermState(
@@ -79,8 +79,8 @@ public final class ResourceGroups implements LeaderService {
     }
 
     /**
-     * @param wallMillis the Unix time, used to refill token buckets
-     * @param unreadable receives the records that cannot be parsed
+     * @param wallMillis supplies the Unix time, used to refill token buckets
+     * @param unreadable collects the keys whose values cannot be parsed
      */
     public ResourceGroups(ReplicatedKv kv, LongSupplier wallMillis, UnreadableKeys unreadable) {
         this.unreadable = unreadable;
@@ -99,7 +99,7 @@ public final class ResourceGroups implements LeaderService {
     }
 
     /**
-     * Loads the groups for a new term.
+     * Loads the groups after this member has been elected PD leader.
      *
      * @param done receives null on success, or the error message
      */
@@ -128,7 +128,8 @@ public final class ResourceGroups implements LeaderService {
         GroupId id = new GroupId(GroupId.NO_KEYSPACE, GroupId.DEFAULT);
         Group fresh = Group.of(id, Group.defaultSettings());
         boolean absent = begun.groups().putIfAbsent(id, fresh) == null;
-        // Ignore the quota: a full store must not prevent this member from becoming leader.
+        // Persist the default group without checking the storage quota: a full KV store must not
+        // prevent this member from becoming leader.
         return absent && !unreadable.contains(id.settingsKey())
                 ? begun.writer().commit(List.of(), stored(id, fresh)).thenApply(done -> null)
                 : CompletableFuture.completedFuture(null);
@@ -145,7 +146,9 @@ public final class ResourceGroups implements LeaderService {
                 Op.Put.of(id.statesKey(), group.state().encode()));
     }
 
-    /** Persists the writes, subject to the quota. Must run as a task of {@link #changes}. */
+    /**
+     * Persists the writes, subject to the storage quota. Must run as a task of {@link #changes}.
+     */
     private CompletableFuture<Void> write(TermState mine, List<Op> writes) {
         return mine.writer()
                 .write(Op.Txn.when(List.of(), writes))
@@ -207,8 +210,8 @@ public final class ResourceGroups implements LeaderService {
 
     /**
      * Returns a keyspace's default group, creating it on first use. If the new group cannot be
-     * persisted, it is dropped from the cache, so that reads cannot fill the heap once the quota is
-     * reached.
+     * persisted, it is dropped from the cache, so that reads cannot fill the heap once the storage
+     * quota is reached.
      */
     private Group defaultGroup(TermState now, long keyspace) {
         GroupId id = new GroupId(keyspace, GroupId.DEFAULT);

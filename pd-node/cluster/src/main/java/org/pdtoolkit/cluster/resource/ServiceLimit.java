@@ -6,7 +6,7 @@ package org.pdtoolkit.cluster.resource;
  *
  * <p>Source: PD's {@code pkg/mcs/resourcemanager/server/service_limit.go}.
  *
- * <p>Thread: safe.
+ * <p>Thread-safe.
  */
 public final class ServiceLimit {
     /** Bucket capacity in seconds of refill. Clients request tokens every five seconds. */
@@ -49,7 +49,8 @@ public final class ServiceLimit {
             available = 0;
             filledMillis = nowMillis;
         } else {
-            // Refilling also caps the balance at the capacity for the new rate.
+            // Refill now, which also caps the token balance at the bucket capacity for the new
+            // rate.
             fill(nowMillis);
         }
     }

@@ -15,7 +15,10 @@ import java.util.TreeMap;
  * pkg/mcs/resourcemanager/server/keyspace_manager.go}.
  */
 final class ServiceShares {
-    /** Marks a component of a {@link Share} that does not override the group's own setting. */
+    /**
+     * Sentinel for the fill rate or burst of a {@link Share}: the group keeps its own configured
+     * value.
+     */
     static final int OWN = -1;
 
     /**
@@ -37,7 +40,8 @@ final class ServiceShares {
     }
 
     /**
-     * Overrides a group's own limit, except for components that are {@link #OWN}.
+     * A group's share of the service limit. The fill rate and the burst each override the group's
+     * own setting, unless set to {@link #OWN}.
      *
      * @param fillRate tokens per second
      */
@@ -51,7 +55,8 @@ final class ServiceShares {
     }
 
     /**
-     * Returns the new shares. Groups that are omitted, which are idle, keep their current share.
+     * Returns each group's new share of the service limit. Idle groups are omitted from the result
+     * and keep their current share.
      */
     static Map<GroupId, Share> of(double limit, Map<GroupId, Usage> wishes) {
         ServiceShares divided = new ServiceShares(limit);
@@ -93,8 +98,8 @@ final class ServiceShares {
     }
 
     /**
-     * Divides the remaining rate in proportion to the fill rates. Groups with the lowest
-     * utilization go first, so that their unused share passes to the others.
+     * Divides the remaining rate among groups of equal priority, in proportion to their fill rates.
+     * Groups with the lowest utilization go first, so that their unused share passes to the others.
      */
     private void divideRates(Map<GroupId, Usage> equals) {
         List<Map.Entry<GroupId, Usage>> modestFirst = new ArrayList<>(equals.entrySet());

@@ -17,18 +17,18 @@ import org.pdtoolkit.wire.resource_manager.TokenLimitSettings;
 /**
  * Grants tokens to TiDB servers and records their consumption.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe; no method blocks.
  */
 public final class TokenService {
     /**
-     * Caps the request period, because a client may borrow a whole period's tokens. Clients send 5
-     * s.
+     * The maximum interval that a client may declare between its token requests. The cap is needed
+     * because a client may borrow a whole interval's tokens. Real clients declare 5 s.
      */
     private static final long PERIOD_MILLIS_MAX = 60_000;
 
     /**
-     * Maximum token requests per group in one message. Clients send one, and each takes time in
-     * proportion to the group's client count.
+     * Maximum token requests per group in one message. Real clients send only one. The limit bounds
+     * CPU time, because each request costs time proportional to the group's client count.
      */
     private static final int GROUP_REQUESTS_MAX = 64;
 

@@ -29,12 +29,12 @@ import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.GroupErrors;
 
 /**
- * Reads and changes affinity groups. Each change is atomic, and fails with a {@link ApiException}
+ * Reads and changes affinity groups. Each change is atomic, and fails with an {@link ApiException}
  * if the request is invalid.
  *
  * <p>Source: PD's {@code pkg/schedule/affinity/txn.go}.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe; no method blocks.
  */
 public final class AffinityRequests {
     private static final Pattern ID = Pattern.compile("[-A-Za-z0-9_]{1,64}");

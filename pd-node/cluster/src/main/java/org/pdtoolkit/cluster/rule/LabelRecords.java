@@ -26,8 +26,8 @@ public final class LabelRecords implements RecordReader {
     private final LongSupplier wallMillis;
 
     /**
-     * @param wallMillis Unix time in milliseconds, used as the start of a TTL that has no {@code
-     *     start_at}
+     * @param wallMillis supplies the Unix time in milliseconds, used as the start of a TTL that has
+     *     no {@code start_at}
      */
     public LabelRecords(LongSupplier wallMillis) {
         this.wallMillis = wallMillis;
@@ -92,7 +92,7 @@ public final class LabelRecords implements RecordReader {
                 || cluster.failures().isInvalid(KeyPath.REGION_LABELS + id);
     }
 
-    /** Adds the writes that remove expired labels, and the rules that have no other label. */
+    /** Adds the writes that remove expired labels, and that delete rules left without any label. */
     public static void removeExpired(Cluster cluster, Change.Writes writes) {
         long now = cluster.unixMillis();
         for (LabelRule rule : cluster.labels().expired(now)) {

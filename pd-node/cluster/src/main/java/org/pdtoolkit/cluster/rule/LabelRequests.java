@@ -13,7 +13,7 @@ import org.pdtoolkit.wire.RequestErrors;
 /**
  * Reads and changes region label rules. Each change is atomic.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe; no method blocks.
  */
 public final class LabelRequests {
     private final PdScheduling cluster;

@@ -97,8 +97,8 @@ public final class LabelRuleJson {
     }
 
     /**
-     * Reproduces PD's message, which prints the type of the value's {@code reflect.Type} instead of
-     * the value's type.
+     * Returns the type name for an error message, reproducing a PD quirk: PD prints the type of the
+     * value's {@code reflect.Type} instead of the value's type.
      */
     private static String typeOfType(Object value) {
         return value == null ? "<nil>" : "*reflect.rtype";

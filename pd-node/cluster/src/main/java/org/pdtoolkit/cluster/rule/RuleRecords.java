@@ -58,11 +58,12 @@ public final class RuleRecords implements RecordReader {
         if (stored == 0 && paths.isEmpty()) {
             return;
         }
-        // Requests validate their own changes. Validate the whole set only if it may not have come
-        // from a request.
+        // API requests validate their own changes. So validate the whole rule set only if it may
+        // not have come from a request: when all rules are being loaded, or the set was already
+        // invalid.
         boolean unchecked = paths.size() >= stored || cluster.failures().isInvalid(KeyPath.RULES);
-        // The default rule in memory is derived from the settings; a stored default rule overrides
-        // it.
+        // Always read the default rule too: the one in memory may be derived from the replication
+        // settings, and a stored one must override it.
         paths.add(DEFAULT_RULE);
         Map<Rule.Key, Rule> rules = new TreeMap<>();
         Map<String, RuleGroup> groups = new HashMap<>();
@@ -98,7 +99,8 @@ public final class RuleRecords implements RecordReader {
      */
     private static void reportInvalidSet(Cluster cluster) {
         try {
-            // An unreadable record would make the set invalid, and is reported separately.
+            // Skip validation while a rule cannot be parsed. That rule is reported separately, and
+            // the set would be invalid without it.
             if (!cluster.failures().blocksScheduling()) {
                 cluster.rules().validate();
             }
@@ -160,7 +162,9 @@ public final class RuleRecords implements RecordReader {
     }
 
     /**
-     * @param json null to delete the record
+     * Adds the write that stores one rule or rule group.
+     *
+     * @param json the new value, or null to delete the record
      */
     private static void write(String path, Object json, Records records, Change.Writes writes) {
         Bytes stored = records.get(path);
@@ -182,8 +186,9 @@ public final class RuleRecords implements RecordReader {
     }
 
     /**
-     * Returns the key of the rule at a path. A malformed path gets a key with an empty group id,
-     * which no rule has, so that replacing all rules deletes its record too.
+     * Returns the group id and rule id encoded in a storage path. For a malformed path, returns a
+     * key with an empty group id, which no real rule has, so that replacing all rules also deletes
+     * the malformed record.
      */
     private static Rule.Key key(String path) {
         String name = path.substring(KeyPath.RULES.length());
@@ -193,7 +198,10 @@ public final class RuleRecords implements RecordReader {
         return group == null || id == null ? new Rule.Key("", name) : new Rule.Key(group, id);
     }
 
-    /** Returns null unless {@code hex} is UTF-8 text in lower-case hex digits. */
+    /**
+     * Decodes lower-case hex digits to a string. Returns null if the digits are invalid or the
+     * bytes are not UTF-8.
+     */
     private static String decoded(String hex) {
         if (hex.length() % 2 != 0 || !hex.chars().allMatch(HexFormat::isHexDigit)) {
             return null;

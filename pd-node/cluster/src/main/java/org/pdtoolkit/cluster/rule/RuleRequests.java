@@ -31,7 +31,7 @@ import org.pdtoolkit.wire.RequestErrors;
  *
  * <p>Source: {@code RuleManager} in PD's {@code pkg/schedule/placement/rule_manager.go}.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe; no method blocks.
  */
 public final class RuleRequests {
     private final PdScheduling cluster;
@@ -150,7 +150,7 @@ public final class RuleRequests {
     /**
      * Deletes the groups whose ids match a pattern, and their rules.
      *
-     * @param pattern is evaluated on the "regions" thread, so its cost must be bounded
+     * @param pattern tests a group id; it runs on the "regions" thread, so its cost must be bounded
      */
     public CompletableFuture<Void> deleteBundles(Predicate<String> pattern) {
         return edit((current, change) -> change.deleteBundles(pattern));

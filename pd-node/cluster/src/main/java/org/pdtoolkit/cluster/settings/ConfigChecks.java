@@ -16,8 +16,9 @@ import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.ConfigErrors;
 
 /**
- * Rules that involve more than one setting, with PD's messages. A rule is checked only if one of
- * its settings changed, so that an invalid stored value does not block other changes.
+ * Validates constraints that involve more than one setting, with PD's error messages. A constraint
+ * is checked only if one of its settings changed, so that an invalid stored value does not block
+ * other changes.
  */
 public final class ConfigChecks {
     /** Size limit for the config record. Leaves room for store limits that are added later. */

@@ -37,7 +37,7 @@ public final class ConfigEdit {
     /**
      * Sets one setting by its path.
      *
-     * @param path starts with the section
+     * @param path the segments of the setting's name, starting with the section
      * @throws ApiException if there is no such setting
      * @throws InvalidSettingException if the value has the wrong JSON type
      */
@@ -52,7 +52,7 @@ public final class ConfigEdit {
         }
         String last = path.get(path.size() - 1);
         ConfigDocument after = merge(config, group, Collections.singletonMap(last, value));
-        // PD checks that the name exists only if the request changed nothing.
+        // As in PD, report an unknown name only if the request changed nothing.
         if (after == config && !group.entries().containsKey(last)) {
             throw new ApiException(ConfigErrors.ITEM_UNKNOWN, last);
         }
@@ -150,7 +150,8 @@ public final class ConfigEdit {
         if (known) {
             return config.withJson(row, labels.isEmpty() ? null : labels);
         }
-        // Earlier releases accepted any type, so such a property can still be deleted.
+        // The property type is unknown. Earlier releases accepted any type, so still allow deleting
+        // the labels that they stored.
         properties.compute(type, (name, old) -> labels.isEmpty() ? null : labels);
         return config.withSection(ConfigView.LABEL_PROPERTY, properties);
     }

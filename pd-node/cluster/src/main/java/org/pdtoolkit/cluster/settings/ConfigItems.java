@@ -79,7 +79,8 @@ public final class ConfigItems {
                         replicated.put(path, value);
                     }
                 });
-        // The controller's record is written second, so validate it before the first write.
+        // Validate the resource controller settings first. They are stored in a second write, which
+        // must not be rejected after the other settings were written.
         try {
             ControllerSettings.check(ofController);
         } catch (ApiException | InvalidSettingException e) {
@@ -226,7 +227,8 @@ public final class ConfigItems {
                 document = document.withClusterVersion(version(version));
                 continue;
             }
-            // Only replication-mode has nested paths. Elsewhere PD ignores the middle segments.
+            // Only replication-mode has nested settings. For other sections, use only the first and
+            // last path segments, as PD does.
             document =
                     ConfigEdit.set(
                             document,
@@ -252,8 +254,8 @@ public final class ConfigItems {
     }
 
     /**
-     * Rejects, with Go's messages, a dashboard address that is not auto, none, or a URL with a
-     * scheme and a host.
+     * Checks that a dashboard address is {@code auto}, {@code none}, or a URL with a scheme and a
+     * host. The error messages match PD's.
      */
     public static void checkDashboard(String text) {
         if (DASHBOARDS.contains(text)) {

@@ -23,7 +23,7 @@ import org.pdtoolkit.wire.JsonTree;
  * Reads and writes the configuration of the resource controller, which determines how TiDB servers
  * charge requests to resource groups. TiDB watches the record.
  *
- * <p>Thread: any; never blocks. Futures fail with {@link ApiException}, {@link
+ * <p>Thread-safe; no method blocks. Futures fail with {@link ApiException}, {@link
  * InvalidSettingException} or {@link PlacementException}.
  */
 public final class ControllerSettings {

@@ -41,7 +41,7 @@ import org.pdtoolkit.wire.ConfigErrors;
  * Reads and changes the replicated settings. Every member can read them, and they can be changed
  * before the cluster is bootstrapped.
  *
- * <p>Thread: any; never blocks. Futures fail with {@link ApiException}, {@link
+ * <p>Thread-safe; no method blocks. Futures fail with {@link ApiException}, {@link
  * InvalidSettingException}, {@link RuleRefused} or {@link PlacementException}.
  */
 public final class ReplicatedConfig {
@@ -92,10 +92,10 @@ public final class ReplicatedConfig {
     }
 
     /**
-     * Applies the values of a request to one section, all or none. Unknown names are ignored.
+     * Atomically applies the values of a request to one config section. Unknown names are ignored.
      *
      * @param values the request's JSON object
-     * @throws ApiException if one of the settings has a temporary value
+     * @throws ApiException if one of the settings currently has a temporary (TTL) value
      */
     public CompletableFuture<Void> merge(String section, Map<?, ?> values) {
         for (Object name : values.keySet()) {
@@ -115,7 +115,7 @@ public final class ReplicatedConfig {
     /**
      * Edits the settings atomically, and validates the result as PD does.
      *
-     * @param edit an exception that it throws fails the future
+     * @param edit computes the new settings; if it throws, the returned future fails
      */
     CompletableFuture<Void> change(UnaryOperator<ConfigDocument> edit) {
         return change(edit, ATTEMPTS);
@@ -216,7 +216,8 @@ public final class ReplicatedConfig {
     /**
      * Writes the config record directly, because scheduling does not run before bootstrap.
      *
-     * @param reason thrown if the replication settings change or no attempts are left
+     * @param reason the error to fail with if the edit changes the replication settings or all
+     *     retries are used up
      */
     private CompletableFuture<Void> changeBeforeBootstrap(
             UnaryOperator<ConfigDocument> edit, int attempts, PlacementException reason) {
@@ -256,7 +257,7 @@ public final class ReplicatedConfig {
     /**
      * Sets temporary values for scheduling settings.
      *
-     * @param values by dotted path
+     * @param values the new values, keyed by dotted setting name
      * @param seconds the TTL; 0 deletes the temporary values
      */
     public CompletableFuture<Void> setTemporary(Map<?, ?> values, long seconds) {

@@ -43,7 +43,10 @@ public final class TemporarySettings implements RecordReader {
     private static final List<String> YES = List.of("1", "t", "T", "true", "TRUE", "True");
     private static final List<String> NO = List.of("0", "f", "F", "false", "FALSE", "False");
 
-    /** PD keeps these settings under an etcd lease, which has this upper bound. */
+    /**
+     * The allowed TTL in seconds. The upper bound is etcd's maximum lease TTL, because PD keeps
+     * these settings under a lease.
+     */
     private static final ValueRange SECONDS = ValueRange.whole(0, 9_000_000_000L);
 
     private static final Set<Setting> SUPPORTED =
@@ -92,7 +95,10 @@ public final class TemporarySettings implements RecordReader {
         return List.of(KeyPath.CONFIG, PATH);
     }
 
-    /** Overrides the permanent settings, so this reader must run after {@code ConfigRecords}. */
+    /**
+     * Applies the temporary values to scheduling. They override the permanent settings, so this
+     * reader must run after {@code ConfigRecords}.
+     */
     @Override
     public void read(Set<String> changed, Records records, Scheduling into) {
         Settings settings = ConfigDocument.of(records).settings();
@@ -104,7 +110,10 @@ public final class TemporarySettings implements RecordReader {
                 .ifPresent(reason -> into.cluster().failures().invalidRecord(PATH, reason));
     }
 
-    /** Describes the first part of the record that is skipped because it is invalid. */
+    /**
+     * Returns a description of the first invalid entry in the stored temporary settings, if there
+     * is one. Invalid entries are skipped on load.
+     */
     private static Optional<String> problem(Bytes record) {
         if (record == null) {
             return Optional.empty();
@@ -154,7 +163,7 @@ public final class TemporarySettings implements RecordReader {
     /**
      * Returns the change that sets temporary values.
      *
-     * @param values by dotted path
+     * @param values the new values, keyed by dotted setting name
      * @param seconds the TTL; 0 deletes the temporary values
      * @throws ApiException if a setting does not support a TTL, or a value is out of range
      */
@@ -214,7 +223,7 @@ public final class TemporarySettings implements RecordReader {
         return entries;
     }
 
-    /** Returns the value as it is stored: a string, as in PD. */
+    /** Validates a temporary value and returns its stored form, which is a string, as in PD. */
     private static String checked(Setting setting, Object json) {
         Object value = parsed(setting, json);
         ConfigTable.row(setting.path()).range().check(setting.path(), value);
@@ -233,8 +242,9 @@ public final class TemporarySettings implements RecordReader {
     }
 
     /**
-     * Converts the spellings that PD accepts here to the setting's own form: numbers and booleans
-     * may be quoted, and a fraction is dropped. Anything else is returned unchanged.
+     * Normalizes a temporary value to the setting's JSON type. As in PD, numbers and booleans may
+     * be quoted, and the fractional part of an integer setting is dropped. Any other value is
+     * returned unchanged.
      */
     private static Object parsed(Setting setting, Object json) {
         String word = String.valueOf(json);

@@ -13,7 +13,7 @@ import org.pdtoolkit.wire.metapb.Cluster;
 /**
  * Reads and writes the {@code metapb.Cluster} record.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe; no method blocks.
  */
 public final class ClusterMeta {
     private static final ValueRange PEER_COUNT = ValueRange.whole(0, 1024);
@@ -24,7 +24,7 @@ public final class ClusterMeta {
         this.cluster = cluster;
     }
 
-    /** Returns the value of the record. */
+    /** Returns the serialized {@code metapb.Cluster} message to store. */
     public static Bytes encode(long clusterId, int maxPeerCount) {
         return Bytes.wrap(
                 Cluster.newBuilder()

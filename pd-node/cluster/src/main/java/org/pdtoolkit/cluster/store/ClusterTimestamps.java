@@ -30,7 +30,7 @@ import org.pdtoolkit.wire.ClusterErrors;
  * <p>Source: {@code isInitialized}, {@code CheckAndUpdateMinResolvedTS} and {@code SetExternalTS}
  * in PD's {@code server/cluster/cluster.go} and {@code server/server.go}.
  *
- * <p>Thread: any; never blocks. Timestamps are unsigned.
+ * <p>Thread-safe; no method blocks. Timestamps are unsigned.
  */
 public final class ClusterTimestamps {
     /** The largest unsigned timestamp, which means that no value is available. */
@@ -48,7 +48,10 @@ public final class ClusterTimestamps {
         resolved.put(storeId, timestamp);
     }
 
-    /** Discards the stores' reports. Called when this member loses the leadership. */
+    /**
+     * Discards the resolved timestamps that the stores have reported. Called when this member loses
+     * the leadership.
+     */
     public void clear() {
         resolved.clear();
     }

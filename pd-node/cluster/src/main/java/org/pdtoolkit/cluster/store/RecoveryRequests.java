@@ -25,7 +25,7 @@ import org.pdtoolkit.wire.metapb.StoreState;
  * Starts, aborts and shows unsafe recovery. The failed stores are persisted as Tombstone before
  * recovery starts, so that they cannot rejoin regions that continued without them.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe; no method blocks.
  */
 public final class RecoveryRequests {
     private static final Logger LOG = LogManager.getLogger(RecoveryRequests.class);
@@ -37,8 +37,8 @@ public final class RecoveryRequests {
     /**
      * Creates the request handler.
      *
-     * @param unixNanos the wall clock, from which step numbers start so that they increase across
-     *     leaders
+     * @param unixNanos supplies the Unix time in nanoseconds; recovery step numbers start at that
+     *     time, so that they keep increasing after a PD leader change
      */
     public RecoveryRequests(PdScheduling cluster, StoreDirectory stores, LongSupplier unixNanos) {
         this.cluster = cluster;
@@ -101,7 +101,10 @@ public final class RecoveryRequests {
         }
     }
 
-    /** Logs the events after the first {@code known} ones. Thread: "regions". */
+    /**
+     * Logs the recovery events, skipping the first {@code known}. Must be called on the "regions"
+     * thread.
+     */
     static void log(UnsafeRecovery recovery, int known) {
         List<Event> events = recovery.events();
         for (Event event : events.subList(Math.min(known, events.size()), events.size())) {

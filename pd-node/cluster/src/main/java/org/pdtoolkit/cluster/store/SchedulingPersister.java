@@ -25,7 +25,7 @@ import org.pdtoolkit.wire.metapb.StoreState;
  * configurations, expired label rules and affinity groups. A store transition whose write fails is
  * detected again on a later call.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe; no method blocks.
  */
 public final class SchedulingPersister {
     private static final Logger LOG = LogManager.getLogger(SchedulingPersister.class);
@@ -33,7 +33,10 @@ public final class SchedulingPersister {
     private final PdScheduling cluster;
     private final StoreDirectory stores;
 
-    /** The last logged reason for which each store stays Offline. Thread: "regions". */
+    /**
+     * For each store that cannot yet change from Offline to Tombstone, the reason that was last
+     * logged. Accessed only by the "regions" thread.
+     */
     private Map<Long, DrainCheck.Result> held = Map.of();
 
     public SchedulingPersister(PdScheduling cluster, StoreDirectory stores) {
@@ -80,7 +83,10 @@ public final class SchedulingPersister {
         return writes.returning(null);
     }
 
-    /** Logs, once per reason, why a store that shows no peers stays Offline. */
+    /**
+     * Logs why an Offline store with no known peers has not become Tombstone yet. Each reason is
+     * logged only once.
+     */
     private void logHeld(Scheduling state) {
         Map<Long, DrainCheck.Result> before = held;
         held = state.storeLifecycle().held();
@@ -127,7 +133,7 @@ public final class SchedulingPersister {
 
     /**
      * Persists changes to label rules, schedulers and affinity groups. Call often: a change that is
-     * not yet persisted is lost with the leadership.
+     * not yet persisted is lost if this member loses the PD leadership.
      */
     public CompletableFuture<Void> persistChanges() {
         return cluster.change(

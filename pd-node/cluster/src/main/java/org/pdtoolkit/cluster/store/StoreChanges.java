@@ -29,13 +29,13 @@ import org.pdtoolkit.wire.metapb.StoreLabel;
 import org.pdtoolkit.wire.metapb.StoreState;
 
 /**
- * Administrative changes to stores: removal, labels, weights and limits. A future fails with a
+ * Administrative changes to stores: removal, labels, weights and limits. A future fails with an
  * {@link ApiException} if the change is not allowed.
  *
  * <p>Source: {@code RemoveStore}, {@code UpStore} and their neighbours in PD's {@code
  * server/cluster/cluster.go}.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe; no method blocks.
  */
 public final class StoreChanges {
 
@@ -44,7 +44,10 @@ public final class StoreChanges {
     private final PdScheduling cluster;
     private final StoreDirectory stores;
 
-    /** The limits that Offline stores had before, restored if their removal is cancelled. */
+    /**
+     * The limit that each Offline store had before its removal began. The limit is restored if the
+     * removal is cancelled.
+     */
     private final Map<Long, StoreLimit> limitsBefore = new ConcurrentHashMap<>();
 
     public StoreChanges(PdScheduling cluster, StoreDirectory stores) {
@@ -53,8 +56,9 @@ public final class StoreChanges {
     }
 
     /**
-     * Marks the store that has just bootstrapped the cluster as new. Its record was loaded as if an
-     * earlier leader had written it, but no other leader can have received its heartbeats.
+     * Marks the store that has just bootstrapped the cluster as newly registered. The store was
+     * loaded from storage, so it would otherwise be treated as a store that may have sent
+     * heartbeats to an earlier PD leader, which is impossible right after bootstrap.
      */
     public CompletableFuture<Void> markFirstStore(long id) {
         CompletableFuture<Void> marked =
@@ -64,7 +68,8 @@ public final class StoreChanges {
                                     .ifPresent(store -> store.markNew());
                             return null;
                         });
-        // The bootstrap stands even if this member has lost the leadership since.
+        // Ignore a failure: the bootstrap has succeeded even if this member has since lost the
+        // leadership.
         return marked.exceptionally(notLeader -> null);
     }
 
@@ -79,7 +84,8 @@ public final class StoreChanges {
     /**
      * Sets a store Offline. Its peers are moved away, and it then becomes Tombstone.
      *
-     * @param destroyed the store's data is lost; skips the check that enough stores remain
+     * @param destroyed whether the store's data is permanently lost; if true, skips the check that
+     *     enough stores remain
      */
     public CompletableFuture<Void> remove(long id, boolean destroyed) {
         return cluster.change(state -> remove(state, id, destroyed));
@@ -108,12 +114,16 @@ public final class StoreChanges {
         return save(removing, new StoreLimit(before.addPeer(), StoreLimitConfig.UNLIMITED));
     }
 
-    /** Writes a store's record, and the config record only if the limit requires it. */
+    /**
+     * Persists a store's metadata. Also rewrites the stored configuration, but only if its store
+     * limit entries change.
+     */
     private Change<Void> save(Store store, StoreLimit limit) {
         ConfigDocument config = ConfigDocument.of(cluster.records());
         StoreLimitConfig limits = new StoreLimitConfig(config);
         long id = store.getId();
-        // Passing all stores drops the redundant entries of earlier releases in a single write.
+        // Pass all stores, not only this one, so that the redundant store limit entries of earlier
+        // releases are all dropped in a single write.
         List<StoreInfo> all =
                 stores.all().stream()
                         .map(other -> StoreRecords.info(other.getId() == id ? store : other))
@@ -248,7 +258,7 @@ public final class StoreChanges {
                 .returning(null);
     }
 
-    /** Throws a {@link ApiException} if the store is unknown. */
+    /** Throws an {@link ApiException} if the store is unknown. */
     public void checkExists(long id) {
         if (!stores.contains(id)) {
             throw new ApiException(RequestErrors.STORE_UNKNOWN, Long.toUnsignedString(id));
@@ -297,7 +307,7 @@ public final class StoreChanges {
             boolean labelled =
                     store.getLabelsList().stream()
                             .anyMatch(label -> label.getValue().equals(labels.get(label.getKey())));
-            // TiKV sets no engine label.
+            // TiKV sets no engine label, so treat a store without one as engine=tikv.
             boolean tikv = StoreRecords.info(store).label(ENGINE).isEmpty();
             if (labelled || (tikv && "tikv".equals(labels.get(ENGINE)))) {
                 ids.add(store.getId());

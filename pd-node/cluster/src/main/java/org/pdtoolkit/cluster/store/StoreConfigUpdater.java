@@ -29,14 +29,17 @@ import org.pdtoolkit.wire.JsonTree;
  * <p>Only stores that send heartbeats to this leader are selected, so a cluster restored from a
  * snapshot does not connect to the stores of the original cluster.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe; no method blocks.
  */
 public final class StoreConfigUpdater {
     private static final Logger LOG = LogManager.getLogger(StoreConfigUpdater.class);
 
     private final PdScheduling cluster;
 
-    /** When a store was last selected, in monotonic milliseconds. Thread: "regions". */
+    /**
+     * When a store was last selected, in monotonic milliseconds. Accessed only by the "regions"
+     * thread.
+     */
     private long selectedAt = Long.MIN_VALUE;
 
     public StoreConfigUpdater(PdScheduling cluster) {
@@ -44,7 +47,8 @@ public final class StoreConfigUpdater {
     }
 
     /**
-     * Returns the first eligible store at or after {@code firstId}, wrapping around.
+     * Selects the store to fetch the TiKV configuration from: the first eligible store with an id
+     * of at least {@code firstId}, wrapping around.
      *
      * @return empty if no store is eligible, or if one was returned within {@code intervalMillis}
      */
@@ -107,7 +111,10 @@ public final class StoreConfigUpdater {
                 });
     }
 
-    /** As in PD, the raft-kv2 engine switches to store limit v2 and adds evict-slow-trend. */
+    /**
+     * If TiKV uses the raft-kv2 engine, switches to store limit v2 and adds the evict-slow-trend
+     * scheduler, as PD does.
+     */
     private static ConfigDocument withRaftKv2Defaults(
             ConfigDocument config, Schedulers schedulers, Change.Writes writes) {
         ConfigDocument changed = config.with(ScheduleRows.STORE_LIMIT_VERSION, "v2");

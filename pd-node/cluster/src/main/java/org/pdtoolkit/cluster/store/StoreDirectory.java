@@ -18,7 +18,7 @@ import org.pdtoolkit.wire.pdpb.StoreStats;
  * Caches the decoded {@code metapb.Store} of each store, including fields unknown to this version,
  * and the store's last heartbeat.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe; no method blocks.
  */
 public final class StoreDirectory {
     private final PdScheduling cluster;
@@ -29,10 +29,11 @@ public final class StoreDirectory {
     private record Heartbeat(StoreStats stats, long atNanos) {}
 
     /**
-     * The stores decoded from one version of the records.
+     * The stores decoded from one snapshot of the stored metadata.
      *
-     * @param byId sorted by id
-     * @param byRecord the same stores by their encoded record, to avoid decoding a record again
+     * @param byId the stores, sorted by id
+     * @param byRecord the same stores keyed by their encoded bytes, so that an unchanged store is
+     *     not decoded again
      */
     private record Decoded(
             Records from, Map<Long, Store> byId, IdentityHashMap<Bytes, Store> byRecord) {}
@@ -73,7 +74,10 @@ public final class StoreDirectory {
         return store.getNodeState() == NodeState.Removed;
     }
 
-    /** Returns the store's last heartbeat in this term, or an empty message if there was none. */
+    /**
+     * Returns the store's last heartbeat since this member became PD leader, or an empty message if
+     * there was none.
+     */
     public StoreStats stats(long id) {
         Heartbeat report = reports.get(id);
         return report == null ? StoreStats.getDefaultInstance() : report.stats();
@@ -118,7 +122,10 @@ public final class StoreDirectory {
         return fresh;
     }
 
-    /** Returns null for an invalid record, which {@link StoreRecords} reports. */
+    /**
+     * Decodes a stored {@code metapb.Store}, or returns null if it is invalid. {@link StoreRecords}
+     * reports invalid stores.
+     */
     static Store decodeOrNull(String path, Bytes encoded) {
         try {
             return decode(path, encoded);

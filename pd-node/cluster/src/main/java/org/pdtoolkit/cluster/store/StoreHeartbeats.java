@@ -40,7 +40,7 @@ import org.pdtoolkit.wire.pdpb.StoreReport;
  *
  * <p>Source: {@code HandleStoreHeartbeat} in PD's {@code server/cluster/cluster.go}.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe; no method blocks.
  */
 public final class StoreHeartbeats {
     private static final Logger LOG = LogManager.getLogger(StoreHeartbeats.class);
@@ -59,12 +59,12 @@ public final class StoreHeartbeats {
     private final LongSupplier unixNanos;
     private volatile Listener listener = (storeId, nanos) -> {};
 
-    /** When each store was last sent AwakenRegions. Thread: "regions". */
+    /** When each store was last sent AwakenRegions. Accessed only by the "regions" thread. */
     private final Map<Long, Long> awakened = new HashMap<>();
 
     /**
      * Stores whose last heartbeat had a high slow score, kept so that a heartbeat need not scan all
-     * stores. Thread: "regions".
+     * stores. Accessed only by the "regions" thread.
      */
     private final Set<Long> slowStores = new TreeSet<>(Long::compareUnsigned);
 
@@ -90,7 +90,8 @@ public final class StoreHeartbeats {
     public CompletableFuture<StoreHeartbeatResponse.Builder> handle(StoreHeartbeatRequest request) {
         long begin = System.nanoTime();
         long id = request.getStats().getStoreId();
-        // A heartbeat with an unsafe recovery report is an extra one and has no new statistics.
+        // Skip the statistics update if the heartbeat carries an unsafe recovery report. The store
+        // sends such a heartbeat in addition to the regular ones, without new statistics.
         CompletableFuture<StoreHeartbeatResponse.Builder> answer =
                 request.hasStoreReport()
                         ? cluster.query(StoreHeartbeats::response)

@@ -25,7 +25,7 @@ import org.pdtoolkit.wire.metapb.StoreState;
  *
  * <p>Source: {@code BuildStoreInfo} in PD's {@code pkg/response/store.go}.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe; no method blocks.
  */
 public final class StoreQueries {
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -40,7 +40,9 @@ public final class StoreQueries {
         this.unixNanos = unixNanos;
     }
 
-    /** Returns the status of a store. Fails with a {@link ApiException} if the store is unknown. */
+    /**
+     * Returns the status of a store. Fails with an {@link ApiException} if the store is unknown.
+     */
     public CompletableFuture<StoreStatus> status(long id) {
         return cluster.query(
                 state -> {

@@ -21,7 +21,7 @@ import org.pdtoolkit.schedule.store.StoreInfo;
 import org.pdtoolkit.wire.metapb.StoreLabel;
 import org.pdtoolkit.wire.metapb.StoreState;
 
-/** Applies the stored store records and weights to scheduling. */
+/** Loads the persisted store metadata and weights into the scheduling state. */
 public final class StoreRecords implements RecordReader {
 
     private static final long NANOS_PER_MILLI = 1_000_000;

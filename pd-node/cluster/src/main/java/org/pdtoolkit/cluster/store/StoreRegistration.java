@@ -31,7 +31,7 @@ import org.pdtoolkit.wire.metapb.StoreLabel;
  * <p>Source: {@code PutStore} in PD's {@code server/grpc_service.go} and {@code putStoreImpl} in
  * {@code server/cluster/cluster.go}; the checks come in the same order.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe; no method blocks.
  */
 public final class StoreRegistration {
     private static final String ENGINE = "engine";
@@ -48,10 +48,10 @@ public final class StoreRegistration {
     }
 
     /**
-     * Registers a new store or updates a known one. Fails with a {@link ApiException} if the store
+     * Registers a new store or updates a known one. Fails with an {@link ApiException} if the store
      * may not join.
      *
-     * @param store null if the request has no store
+     * @param store the store in the request, or null if the request has none
      */
     public CompletableFuture<Void> register(Store store) {
         return cluster.change(state -> decide(store));
@@ -227,8 +227,8 @@ public final class StoreRegistration {
     }
 
     /**
-     * Sets the cluster version to that of the oldest store, with {@code changed} replacing its
-     * record.
+     * Sets the cluster version to the lowest version of any store, using {@code changed} in place
+     * of that store's persisted metadata.
      */
     static ConfigDocument withVersion(ConfigDocument config, StoreDirectory stores, Store changed) {
         StoreVersion oldest =

@@ -7,7 +7,7 @@ import org.pdtoolkit.wire.pdpb.StoreStats;
  * A snapshot of one store: its metadata, its last heartbeat, and the load that scheduling counts.
  *
  * @param stateName Up, Disconnected, Down, Offline or Tombstone
- * @param stats the last heartbeat in this term; empty if there was none
+ * @param stats the last heartbeat since this member became PD leader; empty if there was none
  */
 public record StoreStatus(
         Store meta,

@@ -31,17 +31,23 @@ import org.pdtoolkit.wire.pdpb.TimeInterval;
  * discarded. The JIT compiler then does its work before the first burst of real heartbeats, such as
  * the one after a failover, instead of competing with that burst for the CPU.
  *
- * <p>Thread: its own, "warm-up", which mostly sleeps and exits when it is done.
+ * <p>Runs on its own thread, "warm-up", which mostly sleeps and exits when the warm-up is done.
  */
 public final class WarmUp implements Runnable {
-    /** More calls than the optimizing compiler's threshold. */
+    /**
+     * The number of synthetic heartbeats. Exceeds the call count at which the optimizing JIT
+     * compiler compiles a method.
+     */
     private static final int REPORTS = 100_000;
 
     private static final int REGIONS = 5_000;
     private static final int STORES = 10;
     private static final int AT_ONCE = 100;
 
-    /** Extra pauses while real regions are changing, because that work has priority. */
+    /**
+     * The extra sleep, as a multiple of the normal pause, while real regions are changing. Real
+     * heartbeats have priority over the warm-up.
+     */
     private static final int BUSY_PAUSES = 20;
 
     private final Scheduling scheduling =
@@ -52,7 +58,7 @@ public final class WarmUp implements Runnable {
     private final long pauseMillis;
     private int reports;
 
-    /** The latest snapshot, as clients would see it. */
+    /** The latest snapshot of the synthetic regions, as clients would see it. */
     private RegionReader snapshot;
 
     WarmUp(BooleanSupplier stopped, Supplier<RegionReader> real, long pauseMillis) {
@@ -64,7 +70,8 @@ public final class WarmUp implements Runnable {
     /**
      * Starts the thread, which runs until it is done or {@code stopped} returns true.
      *
-     * @param real returns the member's regions; the snapshot differs after each change
+     * @param real supplies a snapshot of the member's real regions; a new instance means that they
+     *     have changed
      */
     public static void start(BooleanSupplier stopped, Supplier<RegionReader> real) {
         Thread thread = new Thread(new WarmUp(stopped, real, 10), "warm-up");
@@ -107,12 +114,15 @@ public final class WarmUp implements Runnable {
         }
     }
 
-    /** Shuffles the regions, because stores do not send heartbeats in key order. */
+    /**
+     * Maps a heartbeat's sequence number to a region number in shuffled order, because real stores
+     * do not send heartbeats in key order.
+     */
     private static int number(int report) {
         return (int) (report * 2_654_435_761L % REGIONS);
     }
 
-    /** Returns the regions of the private cluster. */
+    /** Returns the regions of the synthetic cluster. */
     RegionIndex regions() {
         return scheduling.cluster().regions();
     }
@@ -127,8 +137,8 @@ public final class WarmUp implements Runnable {
     }
 
     /**
-     * Encodes a heartbeat. Regions are new in the first round; later their load, leaders and epochs
-     * change.
+     * Encodes a synthetic heartbeat for a region. The first pass over the regions ({@code round})
+     * creates them; later passes change their load, leaders and epochs.
      */
     private static byte[] message(int number, int round) {
         Region region = region(number, round);
@@ -173,7 +183,7 @@ public final class WarmUp implements Runnable {
         ByteBuffer message = ByteBuffer.allocate(rest.length + 3 + region.length);
         message.put(rest);
         message.put((byte) (RegionHeartbeatRequest.REGION_FIELD_NUMBER << 3 | 2));
-        // The length as a two-byte varint, even if one byte would do.
+        // Write the length as a two-byte varint, even if one byte would be enough.
         message.put((byte) (region.length | 0x80)).put((byte) (region.length >>> 7));
         return message.put(region).array();
     }

@@ -178,7 +178,8 @@ class SafePointsTest {
         assertEquals("gc_worker 100", updated(services, "gc_worker", 100, Barrier.NEVER));
         assertEquals("gc_worker 100", updated(services, "cdc", 105, 60));
         assertEquals("cdc 105", updated(services, "gc_worker", 120, Barrier.NEVER));
-        // The timestamp is below the txn safe point, which the response shows.
+        // A service safe point below the txn safe point is ignored, and the response returns the
+        // current minimum.
         assertEquals("gc_worker 105", updated(services, "lightning", 50, 60));
         assertNull(kv.get("/pd/7/gc/safe_point/service/lightning"));
         assertEquals("gc_worker 105", updated(services, "cdc", 0, 0));

@@ -139,7 +139,8 @@ class RegionPersisterTest {
     }
 
     /**
-     * The default heap in scripts/lib.sh is 1,536 MiB; the JVM reports it minus one survivor space.
+     * The default heap in scripts/lib.sh is 1,536 MiB. The JVM reports that size minus one survivor
+     * space, so the estimate for a million regions must stay below 1,400 MiB.
      */
     @Test
     void aMillionRegionsFitIntoTheDefaultHeapAndTwoMillionDoNot() {

@@ -10,7 +10,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The first two tests use the numbers from PD's {@code token_buckets_test.go}. */
+/**
+ * Tests a resource group's token bucket. The first two tests use the numbers from PD's {@code
+ * token_buckets_test.go}.
+ */
 class GroupTokensTest {
     private static final long CLIENT = 7;
 
@@ -137,7 +140,8 @@ class GroupTokensTest {
             sum += grant.tokens();
         }
         double seconds = (now - from) / 1_000.0;
-        // Each request is granted at least half of the client's share, however often it is sent.
+        // The upper bound is loose, because each request is granted at least half of the client's
+        // share, however often the client sends requests.
         assertTrue(sum > 0, "nothing was given");
         assertTrue(sum <= 4 * fillRate * seconds, sum + " in " + seconds + " s of " + fillRate);
     }

@@ -32,7 +32,10 @@ class EvictionFailoverTest {
 
     private ScriptedScheduling leader = member(Records.NONE);
 
-    /** Returns a new leader that has loaded the records and has received no heartbeat. */
+    /**
+     * Returns a new PD leader that has loaded the stored metadata and has not received any
+     * heartbeat yet.
+     */
     private static ScriptedScheduling member(Records stored) {
         ScriptedScheduling member =
                 new ScriptedScheduling(new ConfigRecords(), new SchedulerRecords());
@@ -57,7 +60,10 @@ class EvictionFailoverTest {
                 .join();
     }
 
-    /** Runs for two minutes, with a heartbeat every ten seconds from stores that have stats. */
+    /**
+     * Simulates two minutes, in which each store for which {@code stats} returns statistics sends a
+     * heartbeat every ten seconds.
+     */
     private void run(LongFunction<StoreStats> stats) {
         Cluster cluster = leader.scheduling.cluster();
         for (int i = 0; i < 12; i++) {

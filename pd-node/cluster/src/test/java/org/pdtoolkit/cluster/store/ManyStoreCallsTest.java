@@ -52,7 +52,8 @@ class ManyStoreCallsTest {
     }
 
     /**
-     * Returns the best of several runs, in thread CPU time, which other processes do not affect.
+     * Returns the cost of store heartbeats as the fastest of several runs. Measures thread CPU
+     * time, which other processes do not affect.
      */
     private long heartbeatNanos() {
         Runnable many = () -> LongStream.range(0, 5_000).forEach(i -> heartbeat(1 + i % 100, 1));

@@ -41,7 +41,8 @@ import org.pdtoolkit.wire.pdpb.StoreHeartbeatRequest;
 import org.pdtoolkit.wire.pdpb.StoreStats;
 
 /**
- * A new leader with an empty region cache and four stores in its records, whose stored heartbeats
+ * Tests how a newly elected PD leader treats stores before it has received their heartbeats. The
+ * leader starts with an empty region cache and four persisted stores, whose last stored heartbeats
  * are 40 days old. The cluster has 100 regions.
  */
 class NewLeaderEvidenceTest {
@@ -166,8 +167,8 @@ class NewLeaderEvidenceTest {
         report(0, 99, 1, 2, 3);
         checkStores(1);
         assertHeld(DrainCheck.Result.CACHE_INCOMPLETE);
-        // A region loaded from disk or synced from the previous leader is stale: it may have gained
-        // a peer on store 4 since.
+        // A region loaded from disk or synced from the previous leader must not count as proof that
+        // store 4 is empty: the region may have gained a peer there since.
         state.regions().put(region(99, 1, 2, 3).build());
         checkStores(1);
         assertHeld(DrainCheck.Result.CACHE_INCOMPLETE);

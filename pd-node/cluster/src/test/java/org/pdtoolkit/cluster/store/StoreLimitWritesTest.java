@@ -22,7 +22,10 @@ import org.pdtoolkit.schedule.store.StoreLimits;
 import org.pdtoolkit.wire.metapb.Store;
 import org.pdtoolkit.wire.metapb.StoreLabel;
 
-/** Store limits are stored only where they differ from the implied ones. */
+/**
+ * Checks that a store's limit is persisted only if it differs from the default for that store; see
+ * {@code StoreLimitConfig}.
+ */
 class StoreLimitWritesTest {
     private final ScriptedScheduling cluster =
             new ScriptedScheduling(new ConfigRecords(), new StoreRecords());
@@ -46,7 +49,10 @@ class StoreLimitWritesTest {
         changes.remove(id, false).join();
     }
 
-    /** Checks the limit in both API views and in scheduling. */
+    /**
+     * Asserts that the store limit API, the config API and the scheduling state all show this
+     * limit.
+     */
     private void assertLimit(long id, double addPeer, double removePeer) {
         StoreLimit expected = new StoreLimit(addPeer, removePeer);
         StoreLimits applied = cluster.scheduling.cluster().limits();

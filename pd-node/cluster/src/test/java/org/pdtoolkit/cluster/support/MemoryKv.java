@@ -47,7 +47,7 @@ public final class MemoryKv implements ReplicatedKv, PdKv {
         }
         delivering = true;
         while (machine.watches().work()) {
-            // Each call performs one step of delivery.
+            // Deliver watch events until none are left; each call of work() performs one step.
         }
         delivering = false;
     }

@@ -8,7 +8,10 @@ import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.kv.group.MemberChanges;
 
-/** A stub that supports only member removal, through a callback of the test. */
+/**
+ * A {@link MemberChanges} stub that supports only member removal, which it delegates to a callback
+ * supplied by the test.
+ */
 public final class ScriptedMembers implements MemberChanges {
     private final LongPredicate removal;
 

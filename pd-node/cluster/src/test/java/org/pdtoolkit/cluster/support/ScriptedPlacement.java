@@ -25,15 +25,18 @@ import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.id.IdPool;
 
 /**
- * A fake placement layer. Tests set its state through the fields, and it records the calls it
- * receives.
+ * A fake of the placement module (PD leader election, TSO and ids). Tests set its state through the
+ * fields, and the fake records the calls that it receives.
  */
 public final class ScriptedPlacement
         implements PdLeadership, PdTimestamps, PdDatacentres, PdIds, PdCluster {
     public volatile long clusterId = 0x8000_0000_0000_0007L;
     public volatile boolean serving = true;
 
-    /** Whether this member remains PD leader while {@link #serving} is false. */
+    /**
+     * If true, this member still counts as the elected PD leader while {@link #serving} is false
+     * and requests are rejected.
+     */
     public volatile boolean fenced;
 
     public volatile boolean bootstrapped;
@@ -52,10 +55,13 @@ public final class ScriptedPlacement
 
     public volatile List<Election> elections = List.of();
 
-    /** The allocator's member for each datacentre. Local TSO is enabled if this is not empty. */
+    /**
+     * The member that hosts the local TSO allocator of each datacentre. Local TSO is enabled if
+     * this is not empty.
+     */
     public volatile Map<String, Optional<Member>> allocators = Map.of();
 
-    /** Datacentres whose allocators are on this member. */
+    /** The datacentres whose local TSO allocators run on this member. */
     public volatile List<String> heldHere = List.of();
 
     private final AtomicLong ids = new AtomicLong();
@@ -112,7 +118,9 @@ public final class ScriptedPlacement
         return timestampSource.applyAsLong(count);
     }
 
-    /** Completes on another thread if Local TSO is enabled. */
+    /**
+     * Allocates global timestamps. The future completes on another thread if Local TSO is enabled.
+     */
     @Override
     public CompletableFuture<Long> allocateGlobalTimestamps(long count) {
         return allocators.isEmpty()

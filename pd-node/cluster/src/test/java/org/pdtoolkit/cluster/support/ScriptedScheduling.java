@@ -21,8 +21,8 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionReader;
 
 /**
- * A fake running cluster without threads or a KV store. Functions run, and their writes take
- * effect, immediately.
+ * A fake {@link PdScheduling} without threads or a KV store. Submitted functions run immediately on
+ * the calling thread, and their writes take effect immediately.
  */
 public final class ScriptedScheduling implements PdScheduling {
     private final AtomicLong ids = new AtomicLong(1_000);
@@ -45,7 +45,7 @@ public final class ScriptedScheduling implements PdScheduling {
         this.readers = List.of(readers);
     }
 
-    /** Adds a record without validating it, as if it had been stored earlier. */
+    /** Adds a stored key and value without validation, as if they had been persisted earlier. */
     public ScriptedScheduling with(String path, Bytes value) {
         store(new Change.Writes().put(path, value).returning(true));
         return this;
@@ -70,7 +70,10 @@ public final class ScriptedScheduling implements PdScheduling {
         return store(change);
     }
 
-    /** As in the ledger, only a path that ends in a slash is a prefix. */
+    /**
+     * Returns whether the reader subscribes to this path. As in production, a reader's path matches
+     * as a prefix only if it ends in a slash.
+     */
     private static boolean reads(RecordReader reader, String path) {
         return reader.paths().stream()
                 .anyMatch(own -> own.endsWith("/") ? path.startsWith(own) : path.equals(own));
