@@ -4,11 +4,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Lists, activates and deactivates alarms. Thread: any; never blocks. Futures complete like those
- * of {@link ReplicatedKv}.
+ * Lists, activates and deactivates alarms. Thread-safe and non-blocking. Futures complete like
+ * those of {@link ReplicatedKv}.
  */
 public interface AlarmControl {
-    /** Returns a view that makes requests on behalf of {@code client}. */
+    /**
+     * Returns an {@code AlarmControl} that makes its requests with the credentials of {@code
+     * client}.
+     */
     AlarmControl as(Identity client);
 
     /** Returns the alarms in the locally applied state, sorted by type and member. */

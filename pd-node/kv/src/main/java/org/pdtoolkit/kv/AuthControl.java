@@ -3,11 +3,14 @@ package org.pdtoolkit.kv;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads and changes users, roles and permissions. Thread: any; never blocks. Futures complete like
- * those of {@link ReplicatedKv}.
+ * Reads and changes users, roles and permissions. Thread-safe and non-blocking. Futures complete
+ * like those of {@link ReplicatedKv}.
  */
 public interface AuthControl {
-    /** Returns a view that calls {@link #change} on behalf of {@code client}. */
+    /**
+     * Returns an {@code AuthControl} that calls {@link #change} with the credentials of {@code
+     * client}.
+     */
     AuthControl as(Identity client);
 
     /** Returns the locally applied auth state. */

@@ -1,6 +1,8 @@
 package org.pdtoolkit.kv;
 
-/** Receives auth changes and logins in log order. Thread: apply; must not block. */
+/**
+ * Receives auth changes and logins in Raft log order. Called on the "apply" thread; must not block.
+ */
 public interface AuthListener {
     AuthListener NONE =
             new AuthListener() {

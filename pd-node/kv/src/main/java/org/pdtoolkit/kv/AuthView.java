@@ -3,9 +3,12 @@ package org.pdtoolkit.kv;
 import java.util.List;
 import java.util.Optional;
 
-/** An immutable snapshot of users, roles and permissions. Thread: any. */
+/** An immutable snapshot of users, roles and permissions. Thread-safe. */
 public interface AuthView {
-    /** Name of the user that auth requires, and of the role that passes every permission check. */
+    /**
+     * The name of both the root user, which must exist before auth is enabled, and the root role,
+     * which passes every permission check.
+     */
     String ROOT = "root";
 
     boolean enabled();

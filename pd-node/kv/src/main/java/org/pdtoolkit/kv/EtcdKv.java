@@ -14,9 +14,10 @@ import org.pdtoolkit.bytes.Bytes;
  */
 public interface EtcdKv extends ReplicatedKv {
     /**
-     * Returns a view that makes requests on behalf of {@code client}, with permission and quota
-     * checks. Every call may then also fail with USER_EMPTY, INVALID_AUTH_TOKEN, AUTH_OLD_REVISION,
-     * PERMISSION_DENIED or NO_SPACE; {@link #watch} throws these errors directly.
+     * Returns an {@code EtcdKv} that makes its requests with the credentials of {@code client},
+     * with permission and quota checks. Every call may then also fail with USER_EMPTY,
+     * INVALID_AUTH_TOKEN, AUTH_OLD_REVISION, PERMISSION_DENIED or NO_SPACE; {@link #watch} throws
+     * these errors directly.
      */
     EtcdKv as(Identity client);
 
@@ -65,10 +66,10 @@ public interface EtcdKv extends ReplicatedKv {
     List<Long> leases();
 
     /**
-     * Requests a progress notification. {@code then} receives a revision, at least the current one,
-     * up to which all the watches have received every event. It receives 0 if any of them is
-     * catching up, starts at a future revision, or is closed. {@code then} runs on the watch
-     * thread, in order with the events.
+     * Requests a watch progress notification. The callback {@code then} receives a revision up to
+     * which all the given watches have received every event; this is at least the current revision.
+     * The callback receives 0 instead if any watch is catching up, starts at a future revision, or
+     * is closed. It runs on the "watch" thread, in order with the events.
      */
     void watchProgress(Collection<? extends Watch> watches, LongConsumer then);
 }

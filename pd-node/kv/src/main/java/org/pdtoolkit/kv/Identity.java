@@ -7,7 +7,8 @@ public interface Identity {
 
     /**
      * Authenticates the client. Validates the credentials on every call, because a token may expire
-     * or be revoked. Only called while {@link AuthView#enabled}. Thread: any; must not block.
+     * or be revoked. Only called while {@link AuthView#enabled}. May be called from any thread, and
+     * must not block.
      *
      * @throws KvException INVALID_AUTH_TOKEN
      */

@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Maintenance operations on this member's locally applied state. They do not need a leader.
  *
- * <p>Thread: any. {@link #progress} reads only memory. Methods that scan the whole store block the
- * calling thread, and no other, so do not call them on a network event loop.
+ * <p>Thread-safe. {@link #progress} reads only memory. Methods that scan the whole store block the
+ * calling thread (but no other thread), so do not call them on a network event loop.
  */
 public interface Maintenance {
     /**
@@ -63,8 +63,9 @@ public interface Maintenance {
     Counts counts();
 
     /**
-     * Returns the checksum of the keys up to {@code revision}, or 0 for the current one. Blocks.
+     * Returns the checksum of the key space up to a revision. Blocks while scanning the store.
      *
+     * @param revision the last revision to include, or 0 for the current revision
      * @throws KvException COMPACTED, FUTURE_REVISION
      */
     StoreHash hash(long revision);

@@ -7,6 +7,8 @@ public sealed interface OpResult {
     long revision();
 
     /**
+     * The result of a range read.
+     *
      * @param count number of keys in the range, ignoring the limit and filters
      * @param more whether more keys matched than the limit allowed
      */
@@ -23,11 +25,15 @@ public sealed interface OpResult {
     }
 
     /**
+     * The result of a put.
+     *
      * @param previous the pair before the put; {@code null} if absent or not requested
      */
     record Put(long revision, KeyValue previous) implements OpResult {}
 
     /**
+     * The result of a delete.
+     *
      * @param previous the deleted pairs in key order, if requested
      */
     record Delete(long revision, long deleted, List<KeyValue> previous) implements OpResult {
@@ -37,6 +43,8 @@ public sealed interface OpResult {
     }
 
     /**
+     * The result of a transaction.
+     *
      * @param responses one result per operation of the executed branch
      */
     record Txn(long revision, boolean succeeded, List<OpResult> responses) implements OpResult {

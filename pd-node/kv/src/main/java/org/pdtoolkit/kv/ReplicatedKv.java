@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
  * The replicated KV store, through which all layers above Raft access data.
  *
  * <p>Every future completes exactly once, with the result or with a {@link KvException}. Writes are
- * linearizable, and so are reads unless marked serializable. Thread: any; never blocks. Futures
+ * linearizable, and so are reads unless marked serializable. Thread-safe and non-blocking. Futures
  * complete on the apply thread unless the implementation documents otherwise.
  */
 public interface ReplicatedKv {
@@ -25,10 +25,10 @@ public interface ReplicatedKv {
     CompletableFuture<OpResult.Txn> txn(Op.Txn txn);
 
     /**
-     * Returns a view whose writes succeed only if this member is Raft leader in {@code term}, and
-     * otherwise fail with NOT_LEADER. Writes may be submitted while the member is still a
-     * {@linkplain Consensus#candidacy candidate}; they are appended as soon as it wins. An
-     * implementation without terms returns itself.
+     * Returns a {@code ReplicatedKv} whose writes succeed only if this member is leader in the Raft
+     * term {@code term}, and otherwise fail with NOT_LEADER. Writes may be submitted while the
+     * member is still a {@linkplain Consensus#candidacy candidate}; they are appended as soon as it
+     * wins. An implementation without Raft terms returns itself.
      */
     default ReplicatedKv asLeaderOf(long term) {
         return this;
@@ -43,11 +43,12 @@ public interface ReplicatedKv {
     }
 
     /**
-     * Checks a write that PD is about to make for a client against the storage quota. Elections,
-     * timestamps and id allocation skip this check. A full store still accepts deletions and,
-     * within a reserve, small updates of existing keys.
+     * Checks that the storage quota allows a write that PD is about to make for a client. PD leader
+     * elections, timestamps and id allocation skip this check. A store that is over its quota still
+     * accepts deletions, and accepts small updates of existing keys until a space reserve is used
+     * up.
      *
-     * @throws KvException NO_SPACE; the write must not be made
+     * @throws KvException NO_SPACE if the write must not be made
      */
     default void requireSpace(Op write) {}
 

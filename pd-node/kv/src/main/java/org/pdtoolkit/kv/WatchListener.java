@@ -5,8 +5,8 @@ import java.util.List;
 /**
  * Receives the events of one watch, in revision order and without duplicates.
  *
- * <p>Thread: the store's watch thread, which is shared by all watches. Must not block or throw, and
- * may open and cancel watches.
+ * <p>Callbacks run on the "watch" thread, which is shared by all watches. They must not block or
+ * throw, but may open and cancel watches.
  */
 public interface WatchListener {
     enum EventType {
@@ -15,6 +15,8 @@ public interface WatchListener {
     }
 
     /**
+     * A put or delete of one key.
+     *
      * @param pair the new pair; for a DELETE only the key and mod revision are set
      * @param previous the previous pair; {@code null} if absent, not requested, or compacted
      */

@@ -26,11 +26,12 @@ import org.pdtoolkit.schedule.store.StoreStats;
  * The facade of scheduling: accepts store and region heartbeats and produces commands for the
  * stores.
  *
- * <p>Each stage reports its exceptions to {@link Failures}, and the other stages still run.
+ * <p>An exception in one component, such as a checker or scheduler, is reported to {@link
+ * Failures}, and the other components still run.
  *
- * <p>An instance lasts for one term of the PD leader; the region cache may be older.
+ * <p>An instance lives only while this member remains PD leader; the region cache may predate it.
  *
- * <p>Thread: confined to the thread that owns the cluster.
+ * <p>Not thread-safe; use only on the "regions" thread.
  */
 public final class Scheduling {
     /** Interval for checking operators whose regions have sent no heartbeat. */
@@ -58,10 +59,10 @@ public final class Scheduling {
     private long nextOperators;
 
     /**
-     * Creates the scheduling state for one term.
+     * Creates the scheduling state for a newly elected PD leader.
      *
-     * @param cluster its clock must already be set, because initial delays start at the current
-     *     time
+     * @param cluster the cluster to schedule; its clock must already be set, because initial delays
+     *     start at the current time
      */
     public Scheduling(Cluster cluster) {
         this.cluster = Objects.requireNonNull(cluster, "cluster");
@@ -85,7 +86,7 @@ public final class Scheduling {
         return operators;
     }
 
-    /** Returns the patrol, which runs the checkers on individual regions. */
+    /** Returns the patrol, which scans all regions continuously and runs the checkers on each. */
     public Patrol patrol() {
         return patrol;
     }
@@ -103,7 +104,10 @@ public final class Scheduling {
         return splitScatter;
     }
 
-    /** Returns the tracker that decides when a store changes its node state. */
+    /**
+     * Returns the tracker that decides when a store moves to its next node state (Preparing,
+     * Serving, Removing, Removed).
+     */
     public StoreLifecycle storeLifecycle() {
         return storeLifecycle;
     }
@@ -114,8 +118,8 @@ public final class Scheduling {
     }
 
     /**
-     * Sets the listener for skipped stores and regions. The listener is called up to 100,000 times
-     * a second.
+     * Sets the listener that is notified when a checker or scheduler skips a store or region. The
+     * listener is called up to 100,000 times a second.
      */
     public void diagnosisListener(DiagnosisListener heard) {
         diagnosisListener = heard;
@@ -124,9 +128,10 @@ public final class Scheduling {
     /**
      * Runs all periodic work that is due.
      *
-     * @param now monotonic milliseconds
-     * @param enough returns true when the patrol has used up its time and must yield to heartbeats;
-     *     checking a region is 100 times slower just after process start
+     * @param now the current time in monotonic milliseconds
+     * @param enough returns true when the region patrol has used up its time budget and must yield
+     *     to heartbeats. The budget is a time and not a region count, because checking a region is
+     *     100 times slower just after process start
      */
     public void tick(long now, BooleanSupplier enough) {
         cluster.now(now);
@@ -149,7 +154,7 @@ public final class Scheduling {
      * Resumes schedulers that were waiting for operators to finish. Call this after processing
      * heartbeats; all other periodic work waits for {@link #tick}.
      *
-     * @param now monotonic milliseconds
+     * @param now the current time in monotonic milliseconds
      */
     public void resumeSchedulers(long now) {
         cluster.now(now);
@@ -176,7 +181,8 @@ public final class Scheduling {
                 regions.needsUpdate(region, flowUnit())
                         ? new RegionChange(region, before, regions.put(region), null)
                         : RegionChange.none(before);
-        // The index has changed, so the change must be returned even if a later stage fails.
+        // The region cache is already updated, so catch exceptions from the remaining steps: the
+        // caller must receive the change even if one of them fails.
         try {
             cluster.hot().onRegionHeartbeat(region);
         } catch (RuntimeException e) {
@@ -194,7 +200,10 @@ public final class Scheduling {
         return change;
     }
 
-    /** Returns the unit to which read and written bytes are rounded before they are compared. */
+    /**
+     * Returns the unit to which a region's read and written bytes are rounded before a heartbeat is
+     * compared with the cached region ({@code flow-round-by-digit}).
+     */
     private long flowUnit() {
         long unit = 1;
         long digits = cluster.settings().count(Setting.FLOW_ROUND_BY_DIGIT);
@@ -215,7 +224,9 @@ public final class Scheduling {
         return true;
     }
 
-    /** Removes and returns the pending commands, in the order in which they must be sent. */
+    /**
+     * Removes and returns the commands that are waiting to be sent to the stores, in sending order.
+     */
     public List<Command> takeCommands() {
         return operators.takeCommands();
     }

@@ -101,9 +101,7 @@ public final class FakeStores {
         return leadersMoved;
     }
 
-    /**
-     * Returns the number of peers that were added on a store that their region had left earlier.
-     */
+    /** Returns how many times a region got a peer on a store that it had been moved off earlier. */
     public int comebacks() {
         return comebacks;
     }

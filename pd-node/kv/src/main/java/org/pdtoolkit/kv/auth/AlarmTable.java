@@ -17,7 +17,8 @@ import org.pdtoolkit.storage.StorageException;
  * The active alarms, persisted in the {@code META} space. A key is the prefix, the type (1 byte)
  * and the member id (8 bytes). A value is a format byte and the automatic flag.
  *
- * <p>Thread: any for {@link #alarms} and {@link #has}; otherwise apply.
+ * <p>{@link #alarms} and {@link #has} are thread-safe; call the other methods only on the "apply"
+ * thread.
  */
 public final class AlarmTable {
     private static final Bytes PREFIX = Bytes.utf8("kv/alarm/");
@@ -56,7 +57,10 @@ public final class AlarmTable {
         return null;
     }
 
-    /** Stages adding or replacing an alarm. Returns the list to pass to {@link #publish}. */
+    /**
+     * Adds the write that sets or replaces an alarm to {@code batch}. Returns the new alarm list,
+     * to be passed to {@link #publish} after the batch is committed.
+     */
     public List<Alarm> stageSet(Alarm alarm, Batch batch) {
         batch.put(
                 Space.META,
@@ -71,7 +75,10 @@ public final class AlarmTable {
         return next;
     }
 
-    /** Stages removing an alarm. Returns the list to pass to {@link #publish}. */
+    /**
+     * Adds the deletion of an alarm to {@code batch}. Returns the new alarm list, to be passed to
+     * {@link #publish} after the batch is committed.
+     */
     public List<Alarm> stageRemove(Alarm alarm, Batch batch) {
         batch.delete(Space.META, key(alarm));
         return without(alarm);

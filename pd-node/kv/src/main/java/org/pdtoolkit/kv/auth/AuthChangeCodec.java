@@ -13,7 +13,7 @@ public final class AuthChangeCodec {
     /** Minimum encoded size of a permission: two lengths and the access type. */
     static final int PERMISSION_BYTES_MIN = 3;
 
-    // The list index is the encoded value, so only append to this list.
+    // An access type is encoded as its index in this list, so new entries may only be appended.
     private static final List<Permission.Access> ACCESSES =
             List.of(Permission.Access.READ, Permission.Access.WRITE, Permission.Access.READ_WRITE);
 

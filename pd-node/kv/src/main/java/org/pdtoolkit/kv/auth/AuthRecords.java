@@ -34,7 +34,10 @@ final class AuthRecords {
 
     private AuthRecords() {}
 
-    /** Stages the differences between {@code before} and {@code after}. */
+    /**
+     * Adds the writes that turn the stored auth state {@code before} into {@code after} to {@code
+     * batch}.
+     */
     static void stage(Batch batch, AuthState before, AuthState after) {
         batch.put(
                 Space.META,

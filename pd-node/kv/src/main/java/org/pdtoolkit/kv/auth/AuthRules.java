@@ -26,7 +26,8 @@ final class AuthRules {
     /**
      * Returns the state after {@code change}, or the same object if nothing changes.
      *
-     * @throws KvException with an error listed on the change's record
+     * @throws KvException if the change is invalid; {@link AuthChange} lists the errors of each
+     *     change
      */
     static AuthState next(AuthState state, AuthChange change) {
         return switch (change.kind()) {

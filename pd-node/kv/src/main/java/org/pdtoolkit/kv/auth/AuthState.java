@@ -17,7 +17,7 @@ import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.Permission;
 import org.pdtoolkit.kv.txn.RangeSet;
 
-/** An immutable snapshot of users, roles and permissions, with permission checks. Thread: any. */
+/** An immutable snapshot of users, roles and permissions, with permission checks. Thread-safe. */
 public final class AuthState implements AuthView {
     static final AuthState INITIAL = new AuthState(false, 1, new TreeMap<>(), new TreeMap<>());
 
@@ -32,7 +32,9 @@ public final class AuthState implements AuthView {
     private final long revision;
     private final Map<String, User> users;
 
-    /** Permissions sorted by key, then end. */
+    /**
+     * Each role's permissions, by role name. Each list is sorted by start key, then by range end.
+     */
     private final Map<String, List<Permission>> roles;
 
     /** Cache of each user's merged permissions, by user name; computed on first use. */
@@ -41,7 +43,7 @@ public final class AuthState implements AuthView {
     /** Union of the permissions of a user's roles: adjacent and overlapping ranges merge. */
     private record Grants(RangeSet read, RangeSet write) {}
 
-    /** Takes ownership of the maps. */
+    /** Creates a state without copying the maps, so the caller must not modify them afterwards. */
     AuthState(
             boolean enabled,
             long revision,
@@ -128,6 +130,8 @@ public final class AuthState implements AuthView {
     }
 
     /**
+     * Checks that the caller may read {@code range}.
+     *
      * @throws KvException USER_EMPTY, AUTH_OLD_REVISION, PERMISSION_DENIED
      */
     void requireRead(Caller caller, KeyRange range) {
@@ -135,6 +139,8 @@ public final class AuthState implements AuthView {
     }
 
     /**
+     * Checks that the caller may write {@code range}.
+     *
      * @throws KvException USER_EMPTY, AUTH_OLD_REVISION, PERMISSION_DENIED
      */
     void requireWrite(Caller caller, KeyRange range) {

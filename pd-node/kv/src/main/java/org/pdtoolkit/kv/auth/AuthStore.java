@@ -6,8 +6,9 @@ import org.pdtoolkit.storage.Batch;
 import org.pdtoolkit.storage.OrderedStore;
 
 /**
- * Holds the current {@link AuthState}. Thread: any for {@link #state}; otherwise apply, which
- * publishes a staged state after its batch is committed.
+ * Holds the current {@link AuthState}. {@link #state} is thread-safe. The other methods run only on
+ * the "apply" thread, which publishes a new state after the storage batch with its changes is
+ * committed.
  */
 public final class AuthStore {
     private volatile AuthState state;
@@ -21,9 +22,10 @@ public final class AuthStore {
     }
 
     /**
-     * Stages a change. Returns the state to pass to {@link #publish}.
+     * Adds the writes for an auth change to {@code batch}. Returns the new state, to be passed to
+     * {@link #publish} after the batch is committed.
      *
-     * @throws KvException if the change is rejected; nothing is staged
+     * @throws KvException if the change is rejected; the batch is then unchanged
      */
     public AuthState stage(AuthChange change, Batch batch) {
         AuthState next = AuthRules.next(state, change);

@@ -11,7 +11,7 @@ import org.pdtoolkit.kv.Op;
 
 /**
  * Checks a caller's permissions for operations. A transaction is checked in full, including both
- * branches and nested transactions. Thread: any.
+ * branches and nested transactions. Thread-safe.
  *
  * <p>The methods throw {@link KvException} with USER_EMPTY, AUTH_OLD_REVISION or PERMISSION_DENIED.
  */
@@ -21,6 +21,8 @@ public final class OpAccess {
     private final LongFunction<List<Bytes>> leaseKeys;
 
     /**
+     * Creates a permission checker for one caller.
+     *
      * @param leaseKeys returns the keys attached to a lease; empty if the lease does not exist
      */
     public OpAccess(AuthState state, Caller caller, LongFunction<List<Bytes>> leaseKeys) {

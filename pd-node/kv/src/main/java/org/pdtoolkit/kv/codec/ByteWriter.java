@@ -15,6 +15,8 @@ public final class ByteWriter {
     private int size;
 
     /**
+     * Creates an empty buffer.
+     *
      * @param capacity the initial capacity in bytes
      */
     public ByteWriter(int capacity) {

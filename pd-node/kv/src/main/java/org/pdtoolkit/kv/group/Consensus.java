@@ -28,8 +28,9 @@ public interface Consensus {
     boolean leading();
 
     /**
-     * Returns the term in which this member is a candidate, or has won but is not {@link #leading}
-     * yet. Returns 0 otherwise, or if not tracked.
+     * Returns the Raft term in which this member is campaigning, or which it has won without being
+     * {@link #leading} yet. Returns 0 in all other states, or if the implementation does not track
+     * this.
      */
     default long candidacy() {
         return 0;
@@ -43,7 +44,10 @@ public interface Consensus {
      */
     long quorumDeadlineNanos();
 
-    /** Returns the monotonic deadline until which the last completed fsync counts as recent. */
+    /**
+     * Returns the {@link System#nanoTime} deadline until which the disk counts as healthy. Each
+     * completed fsync extends the deadline, so it passes when the disk stalls.
+     */
     long diskDeadlineNanos();
 
     /** Returns the members in id order. */
@@ -58,9 +62,9 @@ public interface Consensus {
     }
 
     /**
-     * Transfers Raft leadership to {@code target} and completes when this member follows it. Fails
-     * with NOT_LEADER, BAD_TRANSFEREE, or TIMEOUT after one election timeout. The caller must stop
-     * serving first.
+     * Transfers Raft leadership to {@code target} and completes when this member has become its
+     * follower. Fails with NOT_LEADER, BAD_TRANSFEREE, or TIMEOUT after one election timeout. The
+     * caller must stop serving as PD leader first.
      */
     CompletableFuture<Void> transferLeader(long target);
 }

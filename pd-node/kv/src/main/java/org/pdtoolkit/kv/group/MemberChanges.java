@@ -7,8 +7,8 @@ import org.pdtoolkit.kv.KvException;
 /**
  * Lists and changes the cluster membership, like etcd's Cluster service.
  *
- * <p>Thread: any; never blocks. Futures fail with {@link KvException}. A change completes once this
- * member has applied it.
+ * <p>Thread-safe and non-blocking. Futures fail with {@link KvException}. A change completes once
+ * this member has applied it.
  */
 public interface MemberChanges {
     /**
@@ -27,7 +27,7 @@ public interface MemberChanges {
     CompletableFuture<List<Member>> list(boolean linearizable);
 
     /**
-     * Adds a member, which is started afterwards.
+     * Adds a member to the cluster. The new member's process is started after this call.
      *
      * @param peerUrls the member's peer URLs; its id is derived from them and the current time
      */

@@ -6,7 +6,8 @@ import org.pdtoolkit.bytes.Bytes;
 /** An entry of the {@link LeaseTable}, guarded by the table's monitor. */
 final class Lease {
     /**
-     * Marks a timer that is not running: this member is not leader, or the lease was just granted.
+     * The value of the time fields while the lease's timer is not running, because this member is
+     * not leader or the lease was just granted.
      */
     static final long UNTIMED = -1;
 
@@ -14,10 +15,16 @@ final class Lease {
     final long ttlSeconds;
     final TreeSet<Bytes> keys = new TreeSet<>();
 
-    /** Expiry time in nanoseconds since the table's origin, or {@link #UNTIMED}. */
+    /**
+     * The expiry time in nanoseconds since the {@link LeaseTable} was promoted (this member became
+     * leader), or {@link #UNTIMED}.
+     */
     long expiryNanos = UNTIMED;
 
-    /** When to next report the lease as expired: at its expiry, then at each retry. */
+    /**
+     * The time at which {@link LeaseTable#expired} next returns this lease: first its expiry time,
+     * then the time of each revocation retry.
+     */
     long dueNanos = UNTIMED;
 
     Lease(long id, long ttlSeconds) {

@@ -4,14 +4,14 @@ package org.pdtoolkit.kv.lease;
  * Generates lease ids, like etcd's idutil: 15 bits derived from the member id, then a counter. The
  * counter starts from the wall clock, so ids are not repeated after a restart.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class LeaseIds {
     private static final int COUNTER_BITS = 48;
 
     /**
-     * Counter bits below the milliseconds. Allows 256 ids per millisecond without passing the
-     * clock.
+     * The number of counter bits below the millisecond timestamp. Up to 256 ids per millisecond can
+     * be generated without the counter running ahead of the wall clock.
      */
     private static final int SPARE_BITS = 8;
 
@@ -19,6 +19,8 @@ public final class LeaseIds {
     private long counter;
 
     /**
+     * Creates a generator for one member.
+     *
      * @param memberId the unsigned member id
      * @param startMillis the wall clock at process start
      */

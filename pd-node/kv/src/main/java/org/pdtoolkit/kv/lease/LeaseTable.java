@@ -14,14 +14,14 @@ import org.pdtoolkit.bytes.Bytes;
  *
  * <p>Times are nanoseconds of the caller's monotonic clock, with any origin. Timers run only on the
  * leader, between {@link #promote} and {@link #demote}. Applying a command must not read a clock,
- * so a new lease's timer starts at the next call that passes the time. This can only extend the
- * lease, by at most the interval between calls of {@link #expired}.
+ * so a new lease's timer starts at the next call that supplies the current time. This can only
+ * extend the lease, by at most the interval between calls of {@link #expired}.
  *
  * <p>Expiry does not remove a lease. {@link #expired} reports it, and the leader then proposes a
  * revocation, which removes it on all members.
  *
- * <p>Thread: any; one monitor with short critical sections. Only the apply thread may change
- * replicated state ({@code grant, revoke, move, reset}).
+ * <p>Thread-safe: one monitor guards all state and is held only briefly. Only the apply thread may
+ * change replicated state ({@code grant, revoke, move, reset}).
  */
 public final class LeaseTable {
     /** Interval after which an unapplied revocation is retried, as in etcd's lessor. */
@@ -46,10 +46,12 @@ public final class LeaseTable {
 
     private boolean leading;
 
-    /** The caller's time at promotion. All stored times are relative to it. */
+    /**
+     * The monotonic time at which {@link #promote} was called. All stored times are relative to it.
+     */
     private long originNanos;
 
-    /** The time last passed by a caller, relative to the origin. */
+    /** The most recent current time that a caller supplied, relative to {@link #originNanos}. */
     private long lastNowNanos;
 
     /**
@@ -88,13 +90,14 @@ public final class LeaseTable {
     }
 
     /**
-     * Extends all timers by the duration of a stall, during which renewals could not be processed.
+     * Extends every lease by the duration of a stall of this member, during which it could not
+     * process renewals.
      */
     public synchronized void extendAll(long nanos) {
         originNanos += nanos;
     }
 
-    /** Returns whether the timers are running on this member. */
+    /** Returns whether this member tracks lease expiry, which it does only as leader. */
     public synchronized boolean leading() {
         return leading;
     }
@@ -140,7 +143,8 @@ public final class LeaseTable {
         if (lease == null) {
             return -1;
         }
-        // Some time has passed since the grant, even if the timer starts only now.
+        // If the timer starts only now, count 1 ns as elapsed since the grant, so that the
+        // remaining TTL rounds down to less than the full TTL.
         long passed = lease.expiryNanos == Lease.UNTIMED ? 1 : 0;
         long now = advanceClock(nowNanos) + passed;
         return leading ? Math.max(0, lease.expiryNanos - now) / SECOND_NANOS : lease.ttlSeconds;
@@ -213,14 +217,20 @@ public final class LeaseTable {
         }
     }
 
-    /** Removes all leases, without changing whether the table is promoted. */
+    /**
+     * Removes all leases. A table that tracks expiry as leader (see {@link #promote}) continues to
+     * do so.
+     */
     public synchronized void reset() {
         leases.clear();
         due.clear();
         untimed.clear();
     }
 
-    /** Starts the timers of new leases, and returns the time relative to the origin. */
+    /**
+     * Starts the timers of newly granted leases, and returns {@code nowNanos} relative to {@link
+     * #originNanos}.
+     */
     private long advanceClock(long nowNanos) {
         if (!leading) {
             return 0;

@@ -14,7 +14,7 @@ import org.pdtoolkit.kv.txn.OpCost;
 
 /**
  * Checks a command against the active alarms and then the caller's permissions, like etcd's applier
- * chain. Thread: apply.
+ * chain. Not thread-safe; use only on the "apply" thread.
  */
 final class Admission {
     private final AuthStore auth;

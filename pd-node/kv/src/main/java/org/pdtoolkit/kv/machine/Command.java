@@ -101,7 +101,10 @@ public sealed interface Command {
         }
     }
 
-    /** Activates an alarm. A manual alarm replaces an automatic one, but not vice versa. */
+    /**
+     * Activates an alarm. An alarm set by an administrator replaces one that the member raised
+     * automatically, but not vice versa.
+     */
     record AlarmSet(Alarm alarm) implements Command {
         @Override
         public Kind kind() {

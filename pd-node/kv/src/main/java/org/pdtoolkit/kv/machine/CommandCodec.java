@@ -34,7 +34,8 @@ final class CommandCodec {
     /** Minimum encoded size of a compare: key, range end, target, relation, number and value. */
     private static final int COMPARE_BYTES_MIN = 6;
 
-    // The list index is the encoded value, so only append to these lists.
+    // An enum constant is encoded as its index in one of these lists, so new entries may only be
+    // appended.
     private static final List<Compare.Target> TARGETS =
             List.of(
                     Compare.Target.VERSION,

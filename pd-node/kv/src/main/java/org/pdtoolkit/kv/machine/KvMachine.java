@@ -39,10 +39,10 @@ import org.pdtoolkit.storage.OrderedStore;
  * The replicated key-value state machine with etcd's semantics: revisions, transactions, leases,
  * watches, auth and alarms.
  *
- * <p>Thread: {@link #apply}, {@link #advance}, {@link #install} and {@link #reload} run on the
- * apply thread, which is the store's only writer. All other methods may be called from any thread.
- * A {@link org.pdtoolkit.storage.StorageException} propagates to the caller; after FULL the same
- * command may be applied again.
+ * <p>{@link #apply}, {@link #advance}, {@link #install} and {@link #reload} run on the apply
+ * thread, which is the store's only writer. All other methods may be called from any thread. A
+ * {@link org.pdtoolkit.storage.StorageException} propagates to the caller; if the storage was full,
+ * the same command may be applied again.
  */
 public final class KvMachine {
     private final OrderedStore store;
@@ -54,7 +54,10 @@ public final class KvMachine {
     private final AlarmTable alarms;
     private final Admission admission;
 
-    /** Written only by the apply thread, like {@link #deletes}. */
+    /**
+     * The number of puts since the state machine was loaded. Written only by the "apply" thread,
+     * like {@link #deletes}.
+     */
     private volatile long puts;
 
     private volatile long deletes;
@@ -120,9 +123,9 @@ public final class KvMachine {
     }
 
     /**
-     * Advances the applied state for an entry without a command. Like every command, this runs one
-     * compaction step, so while {@link #compactionDue} an idle node may also call it with the
-     * current applied state.
+     * Advances the applied index for a Raft entry without a command, and runs one compaction step,
+     * as every command does. While {@link #compactionDue} is true, an idle node may also call this
+     * with the unchanged applied state, just to continue compaction.
      */
     public void advance(AppliedState at) {
         commit(new Staging(mvcc), at);
@@ -276,9 +279,9 @@ public final class KvMachine {
     }
 
     /**
-     * Returns the checksum of the local key space at {@code revision}, or 0 for the current one.
-     * Blocks while scanning the whole store.
+     * Returns the checksum of the local key space. Blocks while scanning the whole store.
      *
+     * @param revision the revision to hash, or 0 for the current revision
      * @throws KvException COMPACTED, FUTURE_REVISION
      */
     public StoreHash hash(long revision) {
@@ -331,7 +334,7 @@ public final class KvMachine {
         return deletes;
     }
 
-    /** Returns whether compacted records remain to be deleted. Thread: apply. */
+    /** Returns whether compacted records remain to be deleted. Call only on the "apply" thread. */
     public boolean compactionDue() {
         return mvcc.compactionDue();
     }

@@ -13,8 +13,8 @@ import org.pdtoolkit.storage.StorageException;
 
 /**
  * Persists leases in the {@code META} space. A key is the prefix and the 8-byte id. A value is a
- * format byte and the TTL in seconds. Attachments are not stored here, because each key records its
- * lease.
+ * format byte and the TTL in seconds. The keys attached to a lease are not stored here, because
+ * each key's own record holds its lease id.
  */
 final class LeaseRecords {
     private static final Bytes PREFIX = Bytes.utf8("kv/lease/");

@@ -17,12 +17,15 @@ import org.pdtoolkit.storage.Space;
  * derived from the stored records, so a restarted member deletes the same records in the same
  * commits as the others.
  *
- * <p>Thread: apply.
+ * <p>Not thread-safe; use only on the "apply" thread.
  */
 final class Compactor {
     private record Tombstone(Bytes key, Version version) {}
 
-    /** The deletions of one step, planned before the commit and applied to memory after it. */
+    /**
+     * The records that one compaction step deletes. A step is planned before the storage commit,
+     * and applied to the in-memory index after it.
+     */
     static final class Step {
         private final List<Version> cuts = new ArrayList<>();
         private int supersedersTaken;
@@ -83,7 +86,8 @@ final class Compactor {
                 break;
             }
             step.tombstonesTaken++;
-            // If the key was recreated, its next version deletes this tombstone instead.
+            // Delete the tombstone only if it is still the key's newest version. If the key was
+            // recreated, the tombstone is deleted later as an ordinary superseded version.
             if (step.index.find(tombstone.key()) == tombstone.version()) {
                 batch.delete(Space.HISTORY, tombstone.version().id().toKey());
                 step.index = step.index.without(tombstone.key());

@@ -3,7 +3,7 @@ package org.pdtoolkit.kv.mvcc;
 import java.util.List;
 
 /**
- * A page of history.
+ * One page of the change history, read for watches that are catching up.
  *
  * @param revisions the revisions with at least one matching change, ascending
  * @param next the first revision after this page

@@ -9,7 +9,7 @@ import org.pdtoolkit.kv.KeyRange;
  * Immutable ordered map from key to its newest {@link Version}: an AVL tree with path copying. Each
  * node counts the live keys in its subtree, so a range can be counted without traversing it.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class KeyIndex {
     public static final KeyIndex EMPTY = new KeyIndex(null);

@@ -20,13 +20,17 @@ import org.pdtoolkit.storage.StorageException;
  * into a batch, commits the batch, and calls {@link #publish}. Memory changes only in the last
  * step, so a failed commit has no effect.
  *
- * <p>Thread: any for {@link #state} and {@link #read}; otherwise apply.
+ * <p>{@link #state} and {@link #read} are thread-safe; unless documented otherwise, call the other
+ * methods only on the "apply" thread.
  */
 public final class MvccStore {
     /** {@code META} key of the compact revision; absent before the first compaction. */
     static final Bytes COMPACT_KEY = Bytes.utf8("kv/compact");
 
-    /** A commit that is staged and not yet published. */
+    /**
+     * A commit whose writes have been added to a storage batch, but which is not yet visible to
+     * readers.
+     */
     public static final class Staged {
         private final MvccState state;
         private final WriteTxn txn;
@@ -51,7 +55,10 @@ public final class MvccStore {
     private volatile MvccState state;
     private volatile IndexSize size;
 
-    /** Odd while a snapshot is being installed. A read retries if this changed while it ran. */
+    /**
+     * A seqlock counter that is odd while a snapshot is being installed. A read is retried if the
+     * counter changed while it ran.
+     */
     private volatile int generation;
 
     /**
@@ -69,7 +76,7 @@ public final class MvccStore {
         return state;
     }
 
-    /** Returns the size of the in-memory index. Thread: any. */
+    /** Returns the size of the in-memory index. Thread-safe. */
     public IndexSize size() {
         return size;
     }
@@ -126,8 +133,8 @@ public final class MvccStore {
         if (compactRevision != state.compactRevision()) {
             batch.put(Space.META, COMPACT_KEY, Bytes.ofLong(compactRevision));
         }
-        // Use the published compact revision, so that readers can detect deletions (see
-        // package-info).
+        // Delete records only up to the compact revision that readers can already see, not the new
+        // one. Readers rely on this to detect a concurrent compaction (see package-info).
         Compactor.Step step =
                 compactor.plan(txn.index(), state.compactRevision(), compactionStepRecords, batch);
         return new Staged(new MvccState(txn.revision(), compactRevision, step.index()), txn, step);

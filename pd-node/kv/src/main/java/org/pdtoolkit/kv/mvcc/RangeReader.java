@@ -16,7 +16,7 @@ import org.pdtoolkit.kv.OpResult;
  * Executes range requests with the filters, sorting, limit and count of etcd's Range. Works on the
  * index, and reads values only if the response or the sort order needs them.
  *
- * <p>Thread: any; stateless.
+ * <p>Stateless and thread-safe.
  */
 public final class RangeReader {
     /**
@@ -34,7 +34,8 @@ public final class RangeReader {
         }
 
         /**
-         * Returns a keys-only pair. As in etcd 3.7, the lease is set only if the value was read.
+         * Returns the key-value pair without its value, for a keys-only read. As in etcd 3.7, the
+         * lease id is included only if the value had to be loaded, for example for sorting.
          */
         KeyValue toKey() {
             long lease = value == null ? 0 : version.lease();

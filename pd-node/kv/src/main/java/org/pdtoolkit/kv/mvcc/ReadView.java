@@ -24,9 +24,10 @@ public interface ReadView {
     Bytes value(Version version);
 
     /**
-     * Counts {@code bytes} of response memory, in addition to the values read.
+     * Charges {@code bytes} against this read's response memory limit, in addition to the values
+     * that were read.
      *
-     * @throws org.pdtoolkit.kv.KvException ANSWER_TOO_LARGE if this exceeds the view's limit
+     * @throws org.pdtoolkit.kv.KvException ANSWER_TOO_LARGE if the limit is exceeded
      */
     default void charge(long bytes) {}
 

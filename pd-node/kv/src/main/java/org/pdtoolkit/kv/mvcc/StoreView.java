@@ -13,7 +13,8 @@ import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.storage.StorageException;
 
 /**
- * A published state together with a storage view. The view is opened lazily, so it is never older
+ * A {@link ReadView} that combines an in-memory {@link MvccState} with a snapshot of the storage,
+ * from which values are read. The storage snapshot is opened on first use, so it is never older
  * than the state.
  *
  * <p>Not thread-safe.

@@ -8,7 +8,7 @@ import org.pdtoolkit.storage.StorageException;
 /**
  * Reads and creates raw history records, for offline tools that work without a state machine.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class StoredHistory {
     /** Revision of a store whose history is empty. */

@@ -3,7 +3,7 @@ package org.pdtoolkit.kv.mvcc;
 /**
  * One version of a key. The versions of a key form a linked list from newest to oldest.
  *
- * <p>Thread: the apply thread creates and unlinks versions; any thread may read them.
+ * <p>Only the "apply" thread creates and unlinks versions; any thread may read them.
  */
 public final class Version {
     private final long revision;
@@ -12,7 +12,10 @@ public final class Version {
     private final long lease;
     private final int sub;
 
-    /** Volatile, so that a reader that sees a truncated list also sees the new compact revision. */
+    /**
+     * The previous version of the key. Volatile, so that a reader that finds the list truncated by
+     * compaction also sees the new compact revision.
+     */
     private volatile Version older;
 
     private Version(

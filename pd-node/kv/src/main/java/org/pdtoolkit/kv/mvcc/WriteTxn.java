@@ -16,8 +16,8 @@ import org.pdtoolkit.storage.StorageException;
  * A write transaction that builds one revision and reads its own writes. Its changes are invisible
  * until {@link MvccStore} publishes them, so it can simply be discarded.
  *
- * <p>Thread: apply. Older values are read through a lazily opened storage view, which {@link
- * #close} releases.
+ * <p>Not thread-safe; use only on the "apply" thread. Older values are read through a lazily opened
+ * storage view, which {@link #close} releases.
  */
 public final class WriteTxn implements ReadView, AutoCloseable {
     private final MvccState base;
@@ -66,7 +66,8 @@ public final class WriteTxn implements ReadView, AutoCloseable {
         try {
             return StoreView.value(view, version);
         } catch (MissingRecordException e) {
-            // Compaction runs on this thread and cannot interfere, so this is corruption.
+            // A missing record means corruption here: compaction runs on this same thread, so it
+            // cannot have deleted the record concurrently.
             throw new StorageException.Corrupt(e.getMessage());
         }
     }
@@ -145,7 +146,7 @@ public final class WriteTxn implements ReadView, AutoCloseable {
         return deletes;
     }
 
-    /** Returns the changes of lease attachments, in order. */
+    /** Returns, in order, the keys that this transaction attached to or detached from a lease. */
     public List<LeaseMove> leaseMoves() {
         return leaseMoves;
     }

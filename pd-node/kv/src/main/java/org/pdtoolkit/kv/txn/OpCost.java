@@ -13,8 +13,8 @@ public final class OpCost {
     private OpCost() {}
 
     /**
-     * Returns the cost in bytes, or 0 without puts. A transaction costs as much as its larger
-     * branch.
+     * Returns the estimated storage cost in bytes, or 0 if the operation contains no put. For a
+     * transaction, this is the cost of its more expensive branch.
      */
     public static long of(Op op) {
         if (op instanceof Op.Put put) {

@@ -32,7 +32,8 @@ public final class OpExecutor {
      */
     public static OpResult execute(WriteTxn txn, Op op, LongPredicate leaseExists) {
         if (op instanceof Op.Put put) {
-            // As in etcd, a standalone put checks the lease first, and a put in a transaction last.
+            // As in etcd, a standalone put validates its lease before it looks up the key; a put in
+            // a transaction does so afterwards.
             requireLease(put, leaseExists);
             requirePrevious(txn, put);
             return put(txn, put);
@@ -81,7 +82,8 @@ public final class OpExecutor {
         if (revision > view.revision()) {
             throw new KvException(KvError.FUTURE_REVISION);
         }
-        // Unlike in a standalone range, a negative revision does not mean the current one.
+        // In a transaction, a negative revision fails as compacted; in a standalone range read it
+        // would mean the current revision.
         if (revision < 0 || (revision != 0 && revision < view.compactRevision())) {
             throw new KvException(KvError.COMPACTED);
         }
@@ -100,6 +102,8 @@ public final class OpExecutor {
     }
 
     /**
+     * Executes the chosen branches of a transaction.
+     *
      * @param txn the same object as {@code view} if it is writable, otherwise {@code null}
      */
     private static OpResult.Txn run(ReadView view, WriteTxn txn, TxnPath path) {

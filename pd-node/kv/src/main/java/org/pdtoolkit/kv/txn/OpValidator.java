@@ -13,11 +13,12 @@ import org.pdtoolkit.kv.Op;
  * Stateless validation of a request before it is proposed. These checks must not run when a command
  * is applied, because the limits are local settings and members could diverge.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class OpValidator {
     /**
-     * Maximum nesting depth of transactions, regardless of the op limit, whose default allows 129.
+     * The maximum nesting depth of transactions, however high the limit on operations per
+     * transaction is set. With its default value, that limit already restricts the depth to 129.
      */
     public static final int DEPTH_MAX = 256;
 
@@ -90,10 +91,11 @@ public final class OpValidator {
     }
 
     /**
-     * The keys written by one branch, for etcd's checkIntervals. A key must not be put twice, or
-     * both put and deleted in either order. The two branches of a nested transaction are mutually
-     * exclusive and may overlap. A nested put is checked against the deletes of its own level, the
-     * outer level, and earlier nested transactions.
+     * Collects the keys that one transaction branch writes and rejects duplicates, like etcd's
+     * checkIntervals. A key must not be put twice, or both put and deleted in either order. The two
+     * branches of a nested transaction are mutually exclusive and may overlap. A nested put is
+     * checked against the deletes of its own level, the outer level, and earlier nested
+     * transactions.
      */
     private static final class Branch {
         private Set<Bytes> puts = new HashSet<>();

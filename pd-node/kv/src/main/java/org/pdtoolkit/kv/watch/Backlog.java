@@ -6,10 +6,11 @@ import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.mvcc.RevisionChanges;
 
 /**
- * A bounded in-memory queue of published revisions that are not yet delivered. On overflow all of
- * them are dropped, and the hub reads them from the history instead.
+ * A bounded in-memory queue of committed revisions that are not yet delivered to watchers. On
+ * overflow all of them are dropped, and {@link WatchHub} reads them from the stored history
+ * instead.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class Backlog {
     private static final int REVISIONS_MAX = 1024;
@@ -18,7 +19,10 @@ final class Backlog {
     private final ArrayDeque<RevisionChanges> revisions = new ArrayDeque<>();
     private long bytes;
 
-    /** The last revision that was dropped and is not yet delivered, or 0. */
+    /**
+     * The last undelivered revision that was dropped from the queue and must be read from the
+     * stored history, or 0 if there is none.
+     */
     private long lastDropped;
 
     synchronized boolean isEmpty() {

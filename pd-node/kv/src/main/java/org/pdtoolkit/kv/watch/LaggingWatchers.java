@@ -12,7 +12,7 @@ import java.util.TreeSet;
  * groups that share one history scan. A group consists of the next watcher in round-robin order and
  * those just ahead of it in revision, so watchers that start further back cannot starve the others.
  *
- * <p>Guarded by the hub's monitor.
+ * <p>Guarded by the monitor of {@link WatchHub}.
  */
 final class LaggingWatchers {
     private final LinkedHashSet<Watcher> turns = new LinkedHashSet<>();
@@ -36,7 +36,8 @@ final class LaggingWatchers {
     }
 
     /**
-     * Removes and returns the next group, sorted by next revision; empty if no watcher is lagging.
+     * Removes and returns the next group of watchers that will share one history scan, sorted by
+     * the next revision they need. Empty if no watcher is lagging.
      */
     List<Watcher> take(int max) {
         List<Watcher> group = new ArrayList<>();

@@ -7,7 +7,10 @@ import org.pdtoolkit.kv.WatchListener.EventType;
 import org.pdtoolkit.kv.mvcc.MvccStore;
 import org.pdtoolkit.kv.mvcc.RevisionChanges;
 
-/** The events of one revision, created once and shared by all matching watchers. Thread: watch. */
+/**
+ * The events of one revision, created once and shared by all matching watchers. Used only on the
+ * "watch" thread.
+ */
 final class RevisionEvents {
     private final MvccStore mvcc;
     private final long revision;

@@ -68,8 +68,9 @@ public final class WatchHub {
     private long delivered;
 
     /**
-     * The last revision of a history read in progress for the synced watchers, or 0. A new watcher
-     * that starts at or before it is lagging, because the read does not include its keys.
+     * The last revision of the history read that is in progress for the synced watchers, or 0 if
+     * there is none. A new watcher that starts at or before this revision must catch up separately,
+     * because that read does not include its keys.
      */
     private long reading;
 
@@ -80,11 +81,11 @@ public final class WatchHub {
         delivered = mvcc.state().revision();
     }
 
-    // ---- from any thread ----------------------------------------------------------------------
+    // ---- methods for any thread ---------------------------------------------------------------
 
     /**
-     * Sets the callback that signals pending {@link #work}. It must not block and may be called
-     * spuriously. Set it before using the hub.
+     * Sets the callback that is invoked when {@link #work} has something to do. The callback must
+     * not block and may be called spuriously. Set it before calling any other method.
      */
     public void onWork(Runnable wakeUp) {
         wake = wakeUp;
@@ -124,7 +125,10 @@ public final class WatchHub {
         }
     }
 
-    /** Adds a watcher to the synced or lagging set, by its next revision. Requires the monitor. */
+    /**
+     * Adds a watcher to the synced or the lagging set, depending on the next revision it needs. The
+     * caller must hold this object's monitor.
+     */
     private void classify(Watcher watcher) {
         if (watcher.isClosed()) {
             return;
@@ -171,18 +175,24 @@ public final class WatchHub {
         wake.run();
     }
 
-    // ---- the apply thread ---------------------------------------------------------------------
+    // ---- methods for the "apply" thread -------------------------------------------------------
 
-    /** Queues a newly published revision for delivery. Thread: apply. */
+    /**
+     * Queues a newly committed revision for delivery to the watchers. Called on the "apply" thread.
+     */
     public void onPublished(long revision, List<KeyValue> changes) {
-        // Skip the backlog only if it is empty and no synced watcher matches, to preserve order.
+        // Queue the revision unless no synced watcher matches it. If earlier revisions are still
+        // queued, always queue it, to preserve the order.
         if (!backlog.isEmpty() || !skipIfUnwatched(revision, changes)) {
             backlog.add(revision, changes);
             wake.run();
         }
     }
 
-    /** Marks a revision as delivered and returns true if no synced watcher matches it. */
+    /**
+     * If no synced watcher matches the revision's changes, marks the revision as delivered and
+     * returns true.
+     */
     private synchronized boolean skipIfUnwatched(long revision, List<KeyValue> changes) {
         for (KeyValue change : changes) {
             if (synced.matchesAny(change.key())) {
@@ -194,17 +204,19 @@ public final class WatchHub {
     }
 
     /**
-     * Called after a snapshot was installed; delivery continues from the history. Thread: apply.
+     * Called on the "apply" thread after a snapshot was installed. Undelivered events are then read
+     * from the stored history.
      */
     public void onReplaced() {
         backlog.dropThrough(mvcc.state().revision());
         wake.run();
     }
 
-    // ---- the watch thread ---------------------------------------------------------------------
+    // ---- methods for the "watch" thread -------------------------------------------------------
 
     /**
-     * Runs one step each of delivery, catch-up and progress requests. Returns whether work remains.
+     * Runs one bounded step of each task: delivering new events, catching up lagging watchers, and
+     * answering progress requests. Returns whether work remains.
      */
     public boolean work() {
         deliverNext();
@@ -259,7 +271,9 @@ public final class WatchHub {
         long compacted = mvcc.state().compactRevision();
         List<Watcher> all;
         synchronized (this) {
-            // Do both under one lock: a later watcher is lagging and detects the compaction itself.
+            // Skip the compacted revisions and list the synced watchers under one lock. A watcher
+            // that is added later and needs those revisions starts as lagging, and detects the
+            // compaction itself.
             endReading(compacted - 1);
             all = synced.all();
         }
@@ -357,8 +371,8 @@ public final class WatchHub {
             watcher.state = State.SET_ASIDE;
         }
         if (watcher.listener.ready()) {
-            // The listener became ready before the pause took effect, so its resume call was a
-            // no-op.
+            // The listener became ready before the pause took effect, so its own resume call was
+            // ignored. Resume on its behalf.
             resume(watcher);
         }
     }
@@ -458,7 +472,8 @@ public final class WatchHub {
     }
 
     /**
-     * Returns whether the watch is synced and does not start in the future. Requires the monitor.
+     * Returns whether the watch is synced and does not start in the future. The caller must hold
+     * this object's monitor.
      */
     private boolean isUpToDate(ReplicatedKv.Watch watch) {
         return watch instanceof Watcher watcher

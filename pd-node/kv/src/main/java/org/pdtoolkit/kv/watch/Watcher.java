@@ -9,14 +9,17 @@ import org.pdtoolkit.kv.WatchListener.Event;
 import org.pdtoolkit.kv.WatchRequest;
 
 /**
- * An open watch. Thread: any for {@link #cancel} and {@link #resume}; see the fields for their
- * locking.
+ * An open watch. {@link #cancel} and {@link #resume} are thread-safe; each mutable field documents
+ * its own locking.
  */
 final class Watcher implements ReplicatedKv.Watch {
     enum State {
-        /** Has received every revision that the hub has delivered. */
+        /**
+         * The watcher is up to date: it has received every revision that {@link WatchHub} has
+         * delivered.
+         */
         SYNCED,
-        /** Must catch up from the history. */
+        /** The watcher is behind and must catch up by reading the stored history. */
         LAGGING,
         /** Paused because the listener was not ready. Catches up from the history when resumed. */
         SET_ASIDE,
@@ -31,12 +34,16 @@ final class Watcher implements ReplicatedKv.Watch {
     final long number;
 
     /**
-     * The next revision to deliver. While SYNCED it is not advanced, and is only a lower bound for
-     * events. Guarded by the hub's monitor; must not change while the watcher is in a sorted set.
+     * The next revision to deliver. While the watcher is SYNCED, this is not advanced and only
+     * filters out earlier events. Guarded by the monitor of {@link WatchHub}; must not change while
+     * the watcher is in a set that is sorted by it.
      */
     long next;
 
-    /** Guarded by the hub's monitor. OVER is terminal and may be read without the monitor. */
+    /**
+     * The delivery state, guarded by the monitor of {@link WatchHub}. OVER is terminal, so checking
+     * for it needs no lock.
+     */
     volatile State state = State.LAGGING;
 
     Watcher(WatchHub hub, long number, WatchRequest request, WatchListener listener) {

@@ -163,8 +163,8 @@ class OpAccessTest {
             OpAccess access = access(state, new Caller("bob", state.revision()));
             for (int i = 0; i < 20; i++) {
                 KeyRange asked = randomRange(random);
-                // Permission bounds are single letters, so checking each letter and its successor
-                // suffices.
+                // Compute the expected result by brute force. Permission bounds are single letters,
+                // so it suffices to check each letter and the key just after it.
                 boolean covered = true;
                 for (char letter = 'a'; letter <= 'z'; letter++) {
                     for (String tail : List.of("", "\0", "z")) {

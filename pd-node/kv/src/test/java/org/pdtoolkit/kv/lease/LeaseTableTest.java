@@ -48,7 +48,10 @@ class LeaseTableTest {
         assertEquals(List.of(2L, 1L), expired(70 * SECOND));
     }
 
-    /** The monotonic clock may have any origin and may overflow. */
+    /**
+     * Runs with several start times, because the monotonic clock may have any origin and may
+     * overflow.
+     */
     @ParameterizedTest
     @ValueSource(longs = {0, 1, -5 * SECOND, Long.MAX_VALUE - SECOND, Long.MIN_VALUE})
     void aNewLeaderGivesTheFullTimeAndAnElectionTimeout(long start) {

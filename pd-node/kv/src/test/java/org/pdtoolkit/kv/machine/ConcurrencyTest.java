@@ -44,7 +44,10 @@ class ConcurrencyTest {
     private final AtomicBoolean over = new AtomicBoolean();
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
-    /** The failure found by a listener, which must not throw. */
+    /**
+     * The failure that a watch listener detected. It is recorded here because listeners must not
+     * throw.
+     */
     private final AtomicReference<String> broken = new AtomicReference<>();
 
     @BeforeEach
@@ -117,7 +120,8 @@ class ConcurrencyTest {
                     new WatchListener() {
                         @Override
                         public void onEvents(long revision, List<Event> events) {
-                            // The first put of "odd" is at revision 2.
+                            // Every revision produces KEYS + 1 events; check that the revisions are
+                            // consecutive.
                             for (int i = 0; i < events.size(); i++) {
                                 long expected = next.get() + i / (KEYS + 1);
                                 long found = events.get(i).pair().modRevision();

@@ -84,7 +84,7 @@ class FullStoreTest {
         applyTwice(new Command.Write(new Op.Delete(from("b", "c"), false)));
         applyTwice(new Command.Write(Op.Put.of(utf8("d"), Bytes.EMPTY)));
         applyTwice(new Command.Compact(7));
-        // Each of these also deletes compacted records.
+        // Each of the following commands also runs a compaction step that deletes records.
         applyTwice(new Command.Write(Op.Put.of(utf8("a"), utf8("1"))));
         applyTwice(new Command.LeaseRevoke(99));
         applyTwice(new Command.LeaseRevoke(7));

@@ -219,7 +219,10 @@ class InstallTest {
         }
     }
 
-    /** The history read in progress does not include the new watch's keys. */
+    /**
+     * A watch that opens during a history read for other watches must still get all its events,
+     * although that read does not include its keys.
+     */
     @Test
     void aWatchThatComesWhileHistoryIsReadForOthersMissesNothing() {
         Machine leader = new Machine();

@@ -245,7 +245,8 @@ class TxnTest {
         machine.sweep();
         List<Batch.Write> before = dump(machine.store);
         Op.Range range = at(all(), revision);
-        // The check applies even if the transaction itself would create that revision.
+        // Reading a future revision must fail even if the transaction's own put would create that
+        // revision.
         Op.Txn txn = then(Op.Put.of(utf8("n"), utf8("1")), then(range));
         if (verdict == null) {
             assertEquals(5, machine.txn(txn).revision());

@@ -280,8 +280,8 @@ class WatchDeliveryTest {
         }
 
         /**
-         * Like {@link #requireSeenUpTo}, but skips {@code checked} events, which end at a revision
-         * boundary.
+         * Like {@link #requireSeenUpTo}, but skips the first {@code checked} events, which were
+         * already verified and end at a revision boundary.
          */
         private void requireSeen(int checked, long revision) {
             long from = checked == 0 ? first : seen.get(checked - 1).pair().modRevision() + 1;
@@ -334,7 +334,10 @@ class WatchDeliveryTest {
         }
     }
 
-    /** A page has 1000 revisions, as in etcd, which bounds the cost of one step. */
+    /**
+     * History is delivered in pages of at most 1000 revisions, as in etcd, which bounds the cost of
+     * one delivery step.
+     */
     @Test
     void historyComesInPagesOfWholeRevisions() {
         Machine machine = new Machine();

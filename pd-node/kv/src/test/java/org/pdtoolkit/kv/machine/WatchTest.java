@@ -148,7 +148,8 @@ class WatchTest {
                 machine.sweep();
             }
             assertEquals(List.of("compacted 5"), watch(all(), 4, true).lines);
-            // The compact revision itself is delivered, but its previous pair is compacted.
+            // The event at the compact revision is still delivered, but without the previous
+            // key-value pair, which has been compacted.
             assertEquals(List.of("5: -a", "6: c=1 b=2(1) a=3"), watch(all(), 5, true).lines);
         }
         assertEquals(List.of("compacted 5"), watch(all(), -1, true).lines);

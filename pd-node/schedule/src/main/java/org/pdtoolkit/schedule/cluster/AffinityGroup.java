@@ -9,7 +9,7 @@ import org.pdtoolkit.schedule.region.Region;
  * A group of co-located regions: their voters are on the same stores and their leaders on one
  * store.
  *
- * @param createdSeconds Unix time
+ * @param createdSeconds the creation time in Unix seconds
  * @param leader the store of the leaders; 0 if not decided yet
  * @param voters the stores of all voters, sorted by id; empty if not decided yet
  */
@@ -19,12 +19,15 @@ public record AffinityGroup(String id, long createdSeconds, long leader, List<Lo
         voters = voters.stream().sorted(Long::compareUnsigned).toList();
     }
 
-    /** Returns whether the group's stores have been decided. */
+    /** Returns whether the stores for the group's leaders and voters have been chosen. */
     public boolean placed() {
         return leader != 0 && !voters.isEmpty();
     }
 
-    /** Returns this group with the placement of the given region, which must have a leader. */
+    /**
+     * Returns a copy of this group that uses the leader store and voter stores of the given region.
+     * The region must have a leader.
+     */
     AffinityGroup at(Region region) {
         return new AffinityGroup(id, createdSeconds, region.leader().storeId(), voters(region));
     }

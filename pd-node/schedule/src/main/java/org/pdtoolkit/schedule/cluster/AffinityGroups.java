@@ -28,7 +28,7 @@ import org.pdtoolkit.schedule.store.Store;
  *
  * <p>Source: PD's {@code pkg/schedule/affinity}.
  *
- * <p>Thread: confined to the thread that owns the cluster.
+ * <p>Not thread-safe; use only on the "regions" thread.
  */
 public final class AffinityGroups {
     /** The region label whose value is the id of the region's group. */
@@ -54,7 +54,10 @@ public final class AffinityGroups {
         private Availability stores = Availability.IN_TROUBLE;
         private long lostAt;
 
-        /** For each checked region, whether it is on the group's stores. */
+        /**
+         * Maps the id of each region that the checker has visited to whether the region is on the
+         * group's stores.
+         */
         private final Map<Long, Boolean> regions = new HashMap<>();
 
         private GroupState(AffinityGroup group, long lostAt) {
@@ -106,7 +109,10 @@ public final class AffinityGroups {
         return LABEL + "/" + id;
     }
 
-    /** Returns the id of the group whose key ranges a label rule holds, or null. */
+    /**
+     * Returns the id of the affinity group that a region label rule belongs to, or null if it
+     * belongs to none.
+     */
     public String owner(LabelRule rule) {
         String id = rule.id().substring(rule.id().indexOf('/') + 1);
         return groups.containsKey(id) && rule.id().equals(ruleId(id)) ? id : null;
@@ -121,9 +127,9 @@ public final class AffinityGroups {
     }
 
     /**
-     * Updates a group from its stored record.
+     * Updates the in-memory group from its persisted record.
      *
-     * @param stored null if the group was deleted
+     * @param stored the persisted group, or null if the group was deleted
      */
     public void applyStored(String id, AffinityGroup stored) {
         GroupState standing = groups.get(id);
@@ -148,14 +154,18 @@ public final class AffinityGroups {
     }
 
     /**
-     * Returns whether the region is excluded from balancing because its group has usable stores.
+     * Returns whether balance schedulers must skip the region because its affinity group pins it to
+     * specific stores.
      */
     public boolean excludesFromBalancing(Region region) {
         GroupState standing = of(region);
         return standing != null && standing.group.placed() && !standing.lost(cluster.now());
     }
 
-    /** Records the region as checked and returns its group, or null if it is in no group. */
+    /**
+     * Returns the region's affinity group, or null if it has none, and counts the region in that
+     * group's statistics.
+     */
     public AffinityGroup observe(Region region) {
         GroupState standing = of(region);
         if (standing == null) {
@@ -189,9 +199,9 @@ public final class AffinityGroups {
     }
 
     /**
-     * Proposes the stores of a region that satisfies the placement rules as its group's stores. A
-     * group whose stores are only temporarily unavailable accepts just the same voters, with any
-     * leader.
+     * Offers the stores of a region that satisfies the placement rules as the stores of its group.
+     * A group without valid stores adopts them if they are available. Any other group keeps its
+     * voter stores, so only its leader store can change.
      */
     public void offer(String id, Region region) {
         GroupState standing = groups.get(id);
@@ -278,8 +288,8 @@ public final class AffinityGroups {
     }
 
     /**
-     * Returns whether automatic splits of the region must be rejected, because the parts would be
-     * merged again immediately.
+     * Returns whether automatic splits of the region must be rejected, because its affinity group
+     * would merge the resulting regions again immediately.
      */
     public boolean blocksAutoSplit(Region region) {
         long mib = cluster.settings().count(Setting.MAX_AFFINITY_MERGE_REGION_SIZE);

@@ -18,7 +18,7 @@ import org.pdtoolkit.schedule.store.StoreTable;
  * PD's view of the cluster. Checkers and schedulers read it; only heartbeats and administrators
  * change it.
  *
- * <p>Thread: confined to the thread that owns the cluster.
+ * <p>Not thread-safe; use only on the "regions" thread.
  */
 public final class Cluster {
     private final RegionIndex regions;
@@ -118,7 +118,10 @@ public final class Cluster {
         reserved = List.copyOf(spans);
     }
 
-    /** Returns the parts of {@code spans} that are not reserved and may be balanced normally. */
+    /**
+     * Returns the parts of {@code spans} that {@link #reserve} has not excluded from normal
+     * balancing.
+     */
     public List<KeySpan> unreserved(List<KeySpan> spans) {
         List<KeySpan> left = spans;
         for (KeySpan taken : reserved) {
@@ -164,12 +167,15 @@ public final class Cluster {
         return random;
     }
 
-    /** Returns the time most recently set, in monotonic milliseconds. */
+    /** Returns the current time in monotonic milliseconds, as last set by {@link #now(long)}. */
     public long now() {
         return now;
     }
 
-    /** Returns the Unix time in milliseconds, for timestamps that outlive this term. */
+    /**
+     * Returns the current Unix time in milliseconds, for timestamps that must remain valid after a
+     * PD leader change.
+     */
     public long unixMillis() {
         return now + unixAhead;
     }

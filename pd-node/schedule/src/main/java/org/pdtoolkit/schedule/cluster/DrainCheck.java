@@ -10,7 +10,7 @@ import org.pdtoolkit.schedule.store.Store;
  *
  * <p>An instance is valid for one decision, because it caches a scan of all regions.
  *
- * <p>Thread: confined to the thread that owns the cluster.
+ * <p>Not thread-safe; use only on the "regions" thread.
  */
 public final class DrainCheck {
     /** The result of the check for one store. */
@@ -18,13 +18,20 @@ public final class DrainCheck {
         DRAINED,
         /** The region cache has peers on the store. */
         HAS_PEERS,
-        /** The store is alive, and its last heartbeat counts regions that the cache lacks. */
+        /**
+         * The store is alive and its last heartbeat reports a nonzero region count, although the
+         * region cache has no peers on it.
+         */
         REPORTS_REGIONS,
         /**
-         * This leader has no heartbeat from the store, and the disconnect timeout has not passed.
+         * This PD leader has received no heartbeat from the store yet, and has not waited long
+         * enough to consider it disconnected.
          */
         NOT_HEARD_YET,
-        /** The store cannot confirm that it is empty, and some keys have no region heartbeat. */
+        /**
+         * The store cannot confirm that it is empty, and the region cache is no proof either,
+         * because some key ranges have had no region heartbeat.
+         */
         CACHE_INCOMPLETE
     }
 
@@ -43,14 +50,16 @@ public final class DrainCheck {
             return Result.HAS_PEERS;
         }
         boolean reportsNone = store.hasHeartbeatInTerm() && store.stats().regionCount() == 0;
-        // A stalled TiKV sends a substitute heartbeat, marked busy, that can count too few regions.
+        // Trust a region count of 0 only if the store is not busy: a stalled TiKV sends a fake
+        // heartbeat, marked busy, that can report too few regions.
         if (reportsNone && !store.stats().busy()) {
             return Result.DRAINED;
         }
         if (!reportsNone && !store.removed() && !store.silent(cluster.now())) {
             return store.hasHeartbeatInTerm() ? Result.REPORTS_REGIONS : Result.NOT_HEARD_YET;
         }
-        // A store that never sent a heartbeat to any leader was never the target of an operator.
+        // A store that never sent a heartbeat to any PD leader was never given a peer, so it counts
+        // as empty even if the region cache has holes.
         boolean neverRan = !store.inherited() && !store.hasHeartbeatInTerm();
         return regions.reported() == regions.size() && (neverRan || coversAllKeys())
                 ? Result.DRAINED

@@ -6,11 +6,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Isolates failures during one term of the PD leader: unexpected exceptions, and stored records
- * that cannot be read. Neither may stop the leader, because its successor would get the same input
- * and stop too.
+ * Keeps the PD leader running after unexpected exceptions in scheduling and after finding stored
+ * records that cannot be parsed. Stepping down would not help, because the next leader would get
+ * the same input and fail too. An instance lives only while this member remains PD leader.
  *
- * <p>Thread: confined to the thread that owns the cluster.
+ * <p>Not thread-safe; use only on the "regions" thread.
  */
 public final class Failures {
     /** Logs and counts failures. */
@@ -25,15 +25,16 @@ public final class Failures {
         /** Called when a record is found to be invalid, and again only if the reason changes. */
         default void onInvalidRecord(InvalidRecord record) {}
 
-        /** Called when a record is no longer marked invalid. */
+        /** Called when a stored record that was invalid has been overwritten or deleted. */
         default void onCorrected(InvalidRecord record) {}
     }
 
     /**
-     * A stored record that was skipped, in whole or in part.
+     * A stored record that could not be parsed and was skipped, in whole or in part.
      *
-     * @param path the key below {@code /pd/<cluster id>/}
-     * @param blocksScheduling whether checkers and schedulers could do harm without the record
+     * @param path the record's key, relative to {@code /pd/<cluster id>/}
+     * @param blocksScheduling whether checkers and schedulers must stop, because they could do harm
+     *     without the record
      */
     public record InvalidRecord(String path, String reason, boolean blocksScheduling) {}
 
@@ -78,7 +79,10 @@ public final class Failures {
         add(new InvalidRecord(path, reason, false));
     }
 
-    /** Runs a parser, and marks the record as invalid if that throws. */
+    /**
+     * Runs the parser of the stored record at {@code path}, and marks the record as invalid if the
+     * parser throws.
+     */
     public void parse(String path, Runnable parser) {
         try {
             parser.run();
@@ -107,7 +111,9 @@ public final class Failures {
         listener.onInvalidRecord(record);
     }
 
-    /** Removes the mark from a record that was overwritten or deleted. */
+    /**
+     * Clears the invalid status of a stored record, after the record was overwritten or deleted.
+     */
     public void corrected(String path) {
         InvalidRecord before = invalid.remove(path);
         if (before != null) {

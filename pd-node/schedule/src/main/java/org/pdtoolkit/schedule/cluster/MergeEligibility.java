@@ -34,7 +34,8 @@ public final class MergeEligibility {
 
     /**
      * Returns whether the regions are adjacent, with no rule or label boundary between them. Both
-     * must have sent a heartbeat in this term, because an older entry has a stale range and size.
+     * must have sent a heartbeat to the current PD leader, because otherwise their cached range and
+     * size may be stale.
      */
     public static boolean adjoin(Cluster cluster, Region one, Region other) {
         if (!cluster.regions().reported(one) || !cluster.regions().reported(other)) {

@@ -13,18 +13,18 @@ public interface PeerIds {
     long next();
 
     /**
-     * Records that an id is in use, so that only higher ones are allocated from now on. The default
-     * is for sources that share their ids with no store.
+     * Records that an id is already in use, so that only higher ids are allocated from now on. The
+     * default implementation does nothing, which suits allocators whose ids no store shares.
      *
-     * @param id unsigned
-     * @return false if the id was ignored because too few ids would remain above it; the request
-     *     that carries it must be refused
+     * @param id the unsigned id
+     * @return false if the id is so large that too few ids would remain above it; the id is then
+     *     ignored, and the caller must reject the request that contains it
      */
     default boolean observe(long id) {
         return true;
     }
 
-    /** Calls {@link #observe(long)} for a region, its peers and their stores. */
+    /** Calls {@link #observe(long)} with the ids of a region, its peers and their stores. */
     default boolean observe(Region region) {
         boolean accepted = observe(region.id());
         for (Peer peer : region.peers()) {

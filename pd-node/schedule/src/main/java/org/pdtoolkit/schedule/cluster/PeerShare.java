@@ -11,8 +11,8 @@ import org.pdtoolkit.schedule.store.Store;
 
 /**
  * Computes how many peers of a key range a store would hold if they were evenly distributed under
- * the placement rules. An instance caches each range's rules and regions, so it is valid for one
- * scheduling round.
+ * the placement rules. An instance caches each range's rules and regions, so it is valid for only
+ * one scheduler run.
  */
 public final class PeerShare {
     private final Cluster cluster;
@@ -21,10 +21,11 @@ public final class PeerShare {
     private final Map<KeySpan, Map<Rule, Double>> demands = new HashMap<>();
 
     /**
-     * Creates a calculator for one scheduling round.
+     * Creates a calculator for one scheduler run.
      *
      * @param stores the stores among which the peers are distributed
-     * @param part {@code LEADER}, {@code LEARNER}, or {@code FOLLOWER} for peers of every role
+     * @param part the peers to count: {@code LEADER} for leaders, {@code LEARNER} for learners, or
+     *     {@code FOLLOWER} for all peers regardless of role
      */
     public PeerShare(Cluster cluster, List<Store> stores, Part part) {
         this.cluster = cluster;

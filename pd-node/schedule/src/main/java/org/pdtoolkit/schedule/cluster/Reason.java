@@ -36,7 +36,7 @@ public enum Reason {
     REGION_HAS_OPERATOR("RegionHasOperator"),
     REGION_NO_TARGET_STORE("RegionNoTargetStore"),
     NO_TARGET_REGION("NoTargetRegion"),
-    /** The operator would cost the region its quorum, a replica or its leader. */
+    /** The operator would cause the region to lose its quorum, a replica or its leader. */
     REGION_AT_RISK("RegionAtRisk"),
     /** The region's replicas already satisfy the placement rules. */
     REGION_FITS("RegionFitsRules"),
@@ -47,12 +47,18 @@ public enum Reason {
     REGION_TOO_LARGE("RegionTooLargeToMerge"),
     /** The merged region would be split again immediately. */
     REGION_TOO_LARGE_AFTER_MERGE("RegionTooLargeAfterMerge"),
-    /** A rule, label or table boundary lies between the two regions. */
+    /**
+     * The two regions cannot be merged, because the boundary of a placement rule, label rule or
+     * table lies between them.
+     */
     REGION_BORDER("RegionBorder"),
     RECENTLY_STARTED("RecentlyStarted"),
     CHECKER_PAUSED("CheckerPaused"),
     SCHEDULING_HALTED("SchedulingHalted"),
-    /** Too few regions have sent a heartbeat in this term. */
+    /**
+     * Scheduling has not started, because too few regions have sent a heartbeat to the current PD
+     * leader.
+     */
     NOT_PREPARED("NotPrepared"),
     SCHEDULE_LIMIT_REACHED("ScheduleLimitReached"),
     STORE_LIMIT_EXCEEDED("StoreLimitExceeded"),

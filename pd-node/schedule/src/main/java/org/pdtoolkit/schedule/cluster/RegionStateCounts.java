@@ -25,13 +25,13 @@ import org.pdtoolkit.schedule.store.Store;
  * Finds and counts regions in abnormal states. Heartbeats do not maintain these statistics: each
  * query scans a snapshot of all regions, without blocking the cluster.
  *
- * <p>Thread: created in constant time by the thread that owns the cluster; then immutable and
- * thread-safe.
+ * <p>Create an instance on the "regions" thread, which takes constant time. The instance is then
+ * immutable and thread-safe.
  */
 public final class RegionStateCounts {
     private static final long EMPTY_MIB = 1;
 
-    /** The key in {@link Counts} for regions that no location label isolates. */
+    /** The key in {@link Counts#isolation} for regions that have two peers in the same location. */
     public static final String NOT_ISOLATED = "none";
 
     /** A region state, with its name in PD's HTTP API and metrics. */
@@ -70,7 +70,9 @@ public final class RegionStateCounts {
     private final List<String> labels;
     private final Set<Long> removing = new HashSet<>();
 
-    /** Copies of the stores that count for isolation, which excludes TiFlash. */
+    /**
+     * Copies of the stores by id, used to compute isolation levels. TiFlash stores are excluded.
+     */
     private final Map<Long, Store> stores = new HashMap<>();
 
     private RegionStateCounts(Cluster cluster) {
@@ -94,7 +96,8 @@ public final class RegionStateCounts {
     }
 
     /**
-     * Returns the regions in the given state. Regions without a heartbeat in this term are omitted.
+     * Returns the regions in the given state. Regions that have sent no heartbeat to the current PD
+     * leader are omitted.
      */
     public List<Region> regions(Condition condition) {
         List<Region> found = new ArrayList<>();
@@ -155,7 +158,8 @@ public final class RegionStateCounts {
     }
 
     /**
-     * Returns the index of the label that isolates the peers, or the number of labels if none does.
+     * Returns the index of the highest-level location label that separates all the region's peers,
+     * or the number of labels if none does.
      */
     private int isolation(Region region) {
         List<Peer> peers = region.peers();

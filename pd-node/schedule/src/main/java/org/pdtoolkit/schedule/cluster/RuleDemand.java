@@ -12,17 +12,18 @@ import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.rule.RuleSet;
 
 /**
- * Sums how much of a key range each kind of placement rule applies to. Thousands of rules may
- * differ only in their ids and keys; they count as one kind, so a store's share is computed once
- * per kind.
+ * Groups placement rules by role, count, constraints and location labels, and sums how much data
+ * each group of rules applies to. Thousands of rules may differ only in their ids and key ranges,
+ * so this lets callers compute a store's expected share once per group instead of once per rule.
  */
 final class RuleDemand {
     private RuleDemand() {}
 
     /**
-     * Returns the total amount for each kind, as a rule without id, order and key range.
+     * Returns how much of {@code span} each group of equivalent rules applies to. Each map key is a
+     * representative rule without id, index and key range.
      *
-     * @param amount the size of a key range, or its number of regions
+     * @param amount measures a key range, as its size or its number of regions
      */
     static Map<Rule, Double> of(RuleSet rules, KeySpan span, ToDoubleFunction<KeySpan> amount) {
         Map<Rule, Double> demand = new LinkedHashMap<>();

@@ -9,6 +9,6 @@ import org.pdtoolkit.schedule.option.RegionSizes;
  * @param raftKv2 whether {@code storage.engine} is {@code raft-kv2}
  */
 public record StoreConfig(RegionSizes sizes, boolean buckets, boolean raftKv2) {
-    /** Applies until the configuration of a store has been read. */
+    /** The defaults, used until PD has read the configuration of a TiKV store. */
     public static final StoreConfig DEFAULT = new StoreConfig(RegionSizes.DEFAULT, false, false);
 }

@@ -33,7 +33,9 @@ public final class StoreFilter {
         boolean rejects(Cluster cluster, Store store, Priority priority);
     }
 
-    /** A state that excludes a store, and the reason that is reported. */
+    /**
+     * A store state that disqualifies the store as a source or target, with the reason to report.
+     */
     private enum State {
         REMOVED(Reason.STORE_REMOVED, (c, s, p) -> s.removed()),
         REMOVING(Reason.STORE_REMOVING, (c, s, p) -> s.removing()),
@@ -61,7 +63,10 @@ public final class StoreFilter {
         }
     }
 
-    /** The intended use of a store. The states are checked in the listed order. */
+    /**
+     * The use for which a store is being considered. Each constant lists the store states that rule
+     * out this use, in the order in which they are checked.
+     */
     public enum Role {
         LEADER_SOURCE(State.REMOVED, State.DOWN, State.LEADER_OUT_PAUSED, State.DISCONNECTED),
         LEADER_TARGET(
@@ -83,7 +88,9 @@ public final class StoreFilter {
                 State.ADD_LIMIT,
                 State.SNAPSHOTS,
                 State.PENDING_PEERS),
-        /** The target of a hot peer must also not have its leaders evicted. */
+        /**
+         * The destination of a hot peer. Stores whose leaders are being evicted are also excluded.
+         */
         HOT_REGION_TARGET(
                 State.REMOVED,
                 State.REMOVING,
@@ -95,8 +102,8 @@ public final class StoreFilter {
                 State.PENDING_PEERS,
                 State.EVICTED),
         /**
-         * Also used for witnesses. Neither case is an ordinary data move, so store limits do not
-         * apply.
+         * The destination of a scattered peer or of a witness. Neither is an ordinary data move, so
+         * store limits are not checked.
          */
         SCATTER_TARGET(State.REMOVED, State.REMOVING, State.DOWN, State.DISCONNECTED, State.BUSY);
 
@@ -119,7 +126,10 @@ public final class StoreFilter {
         return null;
     }
 
-    /** Like {@link #check}, but ignores temporary states. */
+    /**
+     * Like {@link #check}, but ignores temporary store states such as busy, throttled or
+     * disconnected.
+     */
     public static Reason checkPermanent(Cluster cluster, Store store, Role role) {
         for (State state : role.states) {
             if (!state.reason.temporary() && state.test.rejects(cluster, store, Priority.LOW)) {

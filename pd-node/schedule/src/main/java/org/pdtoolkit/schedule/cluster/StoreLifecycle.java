@@ -14,10 +14,10 @@ import org.pdtoolkit.schedule.store.Store;
 /**
  * Decides when a store is ready for its next node state, and tracks its progress.
  *
- * <p>This class does not modify stores. The caller must persist each transition first, and the
- * transition is returned on every tick until then.
+ * <p>This class does not modify stores. {@link #tick} keeps returning a transition until the caller
+ * has persisted and applied it.
  *
- * <p>Thread: confined to the thread that owns the cluster.
+ * <p>Not thread-safe; use only on the "regions" thread.
  */
 public final class StoreLifecycle {
     /** Time between two calls of {@link #tick}. */
@@ -71,11 +71,11 @@ public final class StoreLifecycle {
     }
 
     /**
-     * Checks all stores and returns the transitions that are due.
+     * Checks all stores and returns the state transitions that are due.
      *
-     * @param prepared whether most regions have sent a heartbeat in this term; until then the
-     *     contents of a store are unknown
-     * @param patrolMillis the duration of the last full patrol of the regions
+     * @param prepared whether most regions have sent a heartbeat to the current PD leader; until
+     *     then PD does not know which peers a store holds
+     * @param patrolMillis how long the checkers' last full scan of the regions took
      */
     public List<Due> tick(boolean prepared, long patrolMillis) {
         lastMillis = cluster.now();
@@ -115,13 +115,18 @@ public final class StoreLifecycle {
         return due;
     }
 
-    /** Returns why each Offline store did not become Tombstone at the last {@link #tick}, by id. */
+    /**
+     * Returns, by store id, the reason why each Offline store did not become Tombstone at the last
+     * {@link #tick}.
+     */
     public Map<Long, DrainCheck.Result> held() {
         return Map.copyOf(held);
     }
 
     /**
-     * Measures across terms; otherwise a tombstone would expire only if one leader lasted 30 days.
+     * Returns whether a tombstone store is old enough to be deleted. The age is counted from the
+     * store's last heartbeat, across PD leader changes; otherwise a tombstone would expire only if
+     * one leader lasted 30 days.
      */
     private boolean expired(Store store) {
         return store.lastHeartbeat() != Store.NEVER
@@ -154,7 +159,10 @@ public final class StoreLifecycle {
         return track == null || !busy(storeId, track) ? null : track.progress();
     }
 
-    /** Returns whether the store is still in the state in which tracking began. */
+    /**
+     * Returns whether the store is still preparing or being removed, as it was when its progress
+     * tracking began.
+     */
     private boolean busy(long storeId, Tracker track) {
         Store store = cluster.stores().get(storeId);
         NodeState state =
@@ -163,7 +171,8 @@ public final class StoreLifecycle {
     }
 
     /**
-     * Returns the average progress of all stores with the given action, or null if there are none.
+     * Returns the average progress of all stores that are in the given operation (preparing or
+     * being removed), or null if there are none.
      */
     public StoreProgress progress(Action action) {
         List<StoreProgress> all =

@@ -51,18 +51,18 @@ public record StoreProgress(Action action, double done, double mibPerSecond, dou
         }
 
         /**
-         * Raises the target, because a preparing store's expected share grows with the cluster's
-         * data.
+         * Raises the total amount of data to move, because a preparing store's expected share grows
+         * with the cluster's data.
          */
         void raiseTarget(double mib) {
             targetMib = Math.max(targetMib, mib);
         }
 
         /**
-         * Adds a sample of the completed amount.
+         * Records how many MiB have been moved so far.
          *
-         * @param overMillis the window for measuring speed, clamped to between 10 minutes and 2
-         *     hours
+         * @param overMillis the time window for measuring speed, clamped to between 10 minutes and
+         *     2 hours
          */
         void add(double doneMib, long overMillis) {
             samplesMib[sampled % SAMPLES_MAX] = doneMib;

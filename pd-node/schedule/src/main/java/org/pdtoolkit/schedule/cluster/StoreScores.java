@@ -10,16 +10,19 @@ public final class StoreScores {
     private static final double MIB = 1L << 20;
     private static final double GIB = 1L << 30;
 
-    /** v1: the score of a full store, which exceeds any total region size. */
+    /** Region score formula v1: the score of a full store, which exceeds any total region size. */
     private static final double FULL_V1 = 1L << 30;
 
-    /** v2: the minimum low-space threshold in GiB, which applies to small disks. */
+    /**
+     * Region score formula v2: the lower bound in GiB for the low-space threshold, which takes
+     * effect on small disks.
+     */
     private static final double FREE_GIB_MIN = 50;
 
-    /** v2: how strongly decreasing free space amplifies the region size. */
+    /** Region score formula v2: how strongly the score grows as free space shrinks. */
     private static final double SPACE_EFFECT = 256;
 
-    /** v2: the penalty added when no space is left. */
+    /** Region score formula v2: the penalty that is added when no space is left. */
     private static final double FULL_V2 = 1e10;
 
     private StoreScores() {}
@@ -70,7 +73,8 @@ public final class StoreScores {
         if (availableThen <= lowSpace) {
             return FULL_V1 - availableThen;
         }
-        // Interpolate linearly between the two stages, so that the score is continuous.
+        // Free space is between the high-space and low-space thresholds: interpolate linearly, so
+        // that the score is continuous.
         double highSize = (used + available - highSpace) * compression;
         double lowSize = (used + available - lowSpace) * compression;
         double slope = (FULL_V1 - lowSpace - highSize) / (lowSize - highSize);
@@ -78,9 +82,10 @@ public final class StoreScores {
     }
 
     /**
-     * Returns the moving average or the last reported free space, whichever discourages the move.
-     * The average lags by minutes, so a store that is being drained would otherwise appear full and
-     * lose too many regions.
+     * Returns the store's free space for scoring a move: either the moving average or the last
+     * reported value, whichever makes the move less attractive. The average lags by minutes, so
+     * using it alone would make a store that is being drained appear full and lose too many
+     * regions.
      */
     private static double availableBytes(Store store, double delta) {
         double smooth = store.smoothAvailableBytes();

@@ -12,7 +12,7 @@ import org.pdtoolkit.schedule.store.Store;
  * Computes how much data a store would hold if data were evenly distributed under the placement
  * rules.
  *
- * <p>Thread: confined to the thread that owns the cluster.
+ * <p>Not thread-safe; use only on the "regions" thread.
  */
 final class StoreShare {
     /** How long the sizes of key ranges are cached. Computing them scans all regions. */
@@ -23,7 +23,10 @@ final class StoreShare {
     private RuleSet demandRules;
     private long demandFrom;
 
-    /** Cached for all stores during one tick. */
+    /**
+     * Each store's share of the replicas under each placement rule. Computed once per tick and
+     * reused for all stores.
+     */
     private StoreWeights.ByRule weights;
 
     private long weighedAt;

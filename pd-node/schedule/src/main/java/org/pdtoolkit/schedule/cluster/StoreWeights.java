@@ -49,7 +49,7 @@ final class StoreWeights {
         onePlaceEach = exact;
     }
 
-    /** The weights of the same stores under each rule. */
+    /** Provides the {@link StoreWeights} of one set of stores for each placement rule. */
     static final class ByRule {
         private final Cluster cluster;
         private final List<Store> stores;
@@ -93,12 +93,12 @@ final class StoreWeights {
         return stores.size();
     }
 
-    /** Returns the weight of one of the stores. */
+    /** Returns the fraction of the rule's replicas that belongs on the store. */
     double of(Store store) {
         return byPlace.computeIfAbsent(place(store, labels), place -> compute(store));
     }
 
-    /** Returns how many replicas of each region belong on the store. */
+    /** Returns the expected number of replicas per region on the store, which may be fractional. */
     double replicas(Store store) {
         return count * of(store);
     }

@@ -75,7 +75,10 @@ public enum Setting {
     LOCATION_LABELS("replication.location-labels", WORDS, List.of()),
     STRICTLY_MATCH_LABEL("replication.strictly-match-label", SWITCH, false),
     ENABLE_PLACEMENT_RULES("replication.enable-placement-rules", SWITCH, true),
-    /** Has no effect: caching of rule fits never changes a scheduling decision here. */
+    /**
+     * Accepted for compatibility with PD, but has no effect: in this implementation, caching rule
+     * fits never changes a scheduling decision.
+     */
     ENABLE_PLACEMENT_RULES_CACHE("replication.enable-placement-rules-cache", SWITCH, false),
     ISOLATION_LEVEL("replication.isolation-level", TEXT, ""),
 
@@ -93,17 +96,17 @@ public enum Setting {
 
     /** The type of a setting's value, which determines its format. */
     public enum Kind {
-        /** {@code Long}, not negative. */
+        /** A non-negative integer, held as a {@code Long}. */
         COUNT,
-        /** {@code Double}. */
+        /** A floating-point number, held as a {@code Double}. */
         RATIO,
-        /** {@code Boolean}. */
+        /** An on/off flag, held as a {@code Boolean}. */
         SWITCH,
-        /** {@code String}. */
+        /** A plain {@code String} value. */
         TEXT,
-        /** {@code Long}, milliseconds. */
+        /** A duration in milliseconds, held as a {@code Long}. */
         DURATION,
-        /** {@code List<String>}. */
+        /** A list of strings, held as a {@code List<String>}. */
         WORDS
     }
 

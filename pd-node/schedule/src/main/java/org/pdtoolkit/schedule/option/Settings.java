@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * A value for every {@link Setting}.
  *
- * <p>Thread: immutable and thread-safe.
+ * <p>Immutable and thread-safe.
  */
 public final class Settings {
     public static final Settings DEFAULTS =

@@ -3,7 +3,8 @@ package org.pdtoolkit.schedule.recovery;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * A store's report on one of its peers, which is sent whether or not the region is available.
+ * The state of one peer, as its store reports it during unsafe recovery, even if the region has no
+ * quorum.
  *
  * @param region the key range, epoch and peers as this peer knows them; has no peers if this peer
  *     has no data yet

@@ -9,7 +9,7 @@ import org.pdtoolkit.schedule.recovery.RecoveryPlan.Demotion;
 import org.pdtoolkit.schedule.recovery.RecoveryPlan.Force;
 import org.pdtoolkit.schedule.region.Region;
 
-/** Collects the plans of all stores for one round. */
+/** Collects the recovery plans that are sent to the stores in one step of unsafe recovery. */
 final class Plans {
     /** The mutable plan of one store. */
     static final class Draft {
@@ -31,7 +31,10 @@ final class Plans {
         return drafts.isEmpty();
     }
 
-    /** Returns the store's plan. A store with nothing to do gets an empty plan and only reports. */
+    /**
+     * Returns the store's recovery plan. A store with nothing to do gets an empty plan, which only
+     * asks it to report its peers.
+     */
     RecoveryPlan plan(long storeId, long step) {
         Draft draft = drafts.getOrDefault(storeId, new Draft());
         Force force =

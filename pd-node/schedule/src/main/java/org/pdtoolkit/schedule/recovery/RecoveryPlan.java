@@ -5,8 +5,9 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * The next recovery actions for a store, which reports again after executing them. An empty plan
- * makes all its force leaders step down, but a plan with an empty {@link Force} does not.
+ * The next unsafe recovery actions for one store. The store executes them and then reports its
+ * peers again. An empty plan makes all force leaders on the store step down; a plan with an empty
+ * {@link Force} keeps them.
  *
  * @param step the step number that the store must echo in its report
  * @param tombstones the regions whose peer on this store is tombstoned

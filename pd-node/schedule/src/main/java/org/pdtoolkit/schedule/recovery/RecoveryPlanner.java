@@ -90,9 +90,9 @@ final class RecoveryPlanner {
     /**
      * Selects force leaders for the regions without a quorum.
      *
-     * @param merging selects only regions that are about to commit a merge; these go first, because
-     *     a force leader appends to its log, after which its region could no longer be merged into
-     *     the target
+     * @param merging whether to select only regions that are about to commit a merge. These must be
+     *     handled first: a force leader appends to its log, and after that its region can no longer
+     *     be merged into the target
      */
     Plans forceLeaders(boolean merging) {
         Plans plans = new Plans();
@@ -131,7 +131,8 @@ final class RecoveryPlanner {
         for (PeerReport newest : reported.all()) {
             long id = newest.region().id();
             PeerReport leader = lacksQuorum(newest.region()) ? reported.forcedLeader(id) : null;
-            // A region without a force leader comes from a split that was only just discovered.
+            // Skip a region that has no force leader yet: it comes from a split that was only just
+            // discovered.
             if (leader != null) {
                 plans.of(leader.storeId()).demotions.add(new Demotion(id, lost(leader)));
                 affected.add(leader.region());
@@ -141,7 +142,7 @@ final class RecoveryPlanner {
             for (PeerReport report : ofRegion) {
                 Region region = report.region();
                 if (reported.get(region.id()) == null && lacksQuorum(region)) {
-                    // Newer regions cover this region's key range.
+                    // Newer regions cover this region's key range, so tombstone its stale peer.
                     plans.of(report.storeId()).tombstones.add(region.id());
                     affected.add(region);
                 }
@@ -151,10 +152,10 @@ final class RecoveryPlanner {
     }
 
     /**
-     * Creates empty regions for the key ranges that no region covers.
+     * Plans new empty regions for the key ranges that no region covers.
      *
-     * @param ids two ids for each of the {@link #holes}
-     * @param sure whether to continue even if an existing peer overlaps such a range
+     * @param ids unused ids, two (region and peer) for each of the {@link #holes}
+     * @param sure whether to create a region even if an existing peer overlaps its key range
      */
     Plans create(List<Long> ids, boolean sure) {
         Plans plans = new Plans();
@@ -195,7 +196,10 @@ final class RecoveryPlanner {
                 "can't find available store(exclude tiflash) to create new region");
     }
 
-    /** Fails if a peer overlaps a hole, because that peer may hold the only copy of its data. */
+    /**
+     * Fails the recovery if an existing peer overlaps a key range that is about to get an empty
+     * region, because that peer may hold the only copy of the data.
+     */
     private void refuseOverlaps(Map<KeySpan, Long> holes) {
         TreeMap<Bytes, KeySpan> byStart = new TreeMap<>();
         holes.keySet().forEach(hole -> byStart.put(hole.start(), hole));

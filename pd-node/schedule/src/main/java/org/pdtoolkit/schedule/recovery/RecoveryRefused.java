@@ -11,7 +11,8 @@ public final class RecoveryRefused extends RuntimeException {
         NO_STORE,
         STORE_UNKNOWN,
         /**
-         * The store is sending heartbeats, or this leader is too new to know that it has stopped.
+         * A store that was declared failed is still sending heartbeats, or the PD leader was
+         * elected too recently to know that it has stopped.
          */
         STORE_CONNECTED
     }

@@ -33,9 +33,9 @@ final class ReportedRegions {
     private final Map<Long, List<Peer>> orphans = new HashMap<>();
 
     /**
-     * Combines the reports.
+     * Merges the stores' peer reports into one set of regions.
      *
-     * @param reports the reports of all surviving stores
+     * @param reports the peer reports of all surviving stores
      */
     ReportedRegions(Collection<List<PeerReport>> reports, StoreLiveness survivors) {
         for (List<PeerReport> ofStore : reports) {
@@ -61,8 +61,8 @@ final class ReportedRegions {
     }
 
     /**
-     * Returns the peers that their surviving store did not report; an earlier round tombstoned
-     * them.
+     * Returns the region's peers that should be on a surviving store but are missing from that
+     * store's report, because an earlier recovery step tombstoned them.
      */
     private static List<Peer> orphans(
             Region region, List<PeerReport> reports, StoreLiveness survivors) {
@@ -87,7 +87,8 @@ final class ReportedRegions {
     }
 
     /**
-     * Returns the region's newest report, or null if the region is not among the newest regions.
+     * Returns the peer report with the region's newest epoch, or null if the region is unknown or
+     * superseded by newer overlapping regions.
      */
     PeerReport get(long regionId) {
         return newest.get(regionId);
@@ -112,8 +113,8 @@ final class ReportedRegions {
     }
 
     /**
-     * Returns the uncovered key ranges, each with the store of an adjacent region, or 0 if there is
-     * no region.
+     * Returns the key ranges that no region covers. Each maps to the id of a store that holds an
+     * adjacent region, or to 0 if there are no regions.
      */
     Map<KeySpan, Long> holes() {
         Map<KeySpan, Long> holes = new LinkedHashMap<>();

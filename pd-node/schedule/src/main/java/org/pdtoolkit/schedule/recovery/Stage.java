@@ -13,7 +13,10 @@ enum Stage {
     COLLECT("Unsafe recovery enters collect report stage"),
     /** Tombstones TiFlash peers that have the newest data, because they cannot be leaders. */
     GIVE_UP_TIFLASH("Unsafe recovery enters tombstone TiFlash learner stage"),
-    /** Regions that are about to commit a merge must finish it first. */
+    /**
+     * Creates force leaders first for regions that are about to commit a merge, so that the merge
+     * can finish.
+     */
     FORCE_MERGING("Unsafe recovery enters force leader for commit merge stage"),
     FORCE("Unsafe recovery enters force leader stage"),
     DEMOTE("Unsafe recovery enters demote Failed voter stage"),
@@ -38,9 +41,9 @@ enum Stage {
     }
 
     /**
-     * Returns the stages to try next, including this one, whose plans may not have been sufficient.
-     * All earlier stages are tried again before empty regions are created, because a recovered
-     * region may have revealed other unavailable regions.
+     * Returns the stages to try after this one, in order. This stage is included, because its plans
+     * may not have fixed every region. All earlier stages are also retried before empty regions are
+     * created, because a recovered region may have revealed other unavailable regions.
      */
     List<Stage> next() {
         List<Stage> next = new ArrayList<>();

@@ -8,19 +8,22 @@ import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * The failed and the surviving stores.
+ * Classifies stores as failed or surviving during unsafe recovery.
  *
  * @param lost the stores declared as failed
- * @param alive the stores that are asked for reports
- * @param guess auto-detect mode: no failed stores were specified, so every store that is not alive
- *     counts as failed
+ * @param alive the stores that are asked to report their peers
+ * @param autoDetect whether every store that is not in {@code alive} counts as failed, because the
+ *     request named no failed stores
  */
 record StoreLiveness(Set<Long> lost, Set<Long> alive, boolean autoDetect) {
     boolean isLost(Peer peer) {
         return lost.contains(peer.storeId()) || (autoDetect && !alive.contains(peer.storeId()));
     }
 
-    /** Returns whether the region can elect a leader and leave a joint state without help. */
+    /**
+     * Returns whether the region's surviving peers can elect a leader and leave a joint state
+     * without unsafe recovery.
+     */
     boolean canElect(Region region) {
         return quorum(region, PeerRole.DEMOTING_VOTER) && canElectAfterJoint(region);
     }
@@ -30,9 +33,9 @@ record StoreLiveness(Set<Long> lost, Set<Long> alive, boolean autoDetect) {
     }
 
     /**
-     * Returns whether one half of the joint configuration has a live majority.
+     * Returns whether one voter set (old or new) of a joint configuration has a live majority.
      *
-     * @param other the role that votes in this half, in addition to {@code VOTER}
+     * @param other the role that votes in this set, in addition to {@code VOTER}
      */
     private boolean quorum(Region region, PeerRole other) {
         int more = 0;

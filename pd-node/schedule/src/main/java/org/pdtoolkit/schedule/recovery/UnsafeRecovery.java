@@ -16,14 +16,14 @@ import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.units.GoDuration;
 
 /**
- * Recovers regions that have lost a majority of their voters. In each round, every surviving store
- * receives a plan in its heartbeat response, executes it, and reports all its peers. The reports
- * determine the next {@link Stage}. Recovery finishes when every region can elect a leader and
- * every key is covered by a region. Scheduling is halted until then.
+ * Recovers regions that have lost a majority of their voters. Recovery repeats one step: every
+ * surviving store receives a plan in its heartbeat response, executes it, and reports all its
+ * peers. The reports determine the next {@link Stage}. Recovery finishes when every region can
+ * elect a leader and every key is covered by a region. Scheduling is halted until then.
  *
  * <p>After an unrecoverable error, the force leaders step down and the recovery ends as failed.
  *
- * <p>Thread: confined to the thread that owns the cluster. The state is not persisted, so the user
+ * <p>Not thread-safe; use only on the "regions" thread. The state is not persisted, so the user
  * must repeat the request after a PD leader change.
  */
 public final class UnsafeRecovery {
@@ -57,7 +57,7 @@ public final class UnsafeRecovery {
     /**
      * An entry in the recovery's progress log.
      *
-     * @param at monotonic milliseconds
+     * @param at the time of the event in monotonic milliseconds
      * @param actions the planned actions, keyed by {@code store N}
      */
     public record Event(
@@ -67,7 +67,10 @@ public final class UnsafeRecovery {
     private final List<Event> events = new ArrayList<>();
     private final List<Region> forgotten = new ArrayList<>();
 
-    /** The report of each surviving store; null if the store has not reported in this round. */
+    /**
+     * The peers that each surviving store has reported, by store id. The value is null until the
+     * store reports in the current recovery step.
+     */
     private final Map<Long, List<PeerReport>> reports = new TreeMap<>(Long::compareUnsigned);
 
     /** For each store, the time after which its plan is resent. */
@@ -118,8 +121,8 @@ public final class UnsafeRecovery {
     /**
      * Starts the recovery. The failed stores must already have been removed from the cluster.
      *
-     * @param firstStep must exceed the steps of all earlier recoveries, including those under other
-     *     leaders
+     * @param firstStep the step number of the first plan; must exceed the step numbers of all
+     *     earlier recoveries, including those run by other PD leaders
      */
     public void start(Request wanted, long firstStep) {
         if (running()) {
@@ -189,8 +192,8 @@ public final class UnsafeRecovery {
     }
 
     /**
-     * Validates a report, because plans are derived from its key range and new regions need unused
-     * ids.
+     * Validates a store's peer report, because recovery plans are derived from its key range, and
+     * because new regions must not reuse its ids.
      */
     private void validate(PeerReport report) {
         Region region = report.region();
@@ -236,7 +239,8 @@ public final class UnsafeRecovery {
         RecoveryPlanner maker = new RecoveryPlanner(cluster, survivors, reported, affected);
         for (Stage next : stage.next()) {
             if (next == Stage.CREATE && !hasIds(2 * maker.holes())) {
-                // Retry on the next heartbeat.
+                // The new empty regions need more ids than are available now. Retry on the next
+                // heartbeat.
                 return;
             }
             Plans found =

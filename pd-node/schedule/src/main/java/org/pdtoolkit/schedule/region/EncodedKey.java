@@ -56,7 +56,7 @@ public final class EncodedKey {
         return Bytes.wrap(key);
     }
 
-    /** Formats a group like Go's {@code %q}. */
+    /** Formats one group of an encoded key like Go's {@code %q}, for error messages. */
     private static String quoted(Bytes key, int group) {
         StringBuilder text = new StringBuilder("group bytes \"");
         for (int i = group; i <= group + GROUP; i++) {

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
  * <p>{@link #copy()} takes constant time. Both maps then share all nodes and copy a node on first
  * write.
  *
- * <p>Thread: not thread-safe, but a map and its copy may be used by different threads.
+ * <p>Not thread-safe, but a map and its copy may be used by different threads.
  */
 final class IdMap {
     private static final int BITS = 6;
@@ -25,7 +25,10 @@ final class IdMap {
 
     private Node root = new Node(null);
 
-    /** Nodes with this owner are not shared with a copy, so they may be changed in place. */
+    /**
+     * The copy-on-write token of this map. Nodes that carry this token are not shared with a copy,
+     * so they may be changed in place.
+     */
     private Object owner = new Object();
 
     private int size;
@@ -84,7 +87,10 @@ final class IdMap {
         }
     }
 
-    /** Returns the bitmap bit of an id at the given depth. Eleven levels distinguish all ids. */
+    /**
+     * Returns a one-bit mask that selects the id's slot in a node at the given trie level. Eleven
+     * levels distinguish all ids.
+     */
     private static long bit(long id, int level) {
         return 1L << (((id * SPREAD) << (level * BITS)) >>> (Long.SIZE - BITS));
     }

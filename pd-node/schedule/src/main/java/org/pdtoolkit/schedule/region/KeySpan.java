@@ -7,7 +7,7 @@ import org.pdtoolkit.bytes.Bytes;
 /**
  * The half-open key range {@code [start, end)}. Keys are compared as unsigned bytes.
  *
- * @param end empty if the range is unbounded
+ * @param end the exclusive end key; empty if the range is unbounded
  */
 public record KeySpan(Bytes start, Bytes end) {
     public static final KeySpan ALL = new KeySpan(Bytes.EMPTY, Bytes.EMPTY);

@@ -12,7 +12,7 @@ import org.pdtoolkit.bytes.Bytes;
  * write. Nodes filled in key order stay full. A node that is less than a quarter full is merged
  * with a sibling if both fit into one node.
  *
- * <p>Thread: not thread-safe, but a tree and its copy may be used by different threads.
+ * <p>Not thread-safe, but a tree and its copy may be used by different threads.
  */
 final class KeyTree {
     private static final int FANOUT = 32;
@@ -20,7 +20,10 @@ final class KeyTree {
     /** Null if the tree is empty. */
     private Node root;
 
-    /** Nodes with this owner are not shared with a copy, so they may be changed in place. */
+    /**
+     * The copy-on-write token of this tree. Nodes that carry this token are not shared with a copy,
+     * so they may be changed in place.
+     */
     private Object owner = new Object();
 
     private static final class Node {
@@ -181,7 +184,8 @@ final class KeyTree {
         if (at >= 0) {
             return node.place(at);
         }
-        // All keys in this node are greater, so the result is the last entry to its left, if any.
+        // All keys in this leaf are greater than the search key, so look up the preceding entry by
+        // position.
         int position = floor(key);
         return position < 0 ? null : get(position);
     }
@@ -230,8 +234,8 @@ final class KeyTree {
     }
 
     /**
-     * Inserts into a node that this tree owns. Returns the new right sibling if the node split,
-     * otherwise null.
+     * Inserts an entry under a node that is not shared with a copy of the tree. Returns the new
+     * right sibling if the node split, otherwise null.
      */
     private Node put(Node node, RegionStart place) {
         if (place.start().compareTo(node.low) < 0) {

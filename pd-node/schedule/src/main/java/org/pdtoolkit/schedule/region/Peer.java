@@ -5,8 +5,8 @@ import java.util.Objects;
 /**
  * One replica of a region.
  *
- * @param id unsigned, unique in the cluster
- * @param storeId unsigned
+ * @param id the unsigned peer id, unique in the cluster
+ * @param storeId the unsigned id of the store that holds the peer
  * @param witness whether the peer keeps only the Raft log and no data
  */
 public record Peer(long id, long storeId, PeerRole role, boolean witness) {

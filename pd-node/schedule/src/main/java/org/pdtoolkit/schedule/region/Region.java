@@ -8,8 +8,8 @@ import org.pdtoolkit.bytes.Bytes;
 /**
  * A region as last reported by its leader, or as loaded from disk.
  *
- * <p>Thread: immutable and thread-safe. The cache may hold a million instances, so every field
- * costs memory.
+ * <p>Immutable and thread-safe. The cache may hold a million instances, so every field costs
+ * memory.
  */
 public final class Region {
     /**
@@ -25,7 +25,8 @@ public final class Region {
     private final long term;
     private final Bytes rest;
 
-    // The next four fields are only ever replaced by equal values; see {@link #shareWith}.
+    // The next four fields are effectively final: shareWith() and shareKeys() only replace them
+    // with equal instances, to save memory.
     private Bytes start;
     private Bytes end;
     private List<Peer> peers;
@@ -37,14 +38,17 @@ public final class Region {
     private final RegionDetails details;
 
     /**
-     * The number of this member's leadership in which a store reported the region, or one of the
-     * two constants below.
+     * The value of {@link Regions#leadership}, which counts this member's elections as PD leader,
+     * when the region's heartbeat arrived. May also be {@link #NEVER} or {@link #JUST_NOW}.
      */
     private int reportedIn;
 
     private static final int NEVER = 0;
 
-    /** Marks a heartbeat that has not been added to the index yet. */
+    /**
+     * The value of {@link #reportedIn} for a region from a heartbeat that has not been added to the
+     * region cache yet.
+     */
     private static final int JUST_NOW = -1;
 
     private Region(Builder from) {
@@ -64,7 +68,10 @@ public final class Region {
         reportedIn = from.reportedIn;
     }
 
-    /** Returns the equal instance from the peer list, if any, to avoid keeping a duplicate. */
+    /**
+     * Returns the element of the region's peer list that equals {@code peer}, if any, so that no
+     * duplicate object is retained.
+     */
     private Peer canonical(Peer peer) {
         Peer own = peer == null ? null : peer(peer.id());
         return own != null && own.equals(peer) ? own : peer;
@@ -83,7 +90,8 @@ public final class Region {
     }
 
     /**
-     * Reuses equal key instances, such as those of adjacent regions. Either argument may be null.
+     * Replaces the start and end keys with the given instances where they are equal, so that
+     * adjacent regions share key objects. Either argument may be null.
      */
     void shareKeys(Bytes knownStart, Bytes knownEnd) {
         start = start.equals(knownStart) ? knownStart : start;
@@ -127,8 +135,8 @@ public final class Region {
     }
 
     /**
-     * Returns the remaining region metadata, including fields from newer TiKV versions, which is
-     * passed through unchanged. Empty for almost all regions.
+     * Returns the region metadata that this class does not model, such as fields from newer TiKV
+     * versions. The bytes are passed through unchanged, and are empty for almost all regions.
      */
     public Bytes rest() {
         return rest;
@@ -152,8 +160,9 @@ public final class Region {
     }
 
     /**
-     * Returns whether this region came from a heartbeat, rather than from disk or the PD leader.
-     * {@link RegionReader#reported} returns whether the heartbeat was in the current term.
+     * Returns whether this region came from a heartbeat, rather than from disk or from region sync.
+     * To find out whether the heartbeat arrived since this member last became PD leader, use {@link
+     * RegionReader#reported}.
      */
     public boolean reported() {
         return reportedIn != NEVER;
@@ -164,7 +173,8 @@ public final class Region {
     }
 
     /**
-     * Stamps a new heartbeat with the current leadership. Must be called before this region is
+     * Records the current value of {@link Regions#leadership} in a region from a new heartbeat,
+     * which marks it as reported to the current PD leader. Must be called before this region is
      * published to other threads.
      */
     void stampLeadership(int leadership) {
@@ -186,7 +196,10 @@ public final class Region {
         return mine == (other.leader == null ? 0 : other.leader.id());
     }
 
-    /** Returns whether every peer has the same {@link StoreRegions.Part} in both regions. */
+    /**
+     * Returns whether both regions have the same peers in the same categories (leader, follower,
+     * learner, witness, pending); see {@link StoreRegions.Part}.
+     */
     boolean samePeers(Region other) {
         return sameLeader(other)
                 && peers.equals(other.peers)
@@ -194,8 +207,9 @@ public final class Region {
     }
 
     /**
-     * Returns whether the regions differ only in size, load, term and the down time of peers. A
-     * newer heartbeat {@code other} may omit the buckets, which stores report separately.
+     * Returns whether the regions differ only in size, load, Raft term and the down time of peers.
+     * Missing buckets in the newer heartbeat {@code other} are not a difference, because stores
+     * report buckets separately.
      */
     boolean sameButForLoad(Region other) {
         return sameKeys(other)

@@ -24,7 +24,9 @@ public record RegionDetails(
         return new RegionDetails(version, keys, replication, replicationId);
     }
 
-    /** Returns these details with the buckets of {@code known}, unless they have their own. */
+    /**
+     * Returns these details, with the buckets copied from {@code known} if these details have none.
+     */
     RegionDetails inheriting(RegionDetails known) {
         return buckets.isEmpty() && !known.buckets.isEmpty()
                 ? withBuckets(known.bucketVersion, known.buckets)

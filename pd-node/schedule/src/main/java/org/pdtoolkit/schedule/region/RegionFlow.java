@@ -60,7 +60,10 @@ public record RegionFlow(
 
     private static final long MIB = 1L << 20;
 
-    /** Rates are meaningful only for intervals within these bounds. */
+    /**
+     * The shortest heartbeat interval for which rates are computed. The next constant is the
+     * longest.
+     */
     private static final long INTERVAL_SECONDS_MIN = 3;
 
     private static final long INTERVAL_SECONDS_MAX = 300;
@@ -86,7 +89,10 @@ public record RegionFlow(
                 columnarMib);
     }
 
-    /** Returns the amount per second of the interval, or 0 if the interval is out of bounds. */
+    /**
+     * Converts an amount per heartbeat interval to a rate per second. Returns 0 if the interval is
+     * too short or too long to be meaningful.
+     */
     long perSecond(long amount) {
         return intervalSeconds < INTERVAL_SECONDS_MIN || intervalSeconds > INTERVAL_SECONDS_MAX
                 ? 0

@@ -11,7 +11,7 @@ import org.pdtoolkit.bytes.Bytes;
  * <p>A heartbeat goes through {@link #newerThan}, {@link #complete}, {@link #needsUpdate} and
  * {@link #put}, in this order.
  *
- * <p>Thread: confined to the thread that owns the cluster. Other threads read {@link #snapshot()}.
+ * <p>Not thread-safe; use only on the "regions" thread. Other threads read {@link #snapshot()}.
  */
 public final class RegionIndex extends Regions {
     private final Map<Long, StoreRegions> byStore = new HashMap<>();
@@ -20,8 +20,8 @@ public final class RegionIndex extends Regions {
     private boolean bucketsChanged;
 
     /**
-     * The key range whose overlaps {@link #newerThan} cached for the following {@link #put}. Null
-     * if the cached overlaps may be stale.
+     * The key range for which {@link #newerThan} last looked up the overlapping regions, so that
+     * the following {@link #put} can reuse the result. Null if that result may be stale.
      */
     private KeySpan overlapKeys;
 
@@ -32,9 +32,9 @@ public final class RegionIndex extends Regions {
      * is an overlapping region with a higher version, or the same region with a higher version,
      * conf_ver or term. An equal epoch is not stale: the leader or the load may have changed.
      *
-     * <p>A region recreated by unsafe recovery has version and conf_ver 1 and is never stale. This
-     * does not apply to a region that covers all keys, which may be the cluster's first region from
-     * before a split.
+     * <p>A region recreated by unsafe recovery has version and conf_ver 1 and is never stale. A
+     * region with that epoch that covers all keys is still checked, because it may be the cluster's
+     * first region, reported before its first split.
      */
     public Region newerThan(Region candidate) {
         Epoch epoch = candidate.epoch();
@@ -90,11 +90,11 @@ public final class RegionIndex extends Regions {
     }
 
     /**
-     * Returns whether a heartbeat requires a {@link #put}. Returns false if only the term, the keys
-     * read and written, or the down time of a peer changed; the cached region then keeps its old
-     * term.
+     * Returns whether a heartbeat requires a {@link #put}. Returns false if only the Raft term, the
+     * number of keys read and written, or the down time of a peer changed; the cached region then
+     * keeps its old term.
      *
-     * @param flowUnit read and written bytes are rounded to this unit before they are compared
+     * @param flowUnit the unit to which read and written bytes are rounded before they are compared
      */
     public boolean needsUpdate(Region report, long flowUnit) {
         Region known = get(report.id());
@@ -163,8 +163,8 @@ public final class RegionIndex extends Regions {
     }
 
     /**
-     * Returns whether buckets have changed since the last call. That happens without a region
-     * heartbeat, so the caller has to publish a new {@link #snapshot()}.
+     * Returns whether any region's buckets have changed since the last call. If so, the caller must
+     * publish a new {@link #snapshot()}, because buckets change without a region heartbeat.
      */
     public boolean takeBucketChanges() {
         boolean changed = bucketsChanged;
@@ -249,8 +249,8 @@ public final class RegionIndex extends Regions {
     }
 
     /**
-     * Starts a new leadership, in which no region counts as reported yet. The cost does not depend
-     * on the number of regions.
+     * Marks all cached regions as not yet having sent a heartbeat. Call this when this member
+     * becomes PD leader. The cost does not depend on the number of regions.
      */
     public void startLeadership() {
         leadership++;
@@ -258,7 +258,9 @@ public final class RegionIndex extends Regions {
         byStore.values().forEach(StoreRegions::resetReported);
     }
 
-    /** Returns the number of regions that have sent a heartbeat in this term. */
+    /**
+     * Returns the number of regions that have sent a heartbeat since this member became PD leader.
+     */
     public int reported() {
         return reported;
     }

@@ -32,10 +32,13 @@ public interface RegionReader {
      */
     List<Region> scan(KeySpan span, int limit);
 
-    /** Returns whether the region has sent a heartbeat since this member became the leader. */
+    /** Returns whether the region has sent a heartbeat since this member became PD leader. */
     boolean reported(Region region);
 
-    /** Returns whether a heartbeat changes only the size and load of an already reported region. */
+    /**
+     * Returns whether a heartbeat changes only the size and load of a region that has already sent
+     * a heartbeat to the current PD leader.
+     */
     default boolean isRoutine(Region report) {
         Region known = get(report.id());
         return known != null

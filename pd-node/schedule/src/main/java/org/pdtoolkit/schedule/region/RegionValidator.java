@@ -7,10 +7,16 @@ import java.util.List;
  * heartbeats, the leader's sync stream, the region files, stored records and recovery reports.
  */
 public final class RegionValidator {
-    /** Far above any replica count; it bounds the work that is quadratic in a region's peers. */
+    /**
+     * The maximum number of peers in a region. Far above any real replica count, it only bounds
+     * algorithms that are quadratic in the number of peers.
+     */
     public static final int PEERS_MAX = 256;
 
-    /** The error message for a request with an id that the id allocator has ignored. */
+    /**
+     * The error message for a request with an id so large that the id allocator would have too few
+     * ids left above it.
+     */
     public static final String ID_TOO_LARGE =
             "an id is too close to 2^64 to have been allocated by PD; get ids from AllocID";
 

@@ -12,7 +12,7 @@ class Regions implements RegionReader {
     final IdMap byId;
     final KeyTree byStart;
 
-    /** Incremented each time this member becomes the leader. */
+    /** Incremented each time this member becomes PD leader. */
     int leadership;
 
     boolean bucketsEnabled;
@@ -37,7 +37,10 @@ class Regions implements RegionReader {
         return byId.get(id);
     }
 
-    /** Returns the region at a position in a tree that indexes some or all of these regions. */
+    /**
+     * Returns the region at the given position of {@code places}, a key-ordered index of some or
+     * all of these regions.
+     */
     final Region get(KeyTree places, int position) {
         return byId.get(places.get(position).id());
     }

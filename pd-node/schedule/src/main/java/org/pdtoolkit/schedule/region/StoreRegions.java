@@ -7,7 +7,7 @@ import java.util.random.RandomGenerator;
  * The regions with a peer on one store, grouped by the peer's role. Counts and totals are
  * maintained incrementally, so reading them is cheap.
  *
- * <p>Thread: confined to the thread that owns the cluster.
+ * <p>Not thread-safe; use only on the "regions" thread.
  */
 public final class StoreRegions {
     private static final Part[] PARTS = Part.values();
@@ -19,9 +19,9 @@ public final class StoreRegions {
         LEADER,
         FOLLOWER,
         LEARNER,
-        /** A witness also counts as a leader, follower or learner. */
+        /** Witness peers. Each is also counted in the leader, follower or learner category. */
         WITNESS,
-        /** A pending peer also counts as a leader, follower or learner. */
+        /** Pending peers. Each is also counted in the leader, follower or learner category. */
         PENDING
     }
 
@@ -99,13 +99,19 @@ public final class StoreRegions {
         return count(Part.LEADER) + count(Part.FOLLOWER) + count(Part.LEARNER);
     }
 
-    /** Returns the number of regions in the category that overlap {@code span}. */
+    /**
+     * Returns the number of regions that overlap {@code span} and whose peer on this store is in
+     * category {@code part}.
+     */
     public int count(Part part, KeySpan span) {
         KeyTree tree = places[part.ordinal()];
         return Math.max(0, Regions.end(tree, span) - regions.first(tree, span));
     }
 
-    /** Returns the total approximate size of the regions in the category. */
+    /**
+     * Returns the total approximate size of the regions whose peer on this store is in category
+     * {@code part}.
+     */
     public long sizeMib(Part part) {
         return sizesMib[part.ordinal()];
     }
@@ -119,7 +125,10 @@ public final class StoreRegions {
         reported = 0;
     }
 
-    /** Returns how many of this store's regions have sent a heartbeat in this term. */
+    /**
+     * Returns how many of this store's regions have sent a heartbeat since this member became PD
+     * leader.
+     */
     public int reported() {
         return reported;
     }
@@ -134,8 +143,9 @@ public final class StoreRegions {
     }
 
     /**
-     * Returns a random region of the category that lies entirely within one of {@code spans}, or
-     * null if there is none. The choice is uniform unless the spans overlap.
+     * Returns a random region that lies entirely within one of {@code spans} and whose peer on this
+     * store is in category {@code part}, or null if there is none. The choice is uniform unless the
+     * spans overlap.
      */
     public Region random(Part part, List<KeySpan> spans, RandomGenerator random) {
         KeyTree tree = places[part.ordinal()];
@@ -162,7 +172,10 @@ public final class StoreRegions {
         return regions.get(tree, from[span] + chosen);
     }
 
-    /** Only the last region that starts in a span can extend beyond the span's end. */
+    /**
+     * Returns the position after the last region that ends within {@code span}. Only the last
+     * region that starts in the span can extend beyond its end, so only that region is checked.
+     */
     private int endInside(KeyTree tree, KeySpan span) {
         int end = Regions.end(tree, span);
         return end > 0

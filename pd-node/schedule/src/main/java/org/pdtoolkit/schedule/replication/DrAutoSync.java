@@ -26,7 +26,10 @@ import java.util.function.Predicate;
 public final class DrAutoSync {
     private DrAutoSync() {}
 
-    /** A transition to a state, which may be the current state. */
+    /**
+     * A transition of the DR state. The target may equal the current state, which is then entered
+     * again with a new list of available stores.
+     */
     public record Transition(DrState to, List<Long> availableStores) {
         public Transition {
             availableStores = List.copyOf(availableStores);

@@ -22,8 +22,8 @@ public record DrAvailability(boolean bothVote, boolean majority, List<Long> prim
     /** The stores of one zone. */
     private record Zone(List<Store> up, List<Store> down) {
         /**
-         * Returns the number of the rule's voters that are up in this zone in the worst-case
-         * placement.
+         * Returns how many of the placement rule's voters are guaranteed to be on live stores of
+         * this zone, assuming the worst-case placement.
          */
         int votersUp(Rule rule) {
             int mayHold = (int) up.stream().filter(rule::allows).count();
@@ -33,8 +33,9 @@ public record DrAvailability(boolean bothVote, boolean majority, List<Long> prim
     }
 
     /**
-     * Returns whether every store of the two zones is known to be up or down. Early in a term, a
-     * store without a heartbeat is neither, and assuming either could cause a wrong transition.
+     * Returns whether every store of the two zones is known to be up or down. Just after a PD
+     * leader election, the state of a store that has not sent a heartbeat yet is unknown, and
+     * guessing it could cause a wrong DR state transition.
      */
     public static boolean known(Collection<Store> stores, DrZones places, long now) {
         return Stream.of(places.primary(), places.dr())
@@ -45,7 +46,8 @@ public record DrAvailability(boolean bothVote, boolean majority, List<Long> prim
     /**
      * Computes the availability, considering only the rules that cover all keys.
      *
-     * @param now monotonic milliseconds, on the same clock as the store heartbeats
+     * @param now the current time in monotonic milliseconds, on the same clock as the store
+     *     heartbeats
      */
     public static DrAvailability of(
             Collection<Store> stores, Collection<Rule> rules, DrZones places, long now) {

@@ -12,7 +12,7 @@ import org.pdtoolkit.schedule.region.RegionReader;
  * Tracks how many regions are replicated to both zones again. Regions are counted exactly up to the
  * first unsynced one; the rest is estimated from a sample of the regions that follow it.
  *
- * <p>Thread: not thread-safe.
+ * <p>Not thread-safe.
  */
 public final class DrRecovery {
     private static final int BATCH = 1_024;
@@ -21,7 +21,7 @@ public final class DrRecovery {
     private final long statusId;
     private final Set<Long> syncedRegions = new HashSet<>();
 
-    /** All regions before this key are synced. */
+    /** The scan position: all regions before this key are replicated to both zones. */
     private Bytes front = Bytes.EMPTY;
 
     private int counted;
@@ -85,7 +85,11 @@ public final class DrRecovery {
         return true;
     }
 
-    /** A region after a hole does not count as synced, because the hole's state is unknown. */
+    /**
+     * Returns whether the region is replicated to both zones and starts at {@code from}. A region
+     * after a gap in the key space does not count, because the state of the missing range is
+     * unknown.
+     */
     private boolean isSynced(Region region, Bytes from) {
         return region.startKey().compareTo(from) <= 0 && syncedRegions.contains(region.id());
     }

@@ -14,17 +14,17 @@ import org.pdtoolkit.schedule.rule.SummaryTree.Node;
  * The start and end keys of a multiset of key ranges. They divide the key space into segments; the
  * first segment begins at the lowest start key.
  *
- * <p>Thread: immutable and thread-safe.
+ * <p>Immutable and thread-safe.
  */
 final class Boundaries {
     /** The number of ranges that start and end at a key. */
     private record Boundary(Bytes key, int starts, int ends) {}
 
     /**
-     * A summary of consecutive boundaries.
+     * The overlap summary of a subtree of boundaries, scanned in key order.
      *
-     * @param change the net change in the number of open ranges
-     * @param peak the maximum of the running change
+     * @param change the number of ranges that start minus the number that end
+     * @param peak the highest value that this difference reaches during the scan
      */
     private record Depth(int change, int peak) {}
 
@@ -125,12 +125,12 @@ final class Boundaries {
         return new KeySpan(start, end);
     }
 
-    /** Returns whether a boundary lies inside {@code span}, after its first key. */
+    /** Returns whether a range boundary lies strictly inside {@code span}. */
     boolean splits(KeySpan span) {
         return tree.find(boundary -> side(span, boundary.key)) != null;
     }
 
-    /** Returns the boundaries inside {@code span}, after its first key. */
+    /** Returns the range boundaries that lie strictly inside {@code span}. */
     List<Bytes> splitKeys(KeySpan span) {
         return tree.range(boundary -> side(span, boundary.key)).stream()
                 .map(Boundary::key)

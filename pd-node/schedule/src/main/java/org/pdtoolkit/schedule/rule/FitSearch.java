@@ -21,20 +21,28 @@ import org.pdtoolkit.schedule.store.StoreTable;
  * extra peers is still cheap.
  */
 final class FitSearch {
-    /** Large enough for every subset size of 12 peers. */
+    /**
+     * The maximum number of peer combinations that are tried for one rule before falling back to a
+     * greedy choice. Large enough to search a region with 12 peers exhaustively.
+     */
     private static final int COMBINATIONS_MAX = 1_000;
 
-    /** The limit on attempts across all rules. When it is reached, the best fit so far is used. */
+    /**
+     * The maximum number of peer combinations that are tried across all rules. When it is reached,
+     * the best fit so far is used.
+     */
     private static final int TRIES_MAX = 50_000;
 
     /**
-     * A second limit on the search, because one attempt can visit many rules, peer pairs and
-     * location labels.
+     * The maximum number of elementary steps in one search. {@link #TRIES_MAX} alone does not bound
+     * the time, because trying one combination can visit many rules, peer pairs and location
+     * labels.
      */
     private static final long STEPS_MAX = 1_000_000;
 
     /**
-     * A set of peers is a bit mask in one {@code long}. Peers beyond this limit count as orphans.
+     * The maximum number of peers in the search, because a set of peers is a bit mask in one {@code
+     * long}. Further peers count as orphans.
      */
     private static final int PEERS_MAX = 62;
 
@@ -48,10 +56,15 @@ final class FitSearch {
     private final LongToIntFunction witnesses;
     private final boolean located;
 
-    /** For each rule, the peers whose stores it allows. */
+    /**
+     * For each placement rule, a bit mask of the peers whose stores match the rule's constraints.
+     */
     private final long[] allowed;
 
-    /** For each rule, the peers that would have to change their role. */
+    /**
+     * For each placement rule, a bit mask of the peers whose current role differs from the rule's
+     * role.
+     */
     private final long[] otherRole;
 
     /**
@@ -135,7 +148,10 @@ final class FitSearch {
         };
     }
 
-    /** Returns how much work {@link #best} has done. */
+    /**
+     * Returns the number of elementary steps that {@link #best} has taken, as a measure of its
+     * cost.
+     */
     long steps() {
         return steps;
     }
@@ -180,7 +196,8 @@ final class FitSearch {
     /** Assigns peers to this rule and all later rules. Returns whether the best fit improved. */
     private boolean assign(int index) {
         if (index == rules.size()) {
-            // Without location labels, a complete fit cannot be improved.
+            // Stop searching once all rules are satisfied, unless location labels could make
+            // another assignment better isolated.
             done = done || (!located && complete());
             return false;
         }
@@ -315,7 +332,10 @@ final class FitSearch {
         return ripple | ((subset ^ ripple) / lowest >>> 2);
     }
 
-    /** Deposits the bits of {@code subset} at the set bits of {@code places}, lowest first. */
+    /**
+     * Maps a subset of candidate indexes to a peer bit mask: bit i of {@code subset} selects the
+     * i-th lowest set bit of {@code places}, like the x86 PDEP instruction.
+     */
     private static long spread(long subset, long places) {
         long spread = 0;
         long rest = places;

@@ -13,7 +13,10 @@ import org.pdtoolkit.schedule.store.Store;
 public final class Isolation {
     private static final double STEP = 100;
 
-    /** Keeps sums of scores finite, however many location labels a stored rule has. */
+    /**
+     * The cap on an isolation score. It keeps sums of scores finite, however many location labels a
+     * stored rule has.
+     */
     private static final double SCORE_MAX = 1e280;
 
     private Isolation() {}
@@ -64,7 +67,8 @@ public final class Isolation {
 
     /**
      * Returns whether {@code store} shares a location with one of {@code others} at {@code level}.
-     * Unlike the score, this requires all labels down to that level to be exactly equal.
+     * Unlike the isolation score, which treats a missing label as a match, this requires all labels
+     * down to that level to be exactly equal.
      *
      * @param level one of the location labels; any other value selects the first label
      */

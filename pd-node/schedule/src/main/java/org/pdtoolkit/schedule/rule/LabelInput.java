@@ -21,7 +21,8 @@ public record LabelInput(
      * An unvalidated label.
      *
      * @param ttl a Go duration; empty if the label never expires
-     * @param startAt a time in the format of {@code date}; empty for the current time
+     * @param startAt the start of the TTL, in the format of the Unix {@code date} command; empty
+     *     for the current time
      */
     public record Label(String key, String value, String ttl, String startAt) {}
 

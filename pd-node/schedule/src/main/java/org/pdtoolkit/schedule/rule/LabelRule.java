@@ -17,7 +17,7 @@ public record LabelRule(String id, long index, List<Label> labels, List<KeySpan>
      *
      * @param ttl the time to live as the client wrote it; empty if the label never expires
      * @param startAt the start of the TTL, as a formatted time; empty without {@code ttl}
-     * @param expiresMillis Unix time, or {@link #NEVER}
+     * @param expiresMillis the Unix time at which the label expires, or {@link #NEVER}
      */
     public record Label(String key, String value, String ttl, String startAt, long expiresMillis) {
         public static final long NEVER = Long.MAX_VALUE;

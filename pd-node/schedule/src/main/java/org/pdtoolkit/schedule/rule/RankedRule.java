@@ -6,8 +6,8 @@ import org.pdtoolkit.schedule.region.KeySpan;
  * A placement rule with its group. The natural order is the order in which rules apply: by group
  * index, group id, rule index and rule id.
  *
- * @param serial unique across the versions of one {@link RuleSet}; changes when the rule or its
- *     group changes
+ * @param serial a number that identifies this version of the rule among all {@link RuleSet}s
+ *     derived from one another; changes when the rule or its group changes
  */
 record RankedRule(Rule rule, RuleGroup group, long serial) implements Comparable<RankedRule> {
     /** Returns a search key that sorts before every rule of the same group. */

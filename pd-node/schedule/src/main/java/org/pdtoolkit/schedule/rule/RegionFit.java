@@ -89,8 +89,8 @@ public record RegionFit(List<RuleFit> rules, List<Peer> orphans, int knownStores
     }
 
     /**
-     * Returns the fit of the rule that the store's peer is assigned to, or null for an orphan or a
-     * store without a peer.
+     * Returns the {@link RuleFit} that contains the region's peer on the store. Returns null if
+     * that peer is an orphan or the store has no peer.
      */
     public RuleFit on(long storeId) {
         for (RuleFit fit : rules) {
@@ -102,8 +102,9 @@ public record RegionFit(List<RuleFit> rules, List<Peer> orphans, int knownStores
     }
 
     /**
-     * Returns whether {@code to} can replace the peer on {@code fromStore}, by receiving the peer
-     * or by swapping roles with its own peer, without reducing isolation.
+     * Returns whether store {@code to} can replace the region's peer on {@code fromStore} without
+     * reducing isolation. The peer either moves to {@code to}, or swaps roles with the peer that is
+     * already there.
      */
     public boolean canReplace(long fromStore, Store to) {
         RuleFit source = on(fromStore);

@@ -18,9 +18,10 @@ import org.pdtoolkit.schedule.region.Region;
  * whatever its labels: a region that crosses a boundary is split, and regions are never merged
  * across one.
  *
- * <p>A change of m ranges takes O(m log n) and shares the rest with the previous version.
+ * <p>Changing m of n key ranges takes O(m log n), and the new version shares all other ranges with
+ * the previous version.
  *
- * <p>Thread: immutable and thread-safe.
+ * <p>Immutable and thread-safe.
  */
 public final class RegionLabels {
     /** The label that puts a region into an affinity group. */
@@ -58,8 +59,8 @@ public final class RegionLabels {
     private final SpanIndex<Range> ranges;
 
     /**
-     * A separate index for each label that scheduling reads for every region. The cost of a lookup
-     * in it does not depend on how many rules overlap.
+     * A separate key range index for each label that scheduling looks up for every region, by label
+     * key. These lookups take the same time however many label rules overlap.
      */
     private final Map<String, SpanIndex<Range>> byLabel;
 
@@ -134,7 +135,7 @@ public final class RegionLabels {
     /**
      * Returns the key ranges of the rules.
      *
-     * @param label selects only the rules with this label; null for all rules
+     * @param label a label key, to include only the rules that set it; null for all rules
      */
     private static List<Range> ranges(List<LabelRule> rules, String label) {
         List<Range> ranges = new ArrayList<>();
@@ -185,7 +186,10 @@ public final class RegionLabels {
                 expired.stream().flatMap(rule -> rule.at(unixMillis).stream()).toList());
     }
 
-    /** Returns the keys of all rules that differ from {@code old}, as sorted disjoint ranges. */
+    /**
+     * Returns the key ranges covered by the label rules that differ from {@code old}, sorted and
+     * disjoint.
+     */
     public List<KeySpan> changedSince(RegionLabels old) {
         List<KeySpan> changed = new ArrayList<>();
         rules.addedSince(old.rules, added -> changed.addAll(added.spans()));
@@ -218,19 +222,19 @@ public final class RegionLabels {
         return byLabel.get(AFFINITY_GROUP).overlapping(spans);
     }
 
-    /** Returns the range boundaries inside {@code span}. */
+    /** Returns the start and end keys of label rules that lie inside {@code span}. */
     public List<Bytes> splitKeys(KeySpan span) {
         return boundaries.splitKeys(span);
     }
 
-    /** Returns whether a range boundary lies inside {@code span}. */
+    /** Returns whether the start or end key of a label rule lies inside {@code span}. */
     public boolean splits(KeySpan span) {
         return boundaries.splits(span);
     }
 
     /**
-     * Returns the region's labels by key. The result is empty if a range boundary lies inside the
-     * region.
+     * Returns the region's labels by key. The result is empty if the region crosses the start or
+     * end key of a label rule.
      */
     public Map<String, String> of(Region region) {
         TreeMap<String, String> labels = new TreeMap<>();

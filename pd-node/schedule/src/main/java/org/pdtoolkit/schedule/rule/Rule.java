@@ -20,7 +20,7 @@ import org.pdtoolkit.schedule.store.Store;
  * @param isolationLevel the location label at which no two replicas may share a location; empty for
  *     none
  * @param version the number of times the rule was changed
- * @param createdSeconds Unix time; 0 for the default rule
+ * @param createdSeconds the creation time in Unix seconds; 0 for the default rule
  */
 public record Rule(
         String groupId,
@@ -215,8 +215,8 @@ public record Rule(
     /** Group and id of a rule. */
     public record Key(String groupId, String id) implements Comparable<Key> {
         /**
-         * Returns whether this key has the group of {@code prefix} and an id that starts with its
-         * id.
+         * Returns whether this key has the same group id as {@code prefix}, and a rule id that
+         * starts with the rule id of {@code prefix}.
          */
         boolean startsWith(Key prefix) {
             return groupId.equals(prefix.groupId) && id.startsWith(prefix.id);

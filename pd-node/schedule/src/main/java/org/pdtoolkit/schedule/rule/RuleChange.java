@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 /**
  * A batch of changes to a {@link RuleSet} that is applied atomically.
  *
- * <p>Thread: not thread-safe.
+ * <p>Not thread-safe.
  */
 public final class RuleChange {
     private final RuleSet old;
@@ -24,11 +24,15 @@ public final class RuleChange {
 
     private final Map<String, RuleGroup> groups = new TreeMap<>();
 
-    /** The prefixes that were deleted, so that repeating one does not scan the old rules again. */
+    /**
+     * The rule id prefixes already passed to {@link #deletePrefix}, kept so that a repeated prefix
+     * does not scan the existing rules again.
+     */
     private final Set<Rule.Key> deletedPrefixes = new TreeSet<>();
 
     /**
-     * The keys of existing rules that this change has set. A later deletion by prefix removes them.
+     * The keys of existing rules that this change has overwritten, kept so that a later {@link
+     * #deletePrefix} still deletes them.
      */
     private final NavigableSet<Rule.Key> replaced = new TreeSet<>();
 
@@ -129,7 +133,8 @@ public final class RuleChange {
         Map<Rule.Key, Rule> stamped = new TreeMap<>(rules);
         stamped.replaceAll((key, rule) -> rule == null ? null : stamped(rule, nowSeconds));
         RuleSet changed = old.with(stamped, groups);
-        // Scheduling resumes once the last unreadable record is fixed, so validate all keys then.
+        // If this change fixes all stored rules and groups that could not be parsed, scheduling
+        // will resume, so validate the whole key space instead of only the changed ranges.
         boolean repaired =
                 unreadableRules.size() + unreadableGroups.size() > 0
                         && rules.keySet().containsAll(unreadableRules)

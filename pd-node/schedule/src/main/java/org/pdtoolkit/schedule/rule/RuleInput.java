@@ -12,8 +12,8 @@ import org.pdtoolkit.schedule.store.StoreTable;
 /**
  * An unvalidated placement rule from a client. {@link #check} converts it to a {@link Rule}.
  *
- * @param startKey hexadecimal
- * @param endKey hexadecimal
+ * @param startKey the start key in hexadecimal
+ * @param endKey the end key in hexadecimal
  */
 public record RuleInput(
         String groupId,

@@ -18,8 +18,8 @@ public final class RuleLimits {
     public static final int LABEL_RANGES_MAX = 1_000_000;
 
     /**
-     * The maximum number of placement rules that contain one key. Checking a region reads all of
-     * them.
+     * The maximum number of placement rules that may overlap at any key. This bounds the cost of
+     * checking a region, which reads all of them.
      */
     public static final int OVERLAP_MAX = 1_024;
 
@@ -56,8 +56,8 @@ public final class RuleLimits {
     }
 
     /**
-     * Checks a total against its limit. A total that already exceeds the limit is accepted unless
-     * it grows.
+     * Checks a total, such as the number of rules, against its limit. A total above the limit is
+     * rejected only if it has grown since {@code old}.
      */
     static void checkTotal(RuleRefused.Kind kind, String what, long old, long value, long max) {
         if (value > old) {

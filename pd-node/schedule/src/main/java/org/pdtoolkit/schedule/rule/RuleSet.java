@@ -23,7 +23,7 @@ import org.pdtoolkit.schedule.region.Region;
  * keys of all rules divide the key space into segments, and rules apply to a region only if it lies
  * within one segment.
  *
- * <p>Thread: immutable and thread-safe.
+ * <p>Immutable and thread-safe.
  */
 public final class RuleSet {
     /** The group and id of the default rule, which a new cluster starts with. */
@@ -31,7 +31,10 @@ public final class RuleSet {
 
     private static final RuleSet EMPTY = new RuleSet();
 
-    /** The rules, ordered by group id and rule id. The summary is the number of rules. */
+    /**
+     * The rules, ordered by group id and rule id. Each tree node also stores the number of rules in
+     * its subtree.
+     */
     private final SummaryTree<RankedRule, Integer> rules;
 
     /** The groups that have rules or settings. */
@@ -57,7 +60,7 @@ public final class RuleSet {
         editedGroups = Set.of();
     }
 
-    /** See {@link #with}. */
+    /** Creates a copy of {@code old} with the edits applied; see {@link #with}. */
     private RuleSet(RuleSet old, Map<Rule.Key, Rule> ruleEdits, Map<String, RuleGroup> groupEdits) {
         editedRules = Collections.unmodifiableSet(new TreeSet<>(ruleEdits.keySet()));
         editedGroups = Collections.unmodifiableSet(new TreeSet<>(groupEdits.keySet()));
@@ -164,9 +167,10 @@ public final class RuleSet {
     }
 
     /**
-     * Validates the difference between a valid set and this one.
+     * Validates the key ranges that the change from {@code old} to this set may have made invalid.
      *
-     * @param everywhere whether to validate all keys, because {@code old} may be invalid
+     * @param everywhere whether to validate the whole key space instead, because {@code old} may
+     *     itself be invalid
      * @throws RuleRefused if a limit is exceeded, or a range has no rules or not exactly one leader
      */
     void validate(RuleSet old, boolean everywhere) {
@@ -182,8 +186,9 @@ public final class RuleSet {
     }
 
     /**
-     * Returns the ranges that may have become invalid. Validation reads all rules in these ranges,
-     * so common changes that cannot invalidate a range are skipped, which matters for wide rules.
+     * Returns the key ranges that the change from {@code old} may have made invalid. Common changes
+     * that are always safe are left out, because validating a range reads all its rules, which is
+     * expensive for wide ranges.
      */
     private List<KeySpan> atRisk(RuleSet old, Bytes oldFirst) {
         List<KeySpan> spans = new ArrayList<>();
@@ -208,7 +213,10 @@ public final class RuleSet {
         return spans;
     }
 
-    /** Returns whether adding the rule can neither add a leader nor override the last voter. */
+    /**
+     * Returns whether adding the rule cannot make a key range invalid: the rule neither adds a
+     * second leader nor overrides the last voter rule.
+     */
     private static boolean harmless(RankedRule added) {
         Rule.Role role = added.rule().role();
         return role == Rule.Role.VOTER || (role != Rule.Role.LEADER && !overrides(added));
@@ -280,7 +288,10 @@ public final class RuleSet {
         return hash == 0 ? 0 : Long.hashCode(hash) | Integer.MIN_VALUE;
     }
 
-    /** Returns the keys of all rules that differ from {@code old}, as sorted disjoint ranges. */
+    /**
+     * Returns the key ranges covered by the placement rules that differ from {@code old}, sorted
+     * and disjoint.
+     */
     public List<KeySpan> changedSince(RuleSet old) {
         List<KeySpan> changed = new ArrayList<>();
         rules.addedSince(old.rules, added -> changed.add(added.span()));
@@ -377,8 +388,8 @@ public final class RuleSet {
     }
 
     /**
-     * Starts a change that can also replace and delete stored records which this set lacks because
-     * they cannot be read.
+     * Like {@link #change()}, but the change can also overwrite or delete the given stored rules
+     * and groups, which are missing from this set because they could not be parsed.
      */
     public RuleChange change(Set<Rule.Key> unreadableRules, Set<String> unreadableGroups) {
         return new RuleChange(this, unreadableRules, unreadableGroups);

@@ -15,7 +15,7 @@ import org.pdtoolkit.schedule.region.KeySpan;
  * ranges only, and maintains the active rules incrementally instead of listing them for each
  * segment.
  *
- * <p>Thread: not thread-safe; an instance is used for one sweep.
+ * <p>Not thread-safe; an instance is used for one sweep.
  */
 final class RuleValidator {
     private final Boundaries boundaries;
@@ -26,7 +26,9 @@ final class RuleValidator {
     private int next;
     private int open;
 
-    /** The active rules that have an end key. */
+    /**
+     * The rules that contain the current key of the sweep and have an end key, ordered by end key.
+     */
     private final PriorityQueue<RankedRule> ending =
             new PriorityQueue<>(Comparator.comparing(rule -> rule.span().end()));
 
@@ -41,8 +43,8 @@ final class RuleValidator {
     }
 
     /**
-     * Validates the segments that overlap {@code spans}. As in PD, the keys before the first rule
-     * need no rule.
+     * Validates the placement rules in {@code spans}, one segment (the keys between two adjacent
+     * rule boundaries) at a time. As in PD, the keys before the first rule need no rule.
      *
      * @throws RuleRefused for the first segment without rules, without a voter or with two leaders
      */

@@ -13,10 +13,13 @@ import org.pdtoolkit.schedule.rule.SummaryTree.Node;
  * A persistent interval tree: finds the items whose key range contains a key or overlaps a range.
  * Each item is stored once, however the ranges overlap.
  *
- * <p>Thread: immutable and thread-safe.
+ * <p>Immutable and thread-safe.
  */
 final class SpanIndex<T> {
-    /** The greatest end key in a subtree, and the subtree's first item in item order. */
+    /**
+     * The summary of a subtree, used to prune searches: its greatest end key, and its item that
+     * sorts first under the index's comparator.
+     */
     private record Reach<T>(Bytes end, T first) {}
 
     private final Function<T, KeySpan> spanOf;
@@ -67,7 +70,7 @@ final class SpanIndex<T> {
         return new SpanIndex<>(this, tree.with(removed, added));
     }
 
-    /** Returns the items that contain {@code key}, in their order. */
+    /** Returns the items whose range contains {@code key}, sorted by the index's comparator. */
     List<T> at(Bytes key) {
         List<T> found = new ArrayList<>(4);
         at(tree.root(), key, found);
@@ -94,7 +97,10 @@ final class SpanIndex<T> {
         return firstAt(tree.root(), key, null);
     }
 
-    /** Branch and bound: a subtree is skipped unless it has an item that precedes {@code best}. */
+    /**
+     * Searches a subtree for the first item that contains {@code key}. Skips subtrees that have no
+     * item sorting before {@code best}, the best match so far.
+     */
     private T firstAt(Node<T, Reach<T>> node, Bytes key, T best) {
         if (node == null
                 || !Spans.before(key, node.summary().end)
@@ -118,8 +124,8 @@ final class SpanIndex<T> {
         List<T> found = new ArrayList<>();
         Bytes from = Bytes.EMPTY;
         for (KeySpan span : Spans.union(spans)) {
-            // An item that starts earlier and reaches this range was already found for the previous
-            // range.
+            // Avoid duplicates: skip items that start before "from", because the search of the
+            // previous span has already found them.
             overlapping(tree.root(), from, span, found);
             from = span.end();
         }

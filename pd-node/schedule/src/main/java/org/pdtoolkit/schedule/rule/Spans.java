@@ -19,7 +19,7 @@ final class Spans {
         return one.isEmpty() || !before(one, other) ? one : other;
     }
 
-    /** Returns the same keys as sorted ranges that neither overlap nor touch. */
+    /** Returns the union of the key ranges, as sorted ranges that neither overlap nor touch. */
     static List<KeySpan> union(Collection<KeySpan> spans) {
         List<KeySpan> sorted = new ArrayList<>(spans);
         sorted.sort(Comparator.comparing(KeySpan::start));

@@ -15,7 +15,7 @@ import java.util.function.ToIntFunction;
  * <p>A change of m elements takes O(m log n) and shares all other nodes with the previous version.
  * The collection libraries offer neither the summaries nor {@link #addedSince}.
  *
- * <p>Thread: immutable and thread-safe.
+ * <p>Immutable and thread-safe.
  */
 final class SummaryTree<E, S> {
     /** Computes the summary of a subtree. The summary of an empty subtree is null. */

@@ -1,13 +1,14 @@
 package org.pdtoolkit.schedule.store;
 
 /**
- * Limits the snapshot data that a store has in flight, with one window per {@link Priority}. An
- * operator may also use free capacity in the windows of lower priorities.
+ * Implements store limit v2: limits the snapshot data that a store has in flight. Each {@link
+ * Priority} has its own sliding window, a budget in MiB. An operator may also use free capacity in
+ * the windows of lower priorities.
  */
 final class SnapshotWindows {
     private static final long DEFAULT_MIB = 100;
 
-    /** A window with this much free capacity accepts a snapshot of any size. */
+    /** A sliding window with at least this much free capacity accepts a snapshot of any size. */
     private static final long ROOM_MIB = 10;
 
     private static final double PROPORTIONAL_GAIN = 20;
@@ -31,7 +32,10 @@ final class SnapshotWindows {
         return used[window] + ROOM_MIB <= sizes[window];
     }
 
-    /** Returns the lowest open window that the priority may use, or -1 if there is none. */
+    /**
+     * Returns the index of the lowest-priority sliding window that has free capacity and that an
+     * operator of this priority may use, or -1 if there is none.
+     */
     private int openFor(Priority priority) {
         for (int i = 0; i <= priority.ordinal(); i++) {
             if (open(i)) {
@@ -62,10 +66,12 @@ final class SnapshotWindows {
     }
 
     /**
-     * Adjusts the window sizes based on a snapshot's duration. Does nothing while the lowest window
-     * is open, because then the size has not delayed any operator.
+     * Adjusts the limit on in-flight snapshot data, based on how long a snapshot took. Does nothing
+     * while the lowest-priority window has free capacity, because then the limit has not delayed
+     * any operator.
      *
-     * @param error positive if the store was fast and can send more concurrently
+     * @param error the controller's error signal; positive if the store was fast and can send more
+     *     concurrently
      */
     void feedback(double error) {
         if (open(0)) {

@@ -5,7 +5,7 @@ import java.util.Objects;
 /**
  * The scheduling state of a store.
  *
- * <p>Thread: confined to the thread that owns the cluster.
+ * <p>Not thread-safe; use only on the "regions" thread.
  */
 public final class Store {
     /** A store without a heartbeat for this long gets no leaders and no new peers. */
@@ -13,7 +13,10 @@ public final class Store {
 
     public static final long UNHEALTHY_MILLIS = 600_000;
 
-    /** Ten minutes of heartbeats, at one every ten seconds. */
+    /**
+     * The number of heartbeats over which free space is averaged: ten minutes, at one every ten
+     * seconds.
+     */
     private static final int AVERAGED_HEARTBEATS = 60;
 
     private static final long SLOW_SCORE = 80;
@@ -25,7 +28,10 @@ public final class Store {
     private StoreStats stats = StoreStats.NONE;
     private long lastHeartbeat = NEVER;
 
-    /** The start of this term, or {@link #NEVER} if the store registered in this term. */
+    /**
+     * The time at which this member became PD leader, or {@link #NEVER} if the store first
+     * registered after that.
+     */
     private long inheritedAt = NEVER;
 
     private boolean hasHeartbeatInTerm;
@@ -70,7 +76,10 @@ public final class Store {
         availableBytes.add(reported.availableBytes());
     }
 
-    /** Returns whether this leader has received a heartbeat, which {@link #stats()} then holds. */
+    /**
+     * Returns whether the current PD leader has received a heartbeat from the store. If so, {@link
+     * #stats()} returns the statistics of the latest one.
+     */
     public boolean hasHeartbeatInTerm() {
         return hasHeartbeatInTerm;
     }
@@ -78,28 +87,32 @@ public final class Store {
     /**
      * Sets the last heartbeat time from the persisted record, which can be minutes old.
      *
-     * @param at monotonic milliseconds; may be before this process started
+     * @param at the heartbeat time in monotonic milliseconds; may be before this process started
      */
     public void restoreLastHeartbeat(long at) {
         lastHeartbeat = Math.max(lastHeartbeat, at);
     }
 
     /**
-     * Marks the store as known from an earlier term. Its time without heartbeats is measured from
-     * {@code termStart}.
+     * Marks the store as registered before this member became PD leader. Its time without
+     * heartbeats is measured from {@code termStart}, the time of the election.
      */
     public void inherit(long termStart) {
         inheritedAt = termStart;
     }
 
     /**
-     * Marks the store as first registered in this term, so no other leader has had its heartbeats.
+     * Marks the store as first registered with the current PD leader, so no earlier leader has
+     * received its heartbeats.
      */
     public void markNew() {
         inheritedAt = NEVER;
     }
 
-    /** Returns whether an earlier leader may have received heartbeats from the store. */
+    /**
+     * Returns whether the store registered before this member became PD leader, so that an earlier
+     * leader may have received its heartbeats.
+     */
     public boolean inherited() {
         return inheritedAt != NEVER;
     }
@@ -112,9 +125,9 @@ public final class Store {
     }
 
     /**
-     * Returns how long the store is known to have sent no heartbeat, which is at most the age of
-     * this term for an inherited store. Returns {@link Long#MAX_VALUE} for a new store without a
-     * heartbeat.
+     * Returns how long the store is known to have sent no heartbeat. For a store that registered
+     * under an earlier PD leader, this is at most the time since the current leader's election.
+     * Returns {@link Long#MAX_VALUE} for a newly registered store without a heartbeat.
      */
     public long silentMillis(long now) {
         return millisSince(Math.max(lastHeartbeat, inheritedAt), now);
@@ -138,15 +151,18 @@ public final class Store {
     }
 
     /**
-     * Returns whether no recent heartbeat is known, so that nothing should rely on the store. At
-     * the start of a term this can be true for a healthy store; use {@link #silent} to decide that
-     * a store has failed.
+     * Returns whether no recent heartbeat is known, so that nothing should rely on the store. Just
+     * after a PD leader election this can be true for a healthy store; use {@link #silent} to
+     * decide that a store has failed.
      */
     public boolean disconnected(long now) {
         return millisSince(lastHeartbeat, now) > DISCONNECTED_MILLIS;
     }
 
-    /** Returns whether this leader has waited {@link #DISCONNECTED_MILLIS} for a heartbeat. */
+    /**
+     * Returns whether the current PD leader has waited longer than {@link #DISCONNECTED_MILLIS} for
+     * a heartbeat from the store.
+     */
     public boolean silent(long now) {
         return silentMillis(now) > DISCONNECTED_MILLIS;
     }
@@ -224,7 +240,10 @@ public final class Store {
         evictedByTrend = evicted;
     }
 
-    /** Returns whether the store's leaders are evicted for any of the three reasons above. */
+    /**
+     * Returns whether the store's leaders are evicted because it is slow, is shutting down or has
+     * rising latency.
+     */
     public boolean evicted() {
         return evictedAsSlow || evictedAsStopping || evictedByTrend;
     }

@@ -8,11 +8,11 @@ import java.util.Map;
 /**
  * A store's metadata: the values it registers at startup and the state set by administrators.
  *
- * @param id unsigned
+ * @param id the unsigned store id
  * @param labels label values by name, in the store's order
  * @param physicallyDestroyed whether the store's data is permanently lost
  * @param startSeconds the Unix time at which the store started
- * @param lastHeartbeatNanos Unix time; 0 if there has been no heartbeat
+ * @param lastHeartbeatNanos the Unix time of the last heartbeat; 0 if there has been no heartbeat
  */
 public record StoreInfo(
         long id,

@@ -14,13 +14,15 @@ import org.pdtoolkit.schedule.option.Settings;
  * <p>With {@code store-limit-version} v1, the number of peers added and removed per minute is
  * limited. With v2, only the size of outgoing snapshots is limited.
  *
- * <p>Thread: confined to the thread that owns the cluster.
+ * <p>Not thread-safe; use only on the "regions" thread.
  */
 public final class StoreLimits {
-    /** Cost of adding or removing a peer of an ordinary region. */
+    /** The store limit tokens that adding or removing a peer of a normal-sized region consumes. */
     public static final long REGION_COST = 1_000;
 
-    /** Cost when the region is small: at most {@link #SMALL_REGION_MIB}. */
+    /**
+     * The store limit tokens consumed for a peer of a region of at most {@link #SMALL_REGION_MIB}.
+     */
     public static final long SMALL_REGION_COST = 200;
 
     public static final long SMALL_REGION_MIB = 20;
@@ -96,7 +98,7 @@ public final class StoreLimits {
         return change == Change.SEND_SNAPSHOT || bucket(storeId, change).has(cost, now.getAsLong());
     }
 
-    /** Charges the cost of a change that is starting. */
+    /** Charges the store's limit for a peer addition, peer removal or snapshot that is starting. */
     public void take(long storeId, Change change, long cost, Priority priority) {
         if (bySnapshots()) {
             if (change == Change.SEND_SNAPSHOT) {
@@ -108,8 +110,8 @@ public final class StoreLimits {
     }
 
     /**
-     * Releases the cost of a change that has ended, successfully or not. Only snapshot costs are
-     * released.
+     * Returns a snapshot's size to the store's limit once the snapshot has ended, successfully or
+     * not. Does nothing for peer additions and removals.
      */
     public void release(long storeId, Change change, long cost) {
         if (change == Change.SEND_SNAPSHOT) {
@@ -141,8 +143,8 @@ public final class StoreLimits {
     }
 
     /**
-     * Returns the token bucket. A rate change creates a full bucket, so the old rate never blocks
-     * the store.
+     * Returns the store's token bucket for adding or removing peers. After a rate change the bucket
+     * starts full, so that the old rate cannot keep blocking the store.
      */
     private TokenBucket bucket(long storeId, Change change) {
         double perMinute = rate(storeId, change);

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 /**
  * All known stores, including tombstones, ordered by id.
  *
- * <p>Thread: confined to the thread that owns the cluster.
+ * <p>Not thread-safe; use only on the "regions" thread.
  */
 public final class StoreTable {
     private final TreeMap<Long, Store> stores = new TreeMap<>(Long::compareUnsigned);

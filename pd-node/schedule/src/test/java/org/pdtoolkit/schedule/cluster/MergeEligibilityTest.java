@@ -27,7 +27,9 @@ class MergeEligibilityTest {
         return Bytes.wrap(HexFormat.of().parseHex(hex));
     }
 
-    /** Rule M12: regions of different tables are not merged if cross-table merge is off. */
+    /**
+     * Regions of different tables are not merged if cross-table merge is off (scheduling rule M12).
+     */
     @ParameterizedTest
     @CsvSource({
         TABLE_100 + ", " + TABLE_101 + ", table, false",

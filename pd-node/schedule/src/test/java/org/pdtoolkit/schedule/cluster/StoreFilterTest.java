@@ -90,8 +90,9 @@ class StoreFilterTest {
     }
 
     /**
-     * The columns are the leader and region roles, as source and as target. An empty cell means
-     * that the store passes.
+     * Each row is a store state. The columns give the expected rejection reason when the store is
+     * the source or the target of a leader or a region. An empty cell means that the store is
+     * accepted.
      */
     @ParameterizedTest
     @CsvSource(

@@ -12,7 +12,10 @@ import org.pdtoolkit.schedule.Fixture;
 import org.pdtoolkit.schedule.store.Store;
 
 class StoreShareTest {
-    /** Each store is written as its location labels, highest level first. */
+    /**
+     * Checks that replicas are shared equally among locations. Each store in the table is written
+     * as its location labels, highest level first.
+     */
     @ParameterizedTest
     @CsvSource(
             useHeadersInDisplayName = true,

@@ -13,7 +13,7 @@ import org.pdtoolkit.schedule.region.Region;
 
 /**
  * Fake stores that execute recovery plans as TiKV does: a force leader brings the other peers up to
- * date, and a region with a quorum works without help.
+ * date, and a region that still has a quorum needs no recovery.
  */
 final class FakeRecoveryStores {
     /** The peers by store id, then by region id. */

@@ -156,7 +156,7 @@ class UnsafeRecoveryTest {
             Region left = region(2 * i + 1, from, middle, 5, three);
             Region right = region(2 * i + 2, middle, until, 5, three);
             for (long store : three) {
-                // Some peers have not applied the split yet.
+                // Randomly simulate peers that have not applied the split yet.
                 if (chance.nextInt(4) == 0) {
                     stores.put(store, region(left.id(), from, until, 4, three), 6, 10);
                 } else {
@@ -244,7 +244,7 @@ class UnsafeRecoveryTest {
         assertEquals(KeySpan.ALL, next.creations().get(0).span());
     }
 
-    /** Returns an id only on every second call. */
+    /** An id allocator that has no id available on every second call. */
     private static final class ScarceIds implements org.pdtoolkit.schedule.cluster.PeerIds {
         private long asked;
 

@@ -28,7 +28,10 @@ class RegionIndexPropertyTest {
     private final RegionIndex index = new RegionIndex();
     private final SlowIndex slow = new SlowIndex();
 
-    /** The regions without a heartbeat in the current leadership, compared by identity. */
+    /**
+     * The regions that have sent no heartbeat since the last simulated PD leader election, compared
+     * by identity.
+     */
     private final Set<Region> forgotten = new HashSet<>();
 
     private boolean reported(Region region) {
@@ -124,7 +127,10 @@ class RegionIndexPropertyTest {
         }
     }
 
-    /** Few keys cause many overlaps, and many keys cause deep trees. */
+    /**
+     * Runs with key spaces of different sizes: a small one causes many overlapping regions, and a
+     * large one causes deep trees.
+     */
     @ParameterizedTest
     @ValueSource(ints = {8, 100, 5_000})
     void everyQueryMatchesTheReferenceIndex(int keys) {

@@ -221,7 +221,7 @@ class RegionIndexTest {
             List<Region> part = index.page(last, 1 + random.nextInt(90));
             walked.addAll(part);
             last = part.get(part.size() - 1);
-            // The scan continues after that region even if it has been removed.
+            // Remove the page's last region, to check that the next page still continues after it.
             index.remove(last.id());
         }
         assertEquals(all, walked);

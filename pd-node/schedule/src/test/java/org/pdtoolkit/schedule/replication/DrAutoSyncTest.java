@@ -33,8 +33,8 @@ class DrAutoSyncTest {
     }
 
     /**
-     * The last two columns list the stores that have acknowledged the state, and the other
-     * conditions that hold.
+     * Checks each DR state transition. The KNOW column lists the stores that have acknowledged the
+     * current state. The HOLDS column lists the conditions that are true, such as a live majority.
      */
     @ParameterizedTest
     @CsvSource(

@@ -17,7 +17,7 @@ import org.pdtoolkit.units.GoDuration;
 class InputTest {
     private static final String ENCODED = "6100000000000000f8";
 
-    /** 15 July 2024, 12:30:05. */
+    /** The fixed current time of these tests: 15 July 2024, 12:30:05 UTC. */
     private static final long NOW = 1_721_046_605_000L;
 
     private final Cluster cluster = Fixture.cluster();

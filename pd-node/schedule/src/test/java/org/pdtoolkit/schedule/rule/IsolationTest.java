@@ -36,7 +36,7 @@ class IsolationTest {
         assertEquals(shared, Isolation.shared(store, stores(others), LABELS, level));
     }
 
-    /** Rule L8: moving to another host in the same rack does not improve isolation. */
+    /** Moving to another host in the same rack does not improve isolation (scheduling rule L8). */
     @Test
     void anotherHostOfTheSameRackIsNoBetter() {
         List<Store> all = stores("z1r1h1 z1r1h2 z1r2h1 z2r1h1");

@@ -110,7 +110,10 @@ class RegionFitTest {
         assertEquals(score, fit.rules().get(0).isolation());
     }
 
-    /** Rule F23: a store without the label is not isolated from any other store. */
+    /**
+     * A store without the location label is not isolated from any other store (scheduling rule
+     * F23).
+     */
     @Test
     void aStoreWithoutTheLabelIsNotIsolated() {
         Fixture.store(cluster, 7, Map.of());

@@ -67,7 +67,7 @@ class RuleSetTest {
         assertEquals(applied, ids(change.build(0).of(KeySpan.ALL)));
     }
 
-    /** Rule F20: no rule applies to a range that crosses a rule boundary. */
+    /** No placement rule applies to a range that crosses a rule boundary (scheduling rule F20). */
     @Test
     void rulesCutTheKeySpace() {
         Rule inner = rule("pd", "inner", 1, true).withSpan(span("a1", "a2"));
@@ -81,7 +81,10 @@ class RuleSetTest {
         assertEquals(List.of(), rules.splitKeys(span("a1", "a2")));
     }
 
-    /** The stores are {@code engine=e1, k1=v1, $foo=bar, zone=zone1, zone=zone2}. */
+    /**
+     * Matches each label constraint against five stores with one label each: {@code engine=e1,
+     * k1=v1, $foo=bar, zone=zone1, zone=zone2}.
+     */
     @ParameterizedTest(name = "{0}: {1}")
     @CsvSource({
         "F21, '', k1=v1 zone=zone1 zone=zone2",
@@ -115,7 +118,8 @@ class RuleSetTest {
     }
 
     /**
-     * The rules that replace the default rule are written as start key, end key, role and count.
+     * Replaces the default rule with each row's rules and checks the validation error. A rule is
+     * written as start key, end key, role and count.
      */
     @ParameterizedTest
     @CsvSource({

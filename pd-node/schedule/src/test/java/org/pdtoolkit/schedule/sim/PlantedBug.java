@@ -69,7 +69,10 @@ enum PlantedBug {
                     "")),
     OVERLAPPED_REGIONS_STAY(
             "", patch("region/RegionIndex.java", "overlapped.forEach(this::forget);", "")),
-    /** A voter without data counts toward the quorum size but cannot acknowledge writes. */
+    /**
+     * Lets new peers vote before they have data. Such a voter raises the quorum size but cannot
+     * acknowledge writes.
+     */
     NEW_PEERS_VOTE_AT_ONCE(
             "lost its quorum",
             patch(

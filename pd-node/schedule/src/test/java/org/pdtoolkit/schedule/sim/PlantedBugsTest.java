@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.pdtoolkit.mutation.PatchedClasses;
 
-/** Proves that the simulation can fail. */
+/** Injects known bugs into the scheduling code and checks that the simulation detects each one. */
 @Tag("slow")
 class PlantedBugsTest {
     private static final int SEEDS = 120;

@@ -34,13 +34,15 @@ import org.pdtoolkit.schedule.store.StoreStats;
  * cache. Then the faults stop: every region must get all its replicas, each in a separate zone, and
  * PD must stop sending commands.
  *
- * <p>Invariants: no command costs a region its quorum, and PD's view of a region never moves
- * backward within a term.
+ * <p>Invariants: no command makes a region lose its quorum, and PD's view of a region never moves
+ * backward while the PD leader stays the same.
  */
 final class Simulation {
     private static final long STEP_MILLIS = 500;
 
-    /** The patrol is cut short once in this many steps. */
+    /**
+     * Once in this many simulation steps, the region patrol runs out of time, as on a slow machine.
+     */
     private static final long SLOW_STEPS = 7;
 
     private static final long TROUBLE_MILLIS = 2_400_000;
@@ -79,8 +81,8 @@ final class Simulation {
         }
         settings =
                 Settings.DEFAULTS
-                        // An interval of one second is short enough here, and needs a tenth of the
-                        // work.
+                        // Patrolling once a second is enough here, and takes a tenth of the CPU
+                        // time.
                         .with(Setting.PATROL_REGION_INTERVAL, 1_000L)
                         .with(Setting.MAX_STORE_DOWN_TIME, 120_000L)
                         .with(Setting.SPLIT_MERGE_INTERVAL, 600_000L)

@@ -13,7 +13,8 @@ class SimulationTest {
     private static final int MANY_SEEDS = 2_000;
 
     /**
-     * Returns the first violation, or null if all seeds pass. Called on a build with a planted bug.
+     * Runs the simulation with the given number of seeds and returns the first invariant violation,
+     * or null if there is none. Called on code into which a {@link PlantedBug} was injected.
      */
     static String firstViolation(int seeds) {
         for (long seed = 0; seed < seeds; seed++) {
