@@ -42,8 +42,8 @@ public interface LogStore {
     HardState hardState();
 
     /**
-     * Returns the index of the first readable entry: the base index + 1, which is 1 in a new log.
-     * Served from memory. See rule LOG-06.
+     * Returns the index of the first readable entry: one more than the last compacted index, or 1
+     * in a new log. Served from memory. See rule LOG-06.
      */
     long firstIndex();
 
@@ -97,10 +97,9 @@ public interface LogStore {
     void append(HardState state, List<LogRecord> entries);
 
     /**
-     * Discards the entries up to and including {@code index}, which becomes the base (Raft §7). May
-     * block.
+     * Discards the entries up to and including {@code index} (log compaction, Raft §7). May block.
      *
-     * <p>LOG-06: the term of the base remains available.
+     * <p>LOG-06: {@link #term} still returns the term of the entry at {@code index}.
      *
      * <p>LOG-07: the disk space of discarded entries is eventually released.
      *

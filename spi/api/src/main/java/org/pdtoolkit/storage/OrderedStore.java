@@ -10,7 +10,7 @@ import org.pdtoolkit.bytes.Bytes;
  * whole batches and includes at least those committed before the last {@link #sync}. The data
  * always matches the applied state, so the log can be replayed from {@code applied().index() + 1}.
  *
- * <p>A single owner thread calls {@link #commit}, {@link #sync} and {@link #replace}. Any thread
+ * <p>A single writer thread calls {@link #commit}, {@link #sync} and {@link #replace}. Any thread
  * may open views.
  */
 public interface OrderedStore {
@@ -71,7 +71,8 @@ public interface OrderedStore {
 
     /**
      * Atomically applies a batch and updates the applied state. New views see the change
-     * immediately. The change need not be durable until the next {@link #sync}. Owner thread only.
+     * immediately. The change need not be durable until the next {@link #sync}. Call only from the
+     * store's single writer thread.
      *
      * <p>An empty batch updates only the applied state. The same index may be committed again.
      *
@@ -88,7 +89,8 @@ public interface OrderedStore {
     void commit(Batch batch, AppliedState applied);
 
     /**
-     * Blocks until all committed batches are on stable storage. Owner thread only. See rule ORD-06.
+     * Blocks until all committed batches are on stable storage. Call only from the store's single
+     * writer thread. See rule ORD-06.
      *
      * @throws StorageException.Full if the disk is full; reads are unaffected and the call can be
      *     retried
@@ -103,9 +105,9 @@ public interface OrderedStore {
     long durableIndex();
 
     /**
-     * Installs a snapshot (Raft §7): atomically and durably replaces the applied state and the
-     * contents of {@code HISTORY} and {@code META}. {@code REGIONS} and open views are unaffected.
-     * Owner thread only.
+     * Installs a snapshot (Raft §7): atomically and durably replaces the applied state and the key
+     * spaces {@link Space#HISTORY} and {@link Space#META}. {@link Space#REGIONS} and open views are
+     * unaffected. Call only from the store's single writer thread.
      *
      * <p>The writes may come in any order, and the last write to a key wins. The applied index must
      * not decrease. The duration depends on the size of the contents, and the backend determines
@@ -142,7 +144,7 @@ public interface OrderedStore {
 
     /**
      * Performs one step of reclaiming disk space, writing about {@code bytes} bytes. Blocks until
-     * the step is done. Owner thread only.
+     * the step is done. Call only from the store's single writer thread.
      *
      * <p>ORD-08: reclaiming changes neither the contents of the store nor what survives a crash.
      *

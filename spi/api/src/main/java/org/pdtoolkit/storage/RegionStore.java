@@ -56,7 +56,8 @@ public interface RegionStore {
      * The result of {@link #load}.
      *
      * @param regions number of regions passed to the visitor
-     * @param damage if data was unreadable, a one-line log message with the file and offset
+     * @param damage a one-line log message with the file and offset of unreadable data; empty if
+     *     all data was readable
      */
     record Loaded(long regions, Optional<String> damage) {}
 
@@ -68,9 +69,9 @@ public interface RegionStore {
      * must therefore expect overlapping regions and keep the one with the newer epoch. A crash
      * between the writes of one split also leaves overlapping regions.
      *
-     * <p>Blocks; owner thread only. Nothing is read from disk before the first load. A load can be
-     * repeated, also after an exception from the visitor, which propagates. It reflects all earlier
-     * writes. See rules RGN-01 and RGN-03.
+     * <p>Blocks; call only from the store's single writer thread. Nothing is read from disk before
+     * the first load. A load reflects all earlier writes. An exception from the visitor propagates,
+     * and the load can then be repeated. See rules RGN-01 and RGN-03.
      *
      * @throws StorageException.Failed on an I/O error
      */
@@ -81,7 +82,7 @@ public interface RegionStore {
      * sees them, but they need not be durable until the next {@link #sync} (rule RGN-02).
      *
      * <p>Batching writes is cheaper than making one call for each. Every call also reclaims some
-     * disk space. Owner thread only.
+     * disk space. Call only from the store's single writer thread.
      *
      * <p>RGN-04: disk usage stays below three times the size of the live regions, plus a constant
      * set by the backend's options.
@@ -95,8 +96,9 @@ public interface RegionStore {
     void write(List<Write> writes);
 
     /**
-     * Blocks until all writes are on stable storage. The node calls this about once per second;
-     * heartbeats restore the later writes that a crash loses. Owner thread only. See rule RGN-02.
+     * Blocks until all writes are on stable storage. The node calls this about once per second. If
+     * a crash loses the writes since the last call, region heartbeats restore them. Call only from
+     * the store's single writer thread. See rule RGN-02.
      *
      * @throws StorageException.Failed on an I/O error
      */

@@ -4,7 +4,7 @@ package org.pdtoolkit.storage;
 public enum Space {
     /** The MVCC history, which maps revisions to key-value records. */
     HISTORY(1),
-    /** Replicated state that has no revision, such as leases, members and markers. */
+    /** Replicated state that is not versioned by MVCC revisions, such as leases and members. */
     META(2),
     /**
      * Node-local data that is not replicated and that a snapshot does not replace. Despite the

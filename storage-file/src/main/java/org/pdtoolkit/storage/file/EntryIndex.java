@@ -7,7 +7,8 @@ import org.pdtoolkit.storage.LogRecord;
  * An in-memory index of the term and file position of each log entry, with a cache of the newest
  * entries.
  *
- * <p>Uses 28 bytes per entry plus the bounded cache. Confined to the log's owner thread.
+ * <p>Uses 28 bytes per entry plus the bounded cache. Not thread-safe; used only by the thread that
+ * writes the log.
  */
 final class EntryIndex {
     private static final int RECORD_OVERHEAD = 64;
@@ -19,7 +20,7 @@ final class EntryIndex {
     private int[] lengths = new int[64];
     private LogRecord[] cached = new LogRecord[64];
 
-    /** Array position of {@link #first}. */
+    /** Position in the arrays of the oldest entry, whose log index is {@link #first}. */
     private int head;
 
     private long first;

@@ -52,7 +52,10 @@ record FileHeader(Kind kind, long number, long salt, long firstSequence, int cha
         return out.putInt(crc(out)).flip();
     }
 
-    /** Returns the header's CRC, which is the first value of the file's checksum chain. */
+    /**
+     * Returns the header's CRC, which starts the chain of checksums that links the frames of this
+     * file.
+     */
     int chainStart() {
         return encode().getInt(BYTES - 4);
     }

@@ -34,13 +34,14 @@ final class FileOrderedStore implements OrderedStore {
     private static final int NAME_DIGITS = 16;
 
     /**
-     * Each commit advances a rewrite by at least {@code rewrite-bytes} / SLICES (256 KiB by
-     * default).
+     * While the state file is being compacted, each commit copies at least {@code rewrite-bytes} /
+     * SLICES bytes (256 KiB by default).
      */
     private static final int SLICES = 64;
 
     /**
-     * Each commit rewrites at least this multiple of its own size, so that the rewrite keeps up.
+     * While the state file is being compacted, each commit copies at least this multiple of its own
+     * size, so that compaction outpaces new writes.
      */
     private static final int SLICE_FACTOR = 4;
 
@@ -73,8 +74,8 @@ final class FileOrderedStore implements OrderedStore {
             store.file = writeWhole(fs, store.path(1), 1, StateImage.EMPTY).publish();
             store.image = StateImage.EMPTY;
         } else {
-            // The newest file is complete, because it was synced before it was renamed and before
-            // older files were deleted.
+            // Load only the newest file. It is complete, because it was synced before it was
+            // renamed and before older files were deleted.
             long newest = generations.get(generations.size() - 1);
             store.load(newest);
             fs.syncDirectory(directory);
@@ -191,8 +192,8 @@ final class FileOrderedStore implements OrderedStore {
     }
 
     /**
-     * Starts a rewrite if there is enough garbage, and advances it in proportion to the commit
-     * size.
+     * Starts compacting the state file if it has enough garbage, and advances the compaction in
+     * proportion to the size of this commit.
      */
     private void rewriteSlice(Batch batch, AppliedState applied, long frameBytes) {
         long live = image.liveBytes();
@@ -209,8 +210,8 @@ final class FileOrderedStore implements OrderedStore {
             long slice = Math.max(rewriteBytes / SLICES, frameBytes * SLICE_FACTOR);
             advanceRewrite(slice);
         } catch (FileSystemOps.NoSpaceException e) {
-            // The batch is already in the old file. Retry the rewrite after some more garbage has
-            // accumulated.
+            // The disk is full, but the commit has succeeded: its batch is in the current file.
+            // Abandon the compaction, and retry after more garbage has accumulated.
             retryAbove = garbage + rewriteBytes / SLICES;
             abandonRewrite();
         } catch (IOException e) {
@@ -225,7 +226,7 @@ final class FileOrderedStore implements OrderedStore {
         }
     }
 
-    /** Starts or advances a rewrite regardless of the amount of garbage. */
+    /** Starts or advances a compaction of the state file, regardless of the amount of garbage. */
     @Override
     public boolean reclaim(long bytes) {
         fuse.check();
@@ -308,7 +309,7 @@ final class FileOrderedStore implements OrderedStore {
         return whole;
     }
 
-    /** Durably replaces the current state file with the finished rewrite. */
+    /** Durably replaces the current state file with its compacted copy. */
     private void switchTo(StateRewrite finished, StateImage next) throws IOException {
         FrameFile old = file;
         file = finished.publish();

@@ -81,7 +81,8 @@ final class FileSnapshotStore implements SnapshotStore {
     }
 
     /**
-     * Computes the content size from the file size. Truncation is detected when the file is read.
+     * Computes the size of the snapshot data from the file size. A truncated file is detected
+     * later, when it is read.
      */
     private long contentBytes(Path file) throws IOException {
         try (FileSystemOps.Handle handle = fs.openForRead(file)) {

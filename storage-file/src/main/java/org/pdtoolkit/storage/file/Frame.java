@@ -49,7 +49,7 @@ final class Frame {
      * Writes the header and trailer of a frame. The padded body must already be in {@code out},
      * from {@link #HEADER} to the buffer's limit.
      *
-     * @return the header CRC, which is the chain value of the next frame
+     * @return the header CRC, which the next frame stores to link itself to this one
      */
     static int seal(
             ByteBuffer out, long salt, long offset, long sequence, long durable, int chain) {
@@ -65,8 +65,8 @@ final class Frame {
     }
 
     /**
-     * Parses the header at {@code at}. Returns {@code null} unless it is valid for this salt and
-     * file offset.
+     * Parses the frame header at buffer position {@code at}. Returns {@code null} if it is invalid.
+     * Its checksum also covers the file's salt and the frame's file offset.
      */
     static Header header(ByteBuffer in, int at, long salt, long offset) {
         if (in.getInt(at) != MAGIC || in.getInt(at + 36) != HEAD_MARK) {

@@ -6,7 +6,8 @@ import java.nio.file.Path;
 import org.pdtoolkit.storage.support.Fuse;
 
 /**
- * Appends chained frames to a file, with one write per frame. The caller decides when to sync.
+ * Appends checksummed {@link Frame}s to a file, with one write per frame. The caller decides when
+ * to sync.
  *
  * <p>Not thread-safe. After an {@link IOException} other than {@link
  * FileSystemOps.NoSpaceException}, the state of the file is unknown and the caller must record the
@@ -76,7 +77,8 @@ final class FrameFile implements AutoCloseable {
         if (at.torn()) {
             handle.truncate(at.offset());
         }
-        // If the previous process was killed, the data just read may be only in the page cache.
+        // Sync now: if the previous process was killed, the data just read may be only in the page
+        // cache.
         handle.force();
         file.tail = at.offset();
         file.allocated = Math.max(at.offset(), handle.size());
@@ -177,7 +179,7 @@ final class FrameFile implements AutoCloseable {
         } catch (FileSystemOps.NoSpaceException e) {
             truncateAndSync(before);
             try {
-                writeZeros(end); // A small compact frame may still fit.
+                writeZeros(end); // Disk nearly full: allocate only what this frame needs.
             } catch (FileSystemOps.NoSpaceException stillFull) {
                 truncateAndSync(before);
                 throw stillFull;

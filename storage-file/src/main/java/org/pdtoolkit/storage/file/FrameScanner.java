@@ -34,7 +34,7 @@ final class FrameScanner {
      *
      * @param offset end offset of the last valid frame
      * @param sequence sequence number of the next frame
-     * @param chain chain value of the next frame
+     * @param chain checksum of the last valid frame, which the next frame must store
      * @param torn whether a torn write follows and must be truncated
      */
     record Tail(long offset, long sequence, int chain, boolean torn) {}
@@ -62,7 +62,7 @@ final class FrameScanner {
                             ? null
                             : Frame.header(head, 0, header.salt(), offset);
             if (frame == null) {
-                boolean tearExplains = looksTorn(head); // The next read invalidates head.
+                boolean tearExplains = looksTorn(head); // Check now: the next read reuses head.
                 if (onlyZerosFrom(offset)) {
                     return new Tail(offset, sequence, chain, false);
                 }
@@ -124,8 +124,8 @@ final class FrameScanner {
         if (whole.get(end - 1) == 0) {
             return;
         }
-        // The block that holds the end of the header was written, so start checking at the next
-        // block.
+        // Look for an all-zero (unwritten) disk block in the body. Skip the block that holds the
+        // end of the header: the header is valid, so that block was written.
         int at = (int) (BLOCK - (offset + Frame.HEADER - 1) % BLOCK) + Frame.HEADER - 1;
         for (; at + BLOCK <= end; at += BLOCK) {
             if (zeros(Frame.slice(whole, at, BLOCK))) {
@@ -143,7 +143,8 @@ final class FrameScanner {
     }
 
     /**
-     * Reports corruption if a later frame shows that offset {@code bad} had already been synced.
+     * Reports corruption if a later frame shows that the invalid frame at offset {@code bad} had
+     * already been synced, and so cannot be a torn write.
      */
     private void failIfSynced(long from, long bad) throws IOException {
         long offset = from;

@@ -49,7 +49,10 @@ final class LogBody {
 
     private LogBody() {}
 
-    /** The contents of a segment's state frame. */
+    /**
+     * The contents of the first frame of a segment: the hard state, log bounds and metadata at the
+     * time the segment was created.
+     */
     record State(
             boolean startsOver,
             HardState hard,
@@ -66,7 +69,9 @@ final class LogBody {
         state.metadata().copyTo(out);
     }
 
-    /** Reads a state frame body whose type field has already been consumed. */
+    /**
+     * Decodes a {@link State} from a frame body. The caller has already read the body's type field.
+     */
     static State getState(ByteBuffer in) {
         boolean startsOver = in.getInt() == FLAG_STARTS_OVER;
         HardState hard = getHardState(in);

@@ -11,8 +11,9 @@ import org.pdtoolkit.storage.support.Fuse;
  * Rebuilds the state of the log by replaying its frames in order. Reports corruption if no sequence
  * of {@code LogStore} calls could have written the frames.
  *
- * <p>Deleted segments leave a gap between the base and the first replayed entry. A later compact
- * frame must close that gap. Confined to the thread that opens the log.
+ * <p>If old segments were deleted, the first replayed entries are preceded by missing ones. A later
+ * frame must then record a compaction that covers the missing entries. Used only by the thread that
+ * opens the log.
  */
 final class LogReplay {
     private final EntryIndex index;

@@ -14,7 +14,7 @@ import org.pdtoolkit.storage.support.Fuse;
  * The consecutively numbered segment files of a log. The last one is active and the others are
  * read-only.
  *
- * <p>Confined to the log's owner thread.
+ * <p>Not thread-safe; used only by the thread that writes the log.
  */
 final class LogSegments {
     static final String SUFFIX = ".log";
@@ -26,7 +26,7 @@ final class LogSegments {
     private final FileOptions options;
     private final SecureRandom random = new SecureRandom();
 
-    /** The salt of each existing segment, by segment number. */
+    /** The random checksum salt of each existing segment, by segment number. */
     private final TreeMap<Integer, Long> salts = new TreeMap<>();
 
     private FrameFile active;

@@ -170,8 +170,8 @@ final class OrderedMap {
         private Bytes previous;
 
         /**
-         * The ownership token of the nodes that this editor may modify in place. Replaced by each
-         * call to {@link #done}.
+         * Tags the nodes that this editor has copied and may therefore modify in place. {@link
+         * #done} replaces the tag, which freezes those nodes.
          */
         private Object mark = new Object();
 
@@ -201,8 +201,8 @@ final class OrderedMap {
         }
 
         /**
-         * Inserts below a node that this editor owns. Returns the new right sibling if the node was
-         * split, otherwise {@code null}.
+         * Inserts into the subtree of {@code node}, which this editor has already copied. Returns
+         * the new right sibling if the node was split, otherwise {@code null}.
          */
         private Node put(Node node, Bytes key, Bytes value) {
             if (node.leaf) {
@@ -288,7 +288,7 @@ final class OrderedMap {
             System.arraycopy(right.keys, 0, left.keys, left.count, right.count);
             System.arraycopy(right.slots, 0, left.slots, left.count, right.count);
             if (!left.leaf) {
-                left.keys[left.count] = node.keys[at + 1]; // right.keys[0] is unused.
+                left.keys[left.count] = node.keys[at + 1]; // Take the separator from the parent.
             }
             left.count += right.count;
             node.slots[at] = left;

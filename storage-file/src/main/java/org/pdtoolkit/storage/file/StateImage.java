@@ -9,8 +9,8 @@ import org.pdtoolkit.storage.OrderedStore;
 import org.pdtoolkit.storage.Space;
 
 /**
- * An immutable version of the whole state: one tree per key space and the matching applied state.
- * Because it is immutable, it also serves as the view.
+ * An immutable version of the ordered store: one tree per key space and the matching applied index.
+ * It also serves directly as an {@link OrderedStore.View}.
  */
 final class StateImage implements OrderedStore.View {
     static final StateImage EMPTY = new StateImage(emptyTrees(), AppliedState.NONE, 0);
@@ -62,14 +62,14 @@ final class StateImage implements OrderedStore.View {
 
     @Override
     public void close() {
-        // An image holds only heap memory, so there is nothing to release.
+        // This view holds only heap memory, so there is nothing to release.
     }
 
     Editor edit() {
         return new Editor(this);
     }
 
-    /** Returns an image that contains only the {@code REGIONS} key space of this one. */
+    /** Returns a copy of this state with only the {@code REGIONS} key space. */
     StateImage onlyRegions() {
         OrderedMap[] kept = emptyTrees();
         OrderedMap regions = tree(Space.REGIONS);

@@ -14,11 +14,12 @@ import org.pdtoolkit.storage.OrderedStore.Pair;
 import org.pdtoolkit.storage.Space;
 
 /**
- * Writes the next generation of the state file: the pairs of one image, followed by the batches
- * committed since that image. The file has a temporary name until {@link #publish}.
+ * Compacts the state file by writing a new one: first the live pairs of a point-in-time {@link
+ * StateImage}, then the batches committed since. The file has a temporary name until {@link
+ * #publish}.
  *
- * <p>The file is written in slices, so that no commit waits for a whole rewrite. Confined to the
- * store's owner thread.
+ * <p>The file is written incrementally, so that no commit waits for the whole compaction. Not
+ * thread-safe; used only by the store's writer thread.
  */
 final class StateRewrite {
     private static final long IMAGE_FRAME_BYTES = 1 << 20;
@@ -72,7 +73,9 @@ final class StateRewrite {
         return target.size();
     }
 
-    /** Queues a batch that was committed after the image was taken. */
+    /**
+     * Queues a batch that was committed after this rewrite started, to be appended to the new file.
+     */
     void committed(List<Batch.Write> writes, AppliedState applied) {
         pendingCommits.add(new Commit(List.copyOf(writes), applied));
     }

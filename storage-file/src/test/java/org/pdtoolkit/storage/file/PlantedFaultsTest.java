@@ -170,7 +170,7 @@ class PlantedFaultsTest {
                         try {
                             real.force();
                         } catch (IOException ignored) {
-                            return; // The injected bug.
+                            return; // The injected bug: ignore the failed sync.
                         }
                     }
                 };

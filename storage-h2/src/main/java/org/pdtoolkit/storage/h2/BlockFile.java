@@ -55,8 +55,8 @@ final class BlockFile implements AutoCloseable {
     private static final int RUN_BLOCKS_MAX = 64;
 
     /**
-     * The limit on journaled blocks in memory, as a multiple of the journal size. Blocks take more
-     * space in memory because the journal omits zeros.
+     * Limits the memory of the blocks that await a checkpoint, as a multiple of the journal size.
+     * Blocks take more space in memory because the journal omits zeros.
      */
     private static final int HELD_FACTOR = 4;
 
@@ -148,7 +148,8 @@ final class BlockFile implements AutoCloseable {
     }
 
     /**
-     * Creates the journal before the block file, so that a missing journal always means data loss.
+     * Creates the journal first and the block file second. A block file without a journal therefore
+     * always means data loss, never an interrupted creation.
      */
     private static void create(Path path, Path journalPath, Opener opener) throws IOException {
         try (FileChannel made =
@@ -212,8 +213,8 @@ final class BlockFile implements AutoCloseable {
             decode(batch);
             journaled.keySet().removeIf(block -> block >= length);
         }
-        // The file must be as long as the checkpoint mark says, unless a checkpoint that shrinks it
-        // was interrupted.
+        // Detect truncation. The file may be shorter than the length recorded at the last
+        // checkpoint only if a later checkpoint that shrinks it was interrupted.
         if (blocksInPlace < Math.min(marked, length)) {
             throw Fuse.corrupt(path, channel.size(), "the end of the file", marked + " blocks");
         }
@@ -402,8 +403,8 @@ final class BlockFile implements AutoCloseable {
             checkpoint();
         }
         journal.append(batch);
-        // Add before clearing, so that a concurrent reader always finds each block in one of the
-        // maps.
+        // Add the blocks to journaled before clearing pending, so that a concurrent reader always
+        // finds each block in one of the two maps.
         journaled.putAll(pending);
         pending.clear();
         if (length < durableLength) {
@@ -413,7 +414,10 @@ final class BlockFile implements AutoCloseable {
         fileBytes = channel.size() + journal.allocated();
     }
 
-    /** Writes all journaled blocks in place, syncs them, and starts a new journal round. */
+    /**
+     * Writes all journaled blocks to their final position in the file, syncs them, and then empties
+     * the journal.
+     */
     void checkpoint() throws IOException {
         if (journaled.isEmpty() && journal.isFresh()) {
             return;
@@ -460,8 +464,9 @@ final class BlockFile implements AutoCloseable {
                     int tail = 0;
                     int longest = 0;
                     for (int at = 0; at + longest < BLOCK; ) {
-                        // A longer run of zeros starting at this offset must include at + longest,
-                        // so scan backward from there.
+                        // Find the block's longest run of zeros. A longer run that starts at this
+                        // offset must include the byte at + longest, so scan backward from that
+                        // byte.
                         int start = at + longest;
                         while (start >= at && block[start] == 0) {
                             start--;

@@ -53,7 +53,7 @@ final class BlockStore extends RandomAccessStore {
     }
 
     /**
-     * Writes the clean-shutdown mark with the newest version to the store header, and truncates the
+     * Records in MVStore's header that the newest version was shut down cleanly, and truncates the
      * file after the last chunk.
      */
     void markClean() {
@@ -110,8 +110,8 @@ final class BlockStore extends RandomAccessStore {
     }
 
     /**
-     * Returns 0, so that old chunks are reused immediately. This is safe because the journal keeps
-     * their old content intact until the next sync.
+     * Returns 0, so that MVStore reuses the space of dead chunks immediately. This is safe because
+     * overwrites become durable only atomically, through the journal, at the next sync.
      */
     @Override
     public int getDefaultRetentionTime() {

@@ -107,7 +107,10 @@ final class H2OrderedStore implements OrderedStore {
         return "space." + space.id() + "." + (space == Space.REGIONS ? 0 : generation);
     }
 
-    /** Removes the maps left by a finished or interrupted {@link #replace}. */
+    /**
+     * Removes the unused MVStore maps that {@link #replace} leaves behind: the old maps if it
+     * finished, or the new maps if it was interrupted.
+     */
     private void removeOtherGenerations() {
         for (String name : store.store().getMapNames()) {
             boolean current = false;
@@ -150,7 +153,7 @@ final class H2OrderedStore implements OrderedStore {
         fuse.check();
         Contract.requireForward(image.applied(), applied);
         if (store.shouldSave()) {
-            save(); // Save first, so that a full disk rejects the whole batch.
+            save(); // Save before applying, so a full disk rejects the whole batch.
         }
         try {
             for (Batch.Write write : batch.writes()) {

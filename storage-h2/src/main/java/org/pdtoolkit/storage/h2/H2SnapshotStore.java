@@ -66,7 +66,8 @@ final class H2SnapshotStore implements SnapshotStore {
     private void removeUnpublished() {
         Set<Long> serials = new HashSet<>();
         published.values().forEach(row -> serials.add(Row.decode(row).serial()));
-        // Skip from one serial to the next by key, without reading the content.
+        // Parts are keyed by their snapshot's serial number. Jump from one snapshot to the next by
+        // key, without reading the data.
         for (Bytes key = parts.firstKey(); key != null; ) {
             long serial = key.asByteBuffer().getLong();
             nextSerial = Math.max(nextSerial, serial + 1);

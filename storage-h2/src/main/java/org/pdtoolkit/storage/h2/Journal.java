@@ -35,8 +35,8 @@ final class Journal implements AutoCloseable {
     static final int PAYLOAD = SECTOR - HEADER;
 
     /**
-     * Minimum sectors per batch, so that a write torn in its first sector leaves an untouched
-     * second sector as evidence.
+     * Minimum number of sectors per batch. If a crash tears the first sector, the unwritten second
+     * sector shows that this was a torn write and not corruption.
      */
     private static final int SECTORS_MIN = 2;
 
@@ -56,7 +56,7 @@ final class Journal implements AutoCloseable {
 
     /**
      * @param found the result of scanning the file with {@link JournalScan}
-     * @param bytes maximum size of a round
+     * @param bytes the journal size: how many bytes may be appended between two checkpoints
      */
     Journal(Path path, FileChannel channel, long salt, long bytes, JournalScan.Result found)
             throws IOException {
@@ -79,15 +79,12 @@ final class Journal implements AutoCloseable {
         return allocated;
     }
 
-    /**
-     * Returns whether a batch of this size can be appended to the current round within the journal
-     * size.
-     */
+    /** Returns whether a batch of this size fits in the journal without a checkpoint first. */
     boolean hasRoomFor(int payloadBytes) {
         return !unusable && tail + sectors(payloadBytes) * (long) SECTOR <= bytes;
     }
 
-    /** Returns whether the current round contains only its checkpoint mark. */
+    /** Returns whether no batch has been appended since the last checkpoint. */
     boolean isFresh() {
         return !unusable && number == round;
     }
@@ -100,7 +97,8 @@ final class Journal implements AutoCloseable {
      * Appends a batch and blocks until it is on stable storage.
      *
      * @throws IOException on an I/O error. If the disk is full, the batch has no effect, and the
-     *     caller must start a new round unless {@link #hasRoomFor} returns true.
+     *     caller must call {@link #startRound} before the next append unless {@link #hasRoomFor}
+     *     returns true.
      */
     void append(ByteBuffer payload) throws IOException {
         if (unusable) {
@@ -117,7 +115,10 @@ final class Journal implements AutoCloseable {
         unusable = false;
     }
 
-    /** Starts a new round with the given checkpoint mark, invalidating all earlier batches. */
+    /**
+     * Restarts the journal after a checkpoint: writes the checkpoint record {@code mark} at the
+     * start of the file, which invalidates all earlier batches.
+     */
     void startRound(ByteBuffer mark) throws IOException {
         int sectors = sectors(mark.remaining());
         allocate(sectors * (long) SECTOR);
@@ -130,8 +131,8 @@ final class Journal implements AutoCloseable {
         tail = sectors * (long) SECTOR;
         unusable = false;
         if (allocated > bytes) {
-            // Truncate only after the sync, so that a truncated old round is never mistaken for a
-            // complete one.
+            // Shrink the file only after the new checkpoint record is synced. Otherwise recovery
+            // could mistake the truncated old batches for a complete journal.
             channel.truncate(bytes);
             allocated = bytes;
         }

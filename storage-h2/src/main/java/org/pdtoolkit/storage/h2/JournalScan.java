@@ -11,8 +11,9 @@ import org.pdtoolkit.storage.support.Fuse;
 /**
  * Reads a {@link Journal} and classifies an incomplete batch as a torn write or as corruption.
  *
- * <p>After a crash, each sector of an unsynced batch is either written or unchanged (zeros,
- * missing, or from an earlier round). Each batch is synced before the next is written. An
+ * <p>A <em>round</em> is the batches written between two checkpoints; each round overwrites the
+ * previous one. After a crash, each sector of an unsynced batch is either written or unchanged
+ * (zeros, missing, or from an earlier round). Each batch is synced before the next is written. An
  * incomplete batch is therefore <em>torn</em> only if (1) one of its sectors is unchanged, and (2)
  * no later batch of its round exists. A torn batch was never acknowledged and is skipped. Anything
  * else is reported as corruption. Data after the end of the newest round is ignored.
@@ -21,9 +22,9 @@ final class JournalScan {
     /**
      * The result of a scan.
      *
-     * @param batches the batches of the newest round in order, starting with the checkpoint mark;
-     *     empty in a new journal or if the mark is torn
-     * @param round number of the newest round, 0 in a new journal
+     * @param batches the last checkpoint record followed by the later batches, in order; empty in a
+     *     new journal or if that record is torn
+     * @param round the batch number of the last checkpoint record, 0 in a new journal
      * @param lastNumber highest batch number, including torn batches
      * @param tail file offset for the next batch
      * @param torn whether there is a torn batch at {@code tail}
@@ -127,7 +128,7 @@ final class JournalScan {
         return sector < sectors && kinds[sector] == Kind.VALID && roundOf(sector) == round;
     }
 
-    /** Returns whether the newest round has not written this sector. */
+    /** Returns whether this sector has not been written since the last checkpoint. */
     private boolean isOld(int sector) {
         return sector >= sectors
                 || kinds[sector] == Kind.EMPTY
@@ -135,8 +136,8 @@ final class JournalScan {
     }
 
     /**
-     * Returns the first sector of the newest round at or after {@code from}, or -1 if there is
-     * none.
+     * Returns the first sector at or after {@code from} that was written since the last checkpoint,
+     * or -1 if there is none.
      */
     private int firstOfRound(int from) {
         for (int i = from; i < sectors; i++) {
@@ -177,8 +178,8 @@ final class JournalScan {
     }
 
     /**
-     * Ends the scan at sector {@code at}. The next batch may have been torn before any of its
-     * sectors was complete.
+     * Ends the scan at sector {@code at}, where no valid batch starts. A bad checksum in one of the
+     * next two sectors is a torn write; in both, it is corruption.
      */
     private Result end(int at) {
         boolean first = at < sectors && kinds[at] == Kind.BROKEN;

@@ -3,7 +3,7 @@ package org.pdtoolkit.storage.h2;
 import org.pdtoolkit.storage.support.Fuse;
 
 /**
- * The objects shared by the three stores of one storage.
+ * The objects shared by the log, ordered and snapshot stores of one storage.
  *
  * @param opener opens the files; tests use it to inject faults
  */

@@ -31,12 +31,14 @@ final class VersionedStore {
     private static final int GARBAGE_FACTOR = 2;
     private static final int FILL_RATE = 90;
 
-    /** Garbage is checked each time {@code compact-bytes} / SLICES bytes have been written. */
+    /**
+     * The amount of garbage is checked after every {@code compact-bytes} / SLICES bytes written.
+     */
     private static final int SLICES = 16;
 
     /**
-     * Each collection rewrites this multiple of the bytes written since the last check, so that it
-     * keeps up.
+     * Each garbage collection step rewrites this multiple of the bytes written since the previous
+     * check, so that collection outpaces new writes.
      */
     private static final int SLICE_FACTOR = 2;
 
@@ -92,7 +94,8 @@ final class VersionedStore {
         config.put("cacheSize", (int) (cacheBytes >> 20));
         config.put("pageSplitSize", PAGE_BYTES);
         blocks = new BlockStore(file, config, fuse);
-        blocks.releaseWriteBuffer(new WriteBuffer(WRITE_BUFFER_BYTES)); // H2's default is 1 MiB.
+        // Supply a write buffer, so that H2 does not allocate its default one of 1 MiB.
+        blocks.releaseWriteBuffer(new WriteBuffer(WRITE_BUFFER_BYTES));
         try {
             store =
                     new MVStore.Builder()
@@ -156,8 +159,8 @@ final class VersionedStore {
     }
 
     /**
-     * Collects garbage if needed. Uses a separate version, so that the caller's data is durable
-     * regardless of the outcome.
+     * Collects garbage if needed. The result is saved as a separate MVStore version, so the
+     * caller's data stays durable even if collection fails.
      */
     private void collectGarbage() throws IOException {
         long since = blocks.bytesWritten() - writtenAtLastCheck;

@@ -70,7 +70,10 @@ class JournalTest {
         }
     }
 
-    /** Writes "mark" to sectors 0 and 1, "a" to sectors 2 to 4, and "b" to sectors 5 to 8. */
+    /**
+     * Writes three batches: the checkpoint record "mark" in sectors 0 and 1, "a" in sectors 2 to 4,
+     * and "b" in sectors 5 to 8.
+     */
     private static void writeRound(Journal journal) throws IOException {
         journal.startRound(batch("mark", 2));
         journal.append(batch("a", 3));

@@ -41,7 +41,7 @@ class PlantedFaultsTest {
         return new ForwardingChannel(channel) {
             @Override
             public void force(boolean metadata) {
-                // The injected bug.
+                // The injected bug: skip the sync.
             }
         };
     }
@@ -68,7 +68,7 @@ class PlantedFaultsTest {
                 try {
                     real.force(metadata);
                 } catch (IOException ignored) {
-                    return; // The injected bug.
+                    return; // The injected bug: ignore the failed sync.
                 }
             }
         };

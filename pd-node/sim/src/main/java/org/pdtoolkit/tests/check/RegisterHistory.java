@@ -19,7 +19,10 @@ import java.util.Set;
 public final class RegisterHistory {
     public static final int ABSENT = 0;
 
-    /** As {@code requires}, matches any value. As {@code leaves}, keeps the value unchanged. */
+    /**
+     * A wildcard value. As the value that a call requires, it matches any register value. As the
+     * value that a call leaves, it means that the register is unchanged.
+     */
     public static final int ANY = -1;
 
     /**
@@ -145,8 +148,8 @@ public final class RegisterHistory {
     }
 
     /**
-     * Returns the calls, except those without a response whose value no client observed. No other
-     * call can depend on those.
+     * Returns the calls to check. Omits writes that got no response and whose value no client
+     * observed, because no other call can depend on them.
      */
     private List<Call> relevant() {
         Set<Integer> required = new HashSet<>(List.of(ABSENT));

@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * The timestamps that one client received, by call.
  *
- * <p>Thread: one writer. Read only after the writer has stopped.
+ * <p>Not thread-safe: one thread records, and others may read only after it has stopped.
  */
 public final class TsoHistory {
     private long[] started = new long[1024];

@@ -81,8 +81,8 @@ abstract class Client {
                 PATIENCE,
                 "patience",
                 () -> {
-                    // Check first: most calls have completed, and creating a stack trace is
-                    // expensive.
+                    // Create the timeout exception only if the call is still pending. Most calls
+                    // have completed, and creating a stack trace is expensive.
                     if (!over[0]) {
                         once.accept(null, new IllegalStateException("no answer"));
                     }

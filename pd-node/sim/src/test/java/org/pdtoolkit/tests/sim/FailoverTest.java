@@ -37,7 +37,7 @@ class FailoverTest {
         final Network network;
         final List<Node> nodes = new ArrayList<>();
 
-        /** The member that served last, and when it started serving. */
+        /** The member that most recently served timestamps, and when it started serving. */
         private Node server;
 
         private long servesSince;
@@ -118,8 +118,9 @@ class FailoverTest {
     }
 
     /**
-     * One write persists another member's vote. The other persists the new leader's first entry
-     * together with its writes as PD leader. Each message takes up to a tenth of a write.
+     * A leader transfer must take only two sequential log writes. The first persists a voter's
+     * vote. The second persists the new leader's first entry together with its writes as PD leader.
+     * In this test, a message takes at most a tenth as long as a write.
      */
     @Test
     void aTransferWaitsForTwoWritesOfTheLog() {
@@ -165,7 +166,8 @@ class FailoverTest {
     }
 
     /**
-     * The leader stops sending at its next write, and it writes at least once per election timeout.
+     * A leader whose disk hangs stops sending heartbeats at its next log write, which comes within
+     * one election timeout. The followers need another timeout to elect a successor.
      */
     @Test
     void aLeaderWhoseDiskHangsIsReplacedWithinTwoElectionTimeouts() {
@@ -208,7 +210,8 @@ class FailoverTest {
     }
 
     /**
-     * A firewall that resets connections looks like a dead process, but heartbeats still arrive.
+     * A firewall that resets connections makes the leader look like a dead process. Its heartbeats
+     * still arrive, so it must remain the leader.
      */
     @Test
     void aLeaderThatOnlySeemsGoneKeepsItsPlace() {

@@ -8,7 +8,10 @@ final class Faults {
     private final Network network;
     private final List<Node> nodes;
 
-    /** {@code null} if the run has no membership changes. */
+    /**
+     * Keeps faults from destroying the quorum during membership changes; {@code null} if the run
+     * has no such changes.
+     */
     private final QuorumGuard census;
 
     private final long paceMax;
@@ -255,7 +258,8 @@ final class Faults {
             }
         }
         if (world.chance(0.4)) {
-            // Isolate the old leader, which may have sent TimeoutNow but will not learn the result.
+            // Isolate the old leader during the transfer: it may have sent TimeoutNow, but will not
+            // learn whether the target won.
             world.at(
                     world.logUniform(World.MILLI, 100 * World.MILLI),
                     "cut off",

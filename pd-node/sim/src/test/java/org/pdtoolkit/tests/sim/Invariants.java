@@ -33,8 +33,8 @@ final class Invariants {
     /**
      * An entry that some member has applied.
      *
-     * @param inTerm the term of the first member that applied it, which bounds the term of its
-     *     commit
+     * @param inTerm the current term of the first member that applied the entry; the entry was
+     *     committed in this term or earlier
      */
     private record Applied(long term, long inTerm) {}
 
@@ -43,7 +43,7 @@ final class Invariants {
     private final Map<Long, Integer> batches = new HashMap<>();
     private final Map<Integer, LogStore> logs = new HashMap<>();
 
-    /** The last hard state that each disk has confirmed. */
+    /** The last hard state that each node has durably written, by node number. */
     private final Map<Integer, HardState> confirmed = new HashMap<>();
 
     private final Map<Integer, Long> members = new TreeMap<>();
@@ -75,7 +75,7 @@ final class Invariants {
         return applied.isEmpty() ? 0 : applied.lastKey();
     }
 
-    /** Checks that a restarted member still has its confirmed term and vote. */
+    /** Checks that a restarted member still has the term and vote that it had durably written. */
     void onOpened(Node node, LogStore log) {
         logs.put(node.number, log);
         HardState before = confirmed.getOrDefault(node.number, HardState.EMPTY);
@@ -108,7 +108,7 @@ final class Invariants {
         }
     }
 
-    /** Checks a confirmed write of hard state and entries. */
+    /** Checks the invariants after a member has durably written its hard state and entries. */
     void onAppend(Node node, HardState state, long termBefore, List<LogRecord> entries) {
         HardState before = confirmed.getOrDefault(node.number, HardState.EMPTY);
         world.check(
@@ -187,8 +187,9 @@ final class Invariants {
         for (Map.Entry<Long, Applied> entry : applied.tailMap(log.firstIndex()).entrySet()) {
             long index = entry.getKey();
             Applied committed = entry.getValue();
-            // A stalled leader may send its first message late, and need not have entries of later
-            // terms.
+            // Leader completeness: the leader must have every entry committed in an earlier term.
+            // Entries committed later are exempt, because a stalled leader may send its first
+            // message late.
             world.check(
                     committed.inTerm() >= term
                             || (index <= log.lastIndex() && log.term(index) == committed.term()),

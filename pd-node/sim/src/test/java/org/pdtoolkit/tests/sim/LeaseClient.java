@@ -16,7 +16,10 @@ final class LeaseClient extends Client {
 
     private final int number;
 
-    /** Each lease uses a new key, because an earlier write may still be in flight. */
+    /**
+     * The key attached to the current lease. Each lease uses a new key, because a write for an
+     * earlier lease may still be in flight.
+     */
     private Bytes key;
 
     private long lease;

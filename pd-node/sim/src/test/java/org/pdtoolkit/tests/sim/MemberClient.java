@@ -13,7 +13,7 @@ import org.pdtoolkit.member.start.ColdStart;
 import org.pdtoolkit.tests.sim.QuorumGuard.Kind;
 import org.pdtoolkit.tests.sim.QuorumGuard.Step;
 
-/** A simulated operator that adds, promotes, moves, replaces and removes members. */
+/** A simulated administrator that adds, promotes, moves, replaces and removes members. */
 final class MemberClient extends Client {
     private static final int VOTERS_MAX = 7;
     private static final int FLOATING_MAX = 2;
@@ -37,7 +37,7 @@ final class MemberClient extends Client {
     /** Name of a member that was removed because its disk was damaged. */
     private String vacancy;
 
-    /** Whether an earlier attempt at the pending step may still be applied. */
+    /** Whether an earlier attempt at the pending membership change may still be applied. */
     private boolean maybeDone;
 
     private boolean tidying;
@@ -57,7 +57,10 @@ final class MemberClient extends Client {
         this.names = nodes.size();
     }
 
-    /** From now on, only removes permanently failed members. */
+    /**
+     * Stops making random membership changes. From now on, this client only removes permanently
+     * failed members.
+     */
     void tidyUp() {
         tidying = true;
     }
@@ -295,8 +298,8 @@ final class MemberClient extends Client {
     }
 
     /**
-     * Tries to add a member with the id of a removed one, by setting the clock back to its
-     * creation.
+     * Tries to add a member with the id of a removed one. Ids are derived from the peer URLs and
+     * the time, so this sets the clock back to when the removed member was added.
      */
     private void tryReusingRemovedId(Node target) {
         List<Made> removed = made.stream().filter(m -> history.isRemoved(m.id())).toList();
@@ -325,7 +328,8 @@ final class MemberClient extends Client {
     }
 
     /**
-     * Tries a change that strict mode must reject immediately because too few members have started.
+     * Tries a membership change that the strict reconfiguration check must reject immediately,
+     * because too few started members would remain for a quorum.
      */
     private void tryForbidden(Node target) {
         boolean removal = world.chance(0.5);

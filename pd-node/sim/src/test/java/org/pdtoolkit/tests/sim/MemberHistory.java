@@ -29,7 +29,10 @@ import org.pdtoolkit.storage.Space;
  * agree on the sequence, that each step is one change, and that no removed member returns.
  */
 final class MemberHistory {
-    /** How long a removed leader's fence may outlast its removal, allowing for clock skew. */
+    /**
+     * How long a removed leader may keep serving after all voters have applied its removal. Allows
+     * for clock skew.
+     */
     private static final long GRACE = 2 * World.SECOND;
 
     private static final Bytes REMOVED = Bytes.utf8("removed/");
@@ -56,10 +59,15 @@ final class MemberHistory {
     private final TreeMap<Long, Version> versions = new TreeMap<>();
     private final Map<Long, Long> removedAt = new HashMap<>();
 
-    /** By the index of a change: the voters of the new configuration that have not applied it. */
+    /**
+     * For each membership change, by log index: the voters of the new configuration that have not
+     * applied the change yet.
+     */
     private final TreeMap<Long, Set<Long>> unaware = new TreeMap<>();
 
-    /** By removed id: when the last remaining voter applied the removal. */
+    /**
+     * For each removed member id: the time at which the last remaining voter applied the removal.
+     */
     private final Map<Long, Long> goneSince = new HashMap<>();
 
     /**
@@ -163,7 +171,10 @@ final class MemberHistory {
         }
     }
 
-    /** Returns the voters that have not yet applied every removal and voter change. */
+    /**
+     * Returns the voters that have not yet applied all membership changes that remove a member or
+     * change the set of voters.
+     */
     Set<Long> unaware() {
         Set<Long> all = new TreeSet<>();
         unaware.values().forEach(all::addAll);
@@ -192,8 +203,8 @@ final class MemberHistory {
     // ---- checks on removed members ------------------------------------------------------------
 
     /**
-     * Checks that a member that served a request sent at {@code asked} had not been removed by
-     * then.
+     * Fails if the member served a request that was sent (at time {@code asked}) more than {@link
+     * #GRACE} after all voters had applied its removal.
      */
     void checkMayAnswer(Node node, long asked) {
         Long since = goneSince.get(node.memberId());
@@ -203,7 +214,8 @@ final class MemberHistory {
     }
 
     /**
-     * Checks that a leader's voters form a majority of a configuration that the leader may know.
+     * Checks that the members that voted for a new leader form a majority in at least one
+     * configuration that the leader may have been using.
      */
     void checkElected(Node node, Set<Long> voters, long appliedBefore, LogStore log) {
         Map.Entry<Long, Version> known = versions.floorEntry(appliedBefore);
@@ -223,8 +235,8 @@ final class MemberHistory {
     }
 
     /**
-     * Returns the configurations in the log that no member has stored yet. The core applies them
-     * first.
+     * Returns the voter sets that result from configuration changes in the log that no member has
+     * stored yet. The Raft core uses a new configuration before it is stored.
      */
     private List<Set<Long>> groupsAhead(LogStore log) {
         List<Set<Long>> groups = new ArrayList<>();

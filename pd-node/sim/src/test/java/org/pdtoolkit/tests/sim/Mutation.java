@@ -13,17 +13,19 @@ interface Mutation {
         return real;
     }
 
-    /** Wraps the store that clients use. */
+    /** Wraps the replicated key-value store as the simulated clients see it. */
     default ReplicatedKv clients(ReplicatedKv real) {
         return real;
     }
 
-    /** Wraps the store that the placement layer uses. */
+    /**
+     * Wraps the replicated key-value store as PD's leader election, TSO and id allocator see it.
+     */
     default ReplicatedKv placement(ReplicatedKv real) {
         return real;
     }
 
-    /** Wraps the placement layer's view of the Raft group. */
+    /** Wraps the Raft status interface that PD's leader election uses. */
     default Consensus placement(Consensus real) {
         return real;
     }

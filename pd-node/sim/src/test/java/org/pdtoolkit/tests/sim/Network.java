@@ -84,7 +84,10 @@ final class Network {
                 : world.between(DELAY_MIN, DELAY_MAX);
     }
 
-    /** Reconnects {@code node} to its peers. A peer that knows of its removal reports it. */
+    /**
+     * Reconnects {@code node} to its peers. If a peer knows that the node was removed from the
+     * cluster, it notifies the node.
+     */
     void reconnect(Node node) {
         long id = node.memberId();
         for (Node other : List.copyOf(byMember.values())) {
@@ -99,7 +102,7 @@ final class Network {
         }
     }
 
-    /** Returns the network interface for one run of a node. */
+    /** Returns the network interface for a node's current process, from its start until it dies. */
     PeerNetwork port(Node self, long memberId, PeerHandler handler) {
         byMember.put(memberId, self);
         return new Port(self, self.life(), memberId, handler);
@@ -243,10 +246,12 @@ final class Network {
                                 () -> {
                                     boolean removed =
                                             to.handler.shouldRejectAsRemoved(message.from());
-                                    // A connection from before the removal may still be open.
+                                    // Sometimes deliver a removed member's message, because a
+                                    // connection from before the removal may still be open.
                                     if (!removed || world.chance(0.5)) {
-                                        // The real transport reports the promise in the handshake,
-                                        // before any message.
+                                        // First report how long the sender refuses other candidates
+                                        // after hearing from a leader. The real transport sends
+                                        // this in its handshake.
                                         to.handler.onPromise(message.from(), promiseMillis);
                                         to.handler.onMessage(message);
                                     }
@@ -336,7 +341,7 @@ final class Network {
 
         @Override
         public void close() {
-            // Messages from a stopped process are already filtered by its life number.
+            // Nothing to close: messages from a stopped process are already dropped.
         }
     }
 }

@@ -49,7 +49,7 @@ final class Node {
         }
     }
 
-    /** A worker of the current life. */
+    /** Scheduling state of one simulated worker thread of the running process. */
     private static final class Slot {
         private final Worker worker;
         private boolean scheduled;
@@ -102,7 +102,7 @@ final class Node {
     /** When the stalled disk responds again. */
     private long stuckUntil;
 
-    /** The probability that a placement thread stalls when it reads the clock. */
+    /** The probability that a PD thread (leader election, TSO) stalls when it reads the clock. */
     double stalls;
 
     Node(
@@ -334,7 +334,7 @@ final class Node {
         end(disk.afterKill());
     }
 
-    /** Ends this life if the disk lost power during the preceding call. */
+    /** Kills the simulated process if the disk lost power during the preceding call. */
     private void checkPower() {
         if (running && disk.lostPower()) {
             world.count("fault.power loss in a disk step");
@@ -368,7 +368,8 @@ final class Node {
     // ---- running ------------------------------------------------------------------------------
 
     /**
-     * Runs a network or timer task if life {@code mine} is still current. Defers it during a pause.
+     * Runs a network or timer task, or defers it while the process is paused. Drops the task if the
+     * process that it belongs to (start number {@code mine}) has died.
      */
     void enter(int mine, Runnable task) {
         if (mine != life || !isRunning()) {
@@ -394,7 +395,8 @@ final class Node {
     }
 
     /**
-     * Periodically reconnects to the peers, which report a removal. Old connections may stay open.
+     * Periodically reconnects to the peers, so that this node learns if it was removed from the
+     * cluster. Old connections may stay open.
      */
     void reconnectPeriodically(long period) {
         world.at(
@@ -406,7 +408,10 @@ final class Node {
                 });
     }
 
-    /** Checks that this member was allowed to serve a request sent at {@code asked}. */
+    /**
+     * Checks that this member had not been removed from the cluster when it served a request sent
+     * at time {@code asked}.
+     */
     void checkMayServe(long asked) {
         invariants.history().checkMayAnswer(this, asked);
     }
@@ -561,7 +566,7 @@ final class Node {
         }
     }
 
-    /** The cold start of a member that joins an existing cluster. */
+    /** Tells a member with an empty data directory to join an existing cluster. */
     record Newcomer(Joining joining) implements ColdStart {
         @Override
         public Origin origin() {
@@ -633,8 +638,8 @@ final class Node {
         public void await(CompletableFuture<?> done) {
             while (!done.isDone()) {
                 if (slots.stream().filter(slot -> slot.busy).count() > 1 || !world.mayBlock()) {
-                    // The awaited worker is blocked further down this call stack. Only a crash ends
-                    // the deadlock.
+                    // All simulated threads share one call stack, and the awaited worker is blocked
+                    // lower on it. Kill the process to break this deadlock.
                     world.count("fault.kill in a knot");
                     end(disk.afterKill());
                     throw new Killed();

@@ -7,7 +7,8 @@ import org.pdtoolkit.mutation.PatchedClasses.Patch;
 /** Bugs that are injected by patching a member's source code. */
 enum PatchedBug {
     /**
-     * Neither layer stops serving during a transfer, although the target may already be the leader.
+     * Neither the Raft layer nor the PD leader stops serving during a leader transfer, although the
+     * target may already be the leader.
      */
     TRANSFER_WITHOUT_STOPPING_TIMESTAMPS(
             placement(
@@ -33,7 +34,8 @@ enum PatchedBug {
                     "")),
 
     /**
-     * A crash between the two writes leaves a member list that does not match the applied index.
+     * The member list and the applied index are stored in two writes, so a crash between them
+     * leaves the two inconsistent.
      */
     MEMBERS_STORED_AFTER_THE_APPLIED_INDEX(
             member(
@@ -42,14 +44,20 @@ enum PatchedBug {
                     "membership.apply(item.change(), batch);\n        }\n"
                             + "store.commit(new Batch(), at);\n")),
 
-    /** The core uses the new configuration but loses it on restart. */
+    /**
+     * The Raft core uses a new membership configuration, but it is not persisted and is lost on
+     * restart.
+     */
     CONFIGURATION_NOT_STORED(
             member(
                     "loop/ApplyLoop.java",
                     "item.members() == null\n",
                     "item.members() == null || !applied.confState().isEmpty()\n")),
 
-    /** Members that have not applied the removal yet still need the removed member's vote. */
+    /**
+     * A removed member exits immediately, although members that have not applied the removal yet
+     * still need its vote.
+     */
     REMOVED_MEMBER_LEAVES_AT_ONCE(
             325, member("RemovalShutdown.java", "if (mostKnow()", "if (true || mostKnow()")),
 

@@ -174,7 +174,10 @@ enum PlantedBug implements Mutation {
             };
         }
     },
-    /** The fence lasts 1.5 election timeouts longer than the heartbeats justify. */
+    /**
+     * The leader keeps serving for 1.5 election timeouts after its quorum lease, based on
+     * acknowledged heartbeats, has expired.
+     */
     FENCE_COUNTED_FROM_THE_REPLY(8) {
         @Override
         public Consensus placement(Consensus real) {

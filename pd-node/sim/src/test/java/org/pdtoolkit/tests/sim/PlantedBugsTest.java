@@ -40,8 +40,9 @@ class PlantedBugsTest {
     }
 
     /**
-     * A change to production code may make other seeds expose a bug. The search then takes about
-     * 0.25 s per extra seed, until the bug's first seed is updated.
+     * Asserts that some seed exposed the bug. After a change to production code, the recorded first
+     * seed may no longer expose it. The search then takes about 0.25 s per extra seed, until the
+     * recorded seed is updated.
      */
     private static void requireFound(Enum<?> bug, long first, long found) {
         assertNotEquals(NONE, found, "not found: " + bug);
@@ -61,7 +62,10 @@ class PlantedBugsTest {
         return (long) product.call("tests.sim.PlantedBugsTest", "firstSeedOfThis", first, seeds);
     }
 
-    /** Runs in the class loader of the patched production code. */
+    /**
+     * Searches for the first seed that fails. Called inside the class loader that holds the patched
+     * production code.
+     */
     static long firstSeedOfThis(long first, int seeds) {
         return firstSeedThatShows(Mutation.NONE, first, seeds);
     }

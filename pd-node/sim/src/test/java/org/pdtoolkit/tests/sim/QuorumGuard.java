@@ -28,13 +28,16 @@ final class QuorumGuard {
     private final MemberHistory history;
     private final List<Node> nodes;
 
-    /** The change whose outcome is unknown. It is retried until the outcome is known. */
+    /** The membership change whose outcome is unknown. It is retried until the outcome is known. */
     private Step pending;
 
     /** Peer URLs of voters whose addition has an unknown outcome and may still be applied. */
     private final List<String> floating = new ArrayList<>();
 
-    /** Whether the member being removed may still be promoted before its removal. */
+    /**
+     * Whether the learner being removed may still become a voter, because an earlier promotion
+     * request is in flight.
+     */
     private boolean lateVoter;
 
     QuorumGuard(MemberHistory history, List<Node> nodes) {
@@ -55,7 +58,10 @@ final class QuorumGuard {
         pending = step;
     }
 
-    /** Abandons a promotion, which may still be applied, by removing the learner. */
+    /**
+     * Gives up on the pending promotion and removes the learner instead. The promotion may still be
+     * applied first.
+     */
     void removeInstead() {
         lateVoter = true;
         pending = new Step(Kind.REMOVE, pending.id());

@@ -43,7 +43,10 @@ final class Simulation {
     private final List<TsoClient> tsoClients = new ArrayList<>();
     private final List<Watcher> watchers = new ArrayList<>();
 
-    /** {@code null} if the run has no membership changes, like {@link #members}. */
+    /**
+     * Protects the quorum during membership changes. This field and {@link #members} are {@code
+     * null} if the run has no such changes.
+     */
     private final QuorumGuard census;
 
     private final MemberClient members;
@@ -57,7 +60,8 @@ final class Simulation {
         world = new World(seed);
         boolean compaction = world.chance(0.25);
         int founders = SIZES[world.random.nextInt(SIZES.length)];
-        // Only odd seeds change the membership, so that the histories of even seeds stay the same.
+        // Only odd seeds change the membership, so that this feature does not alter the runs of
+        // even seeds.
         boolean changing = seed % 2 != 0;
         boolean strict = !changing || world.chance(0.4);
         options =

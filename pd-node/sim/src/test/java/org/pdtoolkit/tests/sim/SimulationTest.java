@@ -68,7 +68,7 @@ class SimulationTest {
      *   <li>290: a stalled former leader revoked leases that the new leader had renewed.
      *   <li>1010583: a member that knew of its removal had the longer log, and could not vote for
      *       the only remaining member.
-     *   <li>1015285: a removed leader reopened its fence after a failed transfer.
+     *   <li>1015285: a removed leader resumed serving after a failed transfer.
      *   <li>1010655: a removed member exited after a learner confirmed the removal, but the only
      *       voter still needed its vote.
      *   <li>1004757: a removed member with a stale list mistook a voter for a learner, and never

@@ -54,7 +54,10 @@ final class World {
         return trace;
     }
 
-    /** Adds a value to the trace, which must be equal for two runs with the same seed. */
+    /**
+     * Mixes a value into the hash of this run. Two runs with the same seed must produce the same
+     * hash.
+     */
     void trace(long value) {
         trace = (trace ^ value) * 0x9E3779B97F4A7C15L;
         trace ^= trace >>> 29;

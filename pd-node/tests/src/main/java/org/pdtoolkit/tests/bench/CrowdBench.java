@@ -85,8 +85,8 @@ public final class CrowdBench implements AutoCloseable {
     }
 
     /**
-     * Returns the Raft term. Unlike the leader's name, the term also reveals a leader that lost
-     * leadership and was re-elected.
+     * Returns the Raft term, which is used to detect elections. The leader's name would not change
+     * if the same member were re-elected.
      */
     private long term() {
         return MaintenanceGrpc.newBlockingStub(member(0))

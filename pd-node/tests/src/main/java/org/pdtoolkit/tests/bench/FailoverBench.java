@@ -38,14 +38,16 @@ public final class FailoverBench {
             int countMax,
             boolean timed,
             IntConsumer beforeKill) {
-        /** Creates an untimed plan for tests, which check only correctness around the faults. */
+        /**
+         * Creates a plan that does not measure durations, for tests that check only correctness.
+         */
         public Plan(int kills, int pauses, int transfers, IntConsumer beforeKill) {
             this(kills, pauses, transfers, COUNT_MAX, false, beforeKill);
         }
 
         /**
-         * Returns how many responses each client must receive between two faults. A timed run needs
-         * more, so that the members reach a steady state.
+         * Returns how many responses each client must receive between two faults. A run that
+         * measures durations needs more, so that the members reach a steady state.
          */
         int responsesBetweenFaults() {
             return timed ? 200 : 40;

@@ -21,14 +21,14 @@ public final class ScaleBench {
     private static final int FACTOR = 10;
 
     /**
-     * One tenth of the smaller item count is added with one request per item, to measure the cost
-     * of one more item.
+     * Sets how many items are added one request at a time, to measure the cost of a single
+     * addition: the smaller item count divided by this value.
      */
     private static final int SAMPLE_SHARE = 10;
 
     private static final int BATCH = 1_000;
 
-    /** How many placement rules contain each key. */
+    /** The number of placement rules whose ranges cover any given key. */
     private static final int OVERLAP = 100;
 
     private static final List<String> JVM_FLAGS =
@@ -133,8 +133,8 @@ public final class ScaleBench {
 
     private static Cost measure(Kind kind, int count, int sample, Path directory)
             throws IOException {
-        // Long timeouts, so that a busy machine or a full collection does not cause an election.
-        // The warm-up would dominate the cost of a small number of items.
+        // Use long timeouts, so that a busy machine or a full GC does not cause an election.
+        // Disable the JVM warm-up, which would dominate the cost of a small number of items.
         List<String> flags = List.of("--election-interval=10s", "--lease=20", "--warm-up=false");
         try (LocalCluster cluster =
                 new LocalCluster(List.of("file"), directory, flags, name -> JVM_FLAGS)) {
@@ -167,7 +167,7 @@ public final class ScaleBench {
         return process.info().totalCpuDuration().orElseThrow().toMillis() / 1_000.0;
     }
 
-    /** Returns the size of the objects that survive a full collection. */
+    /** Returns the member's live heap after a full GC, in MiB. */
     private static double liveMib(LocalCluster cluster) throws IOException {
         Process jcmd =
                 new ProcessBuilder(

@@ -27,9 +27,9 @@ import org.pdtoolkit.wire.pdpb.StoreHeartbeatRequest;
 import org.pdtoolkit.wire.pdpb.StoreStats;
 
 /**
- * Fills a cluster of one member with stores and with rules like those of TiDB.
+ * Fills a single-member cluster with stores and with rules like those that TiDB creates.
  *
- * <p>Thread: safe.
+ * <p>Thread-safe.
  */
 public final class ScaleClient {
     public static final Duration PATIENCE = Duration.ofMinutes(5);
@@ -56,7 +56,7 @@ public final class ScaleClient {
         awaitCluster();
     }
 
-    /** Kills the member, starts it again and waits until it has loaded its records. */
+    /** Kills the member, restarts it, and waits until it has loaded its persisted state. */
     public void restart() {
         cluster.nodes().get(0).kill();
         cluster.start();
@@ -106,9 +106,9 @@ public final class ScaleClient {
     }
 
     /**
-     * Sends a request that has to succeed, and returns the body of the response.
+     * Sends a request that must succeed, and returns the response body.
      *
-     * @param path below {@code /pd/api/}
+     * @param path the path relative to {@code /pd/api/}
      */
     public String call(String method, String path, String body) {
         HttpResponse<String> response = send(method, path, body);
@@ -119,7 +119,10 @@ public final class ScaleClient {
         return response.body();
     }
 
-    /** Posts one body for each number, over several connections. */
+    /**
+     * Sends a POST request with {@code body.apply(i)} for each {@code i} in {@code [from, until)},
+     * over several connections.
+     */
     void postAll(String path, int from, int until, IntFunction<String> body) {
         AtomicInteger next = new AtomicInteger(from);
         Runnable post =
@@ -156,7 +159,9 @@ public final class ScaleClient {
         }
     }
 
-    /** Returns a JSON array of the items with the numbers from {@code from} to {@code until}. */
+    /**
+     * Returns a JSON array of {@code item.apply(i)} for each {@code i} in {@code [from, until)}.
+     */
     public static String array(int from, int until, IntFunction<String> item) {
         return IntStream.range(from, until)
                 .mapToObj(item)

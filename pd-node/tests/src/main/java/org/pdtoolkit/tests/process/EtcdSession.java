@@ -23,7 +23,7 @@ import org.pdtoolkit.wire.etcdserverpb.WatchGrpc;
 import org.pdtoolkit.wire.etcdserverpb.WatchRequest;
 import org.pdtoolkit.wire.etcdserverpb.WatchResponse;
 
-/** An etcd client of one member, with or without a token. Thread: any. */
+/** An etcd client that connects to one member, with or without an auth token. Thread-safe. */
 public final class EtcdSession implements AutoCloseable {
     private static final Metadata.Key<String> TOKEN =
             Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);

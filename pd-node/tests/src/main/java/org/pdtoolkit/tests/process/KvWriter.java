@@ -23,7 +23,9 @@ public final class KvWriter implements AutoCloseable {
 
     private final PdEndpoints endpoints;
 
-    /** Unique to this writer, so that another client's write cannot mask a lost one. */
+    /**
+     * A key prefix unique to this writer, so that another client's write cannot mask a lost write.
+     */
     private final ByteString prefix =
             ByteString.copyFromUtf8("failover" + WRITERS.incrementAndGet() + "/");
 

@@ -187,8 +187,8 @@ public final class LocalCluster implements AutoCloseable {
     /** Transfers leadership to the named member, and waits until that member serves. */
     public void transferLeader(String target, Duration patience) {
         String path = "/pd/api/v1/leader/transfer/" + target;
-        // The transfer is rejected until a target that has just restarted has responded to the
-        // leader.
+        // Retry: if the target has just restarted, the leader rejects the transfer until it has
+        // heard from the target.
         await(
                 "accepted transfer to " + target,
                 patience,

@@ -147,11 +147,12 @@ public final class NodeClasses {
         }
         List<String> lines = new ArrayList<>();
         for (String name : List.of("pd1", "pd2", "tool")) {
-            // Keep duplicate lines within one list: each stands for a different lambda.
+            // Drop only the lines that an earlier class list contained. Duplicates within one list
+            // must stay, because each stands for a different lambda.
             Set<String> known = Set.copyOf(lines);
             Files.readAllLines(work.resolve(name + ".classes")).stream()
                     .filter(line -> !line.contains(" source: "))
-                    // Newer JVMs give each class an id that is valid only within one list.
+                    // Strip the class ids that newer JVMs add; they are valid only within one list.
                     .map(line -> line.split(" id: ", 2)[0])
                     .filter(line -> !known.contains(line))
                     .forEach(lines::add);

@@ -14,12 +14,13 @@ import java.util.concurrent.TimeUnit;
 /**
  * One pd-node in a separate process, with the class path of {@link NodeClasses}.
  *
- * <p>Thread: one at a time.
+ * <p>Not thread-safe.
  */
 public final class NodeProcess implements AutoCloseable {
     /**
-     * Tuned for nodes that live only a few seconds: the flags avoid compiling rarely used methods,
-     * and avoid touching memory pages for a large heap or to relocate the archive.
+     * JVM flags that reduce CPU cost for nodes that live only a few seconds. They avoid compiling
+     * rarely used methods, touching the pages of a large heap, and relocating the class-data
+     * archive.
      */
     private static final List<String> JVM_FLAGS =
             List.of(

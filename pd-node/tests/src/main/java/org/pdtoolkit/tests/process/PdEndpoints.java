@@ -15,7 +15,7 @@ import org.pdtoolkit.wire.pdpb.GetMembersRequest;
 import org.pdtoolkit.wire.pdpb.GetMembersResponse;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 
-/** Plaintext gRPC connections to the members, with leader discovery. Thread: any. */
+/** Plaintext gRPC connections to the members, with leader discovery. Thread-safe. */
 public final class PdEndpoints implements AutoCloseable {
     private static final int CALL_MILLIS = 500;
     private static final long TRICKLE_NANOS = 200_000_000;
@@ -90,8 +90,8 @@ public final class PdEndpoints implements AutoCloseable {
     }
 
     /**
-     * Waits for a condition that needs no load, such as a node start, and throttles the load
-     * meanwhile.
+     * Waits for a condition, such as a node start, and meanwhile throttles the load generators to
+     * free CPU time.
      */
     public void awaitQuietly(String what, Duration patience, BooleanSupplier done) {
         quiet = true;

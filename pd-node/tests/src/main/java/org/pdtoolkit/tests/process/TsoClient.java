@@ -28,8 +28,8 @@ public final class TsoClient implements AutoCloseable {
     private static final long EAGER_RETRY_NANOS = 20_000_000;
 
     /**
-     * Without this pause, the client and the leader would occupy a core that restarting members
-     * need.
+     * The pause between requests. Without it, the client and the leader would occupy a core that
+     * restarting members need.
      */
     private static final long PAUSE_NANOS = 8_000_000;
 
@@ -86,7 +86,7 @@ public final class TsoClient implements AutoCloseable {
         return this;
     }
 
-    /** Returns the number of responses so far. Thread: any. */
+    /** Returns the number of responses so far. Thread-safe. */
     public int answered() {
         return answered;
     }

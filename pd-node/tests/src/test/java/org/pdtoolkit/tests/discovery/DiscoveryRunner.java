@@ -17,7 +17,10 @@ import org.pdtoolkit.member.start.InitialCluster;
 import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.server.start.discovery.Discovery;
 
-/** Runs discovery as a node with the given flags and an empty data directory would. Thread: any. */
+/**
+ * Runs cluster discovery in the test's JVM, in the same way as a node with an empty data directory.
+ * Thread-safe.
+ */
 final class DiscoveryRunner implements AutoCloseable {
     /** The peer port for tests with only one node. No process opens this port. */
     static final int PORT = 20_001;

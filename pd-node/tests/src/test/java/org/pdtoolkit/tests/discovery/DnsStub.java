@@ -23,7 +23,7 @@ final class DnsStub implements AutoCloseable {
     private static final int NAME_OF_THE_QUESTION = 0xc00c;
     private static final int HEADER_BYTES = 12;
 
-    /** One target of a service. */
+    /** The host and port of one SRV record. */
     record Target(String host, int port) {}
 
     private final Map<String, List<Target>> records = new ConcurrentHashMap<>();

@@ -20,8 +20,7 @@ import org.pdtoolkit.wire.etcdserverpb.PutRequest;
 import org.pdtoolkit.wire.etcdserverpb.RangeRequest;
 
 /**
- * A running node that acts as a discovery registry, with methods to populate it. Thread: one at a
- * time.
+ * A running node that acts as a discovery registry, with methods to populate it. Not thread-safe.
  */
 final class RegistryProcess implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(60);

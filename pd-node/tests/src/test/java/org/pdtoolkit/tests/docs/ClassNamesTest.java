@@ -26,7 +26,7 @@ import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Checks that every class that a page names in backticks exists. */
+/** Checks that every class named in backticks in the Markdown docs exists. */
 class ClassNamesTest {
     /** RPC methods of PD's Go API that look like class names. */
     private static final Set<String> GO_NAMES =
@@ -75,7 +75,10 @@ class ClassNamesTest {
         }
     }
 
-    /** Skips our own compiled classes, which may be left over from before a rename. */
+    /**
+     * Indexes the class names of a class path entry. Skips this project's own compiled classes,
+     * which may be left over from before a rename.
+     */
     private static void addExternal(String path) {
         boolean ours = path.contains("org/pdtoolkit/") && !path.contains("org/pdtoolkit/wire/");
         if (path.endsWith(".class") && !ours) {
@@ -110,7 +113,10 @@ class ClassNamesTest {
         assertFalse(exists("Documents.methodThatWasRenamed"));
     }
 
-    /** For a class of this project, the member's name must also occur in its source file. */
+    /**
+     * Returns whether the class named in a code span exists. If the span also names a method or
+     * field of a project class, that name must occur in the class's source file.
+     */
     private static boolean exists(String span) throws IOException {
         Matcher reference = REFERENCE.matcher(span);
         assertTrue(reference.matches(), span);
@@ -130,7 +136,10 @@ class ClassNamesTest {
         return false;
     }
 
-    /** Does not enter build output, which other modules change while this test runs. */
+    /**
+     * Indexes the Java source files. Skips build output directories, which other modules change
+     * while this test runs.
+     */
     private static final class SourceIndexer extends SimpleFileVisitor<Path> {
         @Override
         public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {

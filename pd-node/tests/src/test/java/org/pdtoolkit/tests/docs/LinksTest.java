@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the links and repository paths in the pages resolve. */
+/** Checks that the links and repository paths in the Markdown docs resolve. */
 class LinksTest {
     private static final Pattern RELATIVE_LINK = Pattern.compile("]\\((?!https?:)([^)]+)\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)");

@@ -83,7 +83,9 @@ class JetcdAdminTest {
 
     // ---- maintenance --------------------------------------------------------------------------
 
-    /** Runs first: all members have just become ready, so they all know the leader. */
+    /**
+     * Must run first, right after all members have become ready, when all of them know the leader.
+     */
     @Test
     @Order(1)
     void membersAgreeInTheirStatus() throws Exception {
@@ -308,8 +310,8 @@ class JetcdAdminTest {
                             + " etcdserver: permission denied",
                     watched(users, "c/"));
             long lease = get(users.alice().getLeaseClient().grant(300)).getID();
-            // The lock and election services are themselves KV clients, so the status code becomes
-            // UNKNOWN.
+            // The lock and election services call the KV service internally, so its error reaches
+            // the client with the status code UNKNOWN.
             String denied = "UNKNOWN: etcdserver: permission denied";
             var locks = users.alice().getLockClient();
             assertEquals(denied, refusal(locks.lock(bytes("c"), lease)));
@@ -324,8 +326,8 @@ class JetcdAdminTest {
     }
 
     /**
-     * Returns the event that alice receives for root's put under {@code prefix}, or the error of
-     * her watch.
+     * Puts a key under {@code prefix} as root and watches it as alice. Returns the event that alice
+     * receives, or the error of her watch.
      */
     private static String watched(JetcdUsers users, String prefix) throws Exception {
         ByteSequence key = bytes(prefix + "watched");
@@ -414,7 +416,8 @@ class JetcdAdminTest {
         String nobody =
                 switch (transport()) {
                     case PLAIN -> "INVALID_ARGUMENT: etcdserver: user name is empty";
-                    // The user that the certificate names does not exist.
+                    // Without a token, the user comes from the certificate, and that user does not
+                    // exist.
                     case TLS -> DENIED;
                 };
         String wrong =
@@ -428,8 +431,8 @@ class JetcdAdminTest {
             assertEquals(wrong, refusal(unknown.getKVClient().get(bytes("a/1"))));
             get(users.alice().getKVClient().get(bytes("a/1")));
             get(users.root().getAuthClient().userChangePassword(bytes("alice"), bytes("new")));
-            // Her token is now invalid, and so are the credentials with which she would get a new
-            // one.
+            // The password change invalidates alice's token, and her client cannot get a new one
+            // with the old password.
             assertEquals(wrong, refusal(users.alice().getKVClient().get(bytes("a/1"))));
             get(knows.getKVClient().get(bytes("a/1")));
             get(users.root().getAuthClient().userRevokeRole(bytes("alice"), bytes("role")));

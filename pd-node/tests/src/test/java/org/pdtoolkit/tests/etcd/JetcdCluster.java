@@ -28,8 +28,8 @@ import org.pdtoolkit.tests.process.NodeProcess;
 /** Three members that serve only etcd's API, and jetcd clients for them. */
 final class JetcdCluster implements AutoCloseable {
     /**
-     * The transport of members and clients. With TLS, both present certificates from one CA, and a
-     * client acts as its certificate's user, {@code node}, until it authenticates.
+     * Whether members and clients use TLS. With TLS, both present certificates from one CA. Until a
+     * client logs in, it acts as the user {@code node}, which its certificate names.
      */
     enum Transport {
         PLAIN,
@@ -162,7 +162,10 @@ final class JetcdCluster implements AutoCloseable {
                                 .join());
     }
 
-    /** Returns the server's error, or else the client's own error. */
+    /**
+     * Waits for a call that must fail, and returns the server's error, or the client-side error if
+     * the server sent none.
+     */
     static String refusal(CompletableFuture<?> future) {
         return refusal(assertThrows(ExecutionException.class, () -> get(future)).getCause());
     }

@@ -289,7 +289,10 @@ class JetcdTest {
         return event.getEventType() + " " + event.getKeyValue().getKey();
     }
 
-    /** Creates a key, with retries that take effect only once. */
+    /**
+     * Creates a key, retrying on failure. The key is written at most once, even if a retry follows
+     * a successful attempt.
+     */
     private static void createWithRetries(KV kv, ByteSequence key) {
         Cmp absent = new Cmp(key, Cmp.Op.EQUAL, CmpTarget.version(0));
         Op put = Op.put(key, key, PutOption.DEFAULT);

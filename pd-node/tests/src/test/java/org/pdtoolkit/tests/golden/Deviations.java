@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The cases of a recording set that differ on purpose.
+ * The recorded test cases in which this implementation intentionally differs from PD or etcd.
  *
  * <p>Each line of a {@code *-deviations.txt} resource is {@code [SET:]CASE reason}. A reason that
  * starts with "sometimes" marks a difference that depends on timing, so the case may also match.
@@ -33,7 +33,7 @@ final class Deviations {
     static Deviations of(RecordingSet set) throws IOException {
         List<String> lines = new ArrayList<>(resourceLines(set.id() + "-deviations.txt"));
         if (set == RecordingSet.CTL) {
-            // pdctl prints the server's response, so the server's differences apply too.
+            // pdctl prints the server's response, so the known HTTP deviations apply too.
             lines.addAll(resourceLines("http-deviations.txt"));
         }
         return new Deviations(set.id(), lines);
@@ -54,9 +54,11 @@ final class Deviations {
     }
 
     /**
-     * Returns a message for each unlisted difference and for each listed one that did not occur.
+     * Returns an error message for each difference that is not a listed deviation, and for each
+     * listed deviation that did not occur.
      *
-     * @param differences by case id; an empty string for a case that matches its recording
+     * @param differences the difference from the recording, by case id; an empty string if the case
+     *     matches
      */
     List<String> check(Map<String, String> differences) {
         List<String> problems = new ArrayList<>();

@@ -45,7 +45,10 @@ import org.pdtoolkit.tests.golden.RecordingSet.Scenario;
 class GoldenTest {
     private static final String SELECTION = System.getProperty("golden", "*");
 
-    /** A scenario spends most of its time waiting, so several share a core. */
+    /**
+     * The number of scenarios that run concurrently. A scenario mostly waits, so several can share
+     * a core.
+     */
     private static final int JOBS =
             Integer.getInteger(
                     "golden.jobs", Math.min(8, 3 * Runtime.getRuntime().availableProcessors()));
@@ -68,7 +71,10 @@ class GoldenTest {
                 tests.stream(), Stream.of(results).flatMap(all -> skippedCases().stream()));
     }
 
-    /** Submits the selected scenarios of a set and returns the tests that wait for them. */
+    /**
+     * Starts the selected scenarios of a recording set in the background, and returns dynamic tests
+     * that wait for their results.
+     */
     private List<DynamicTest> start(RecordingSet set) throws Exception {
         boolean present = Files.isDirectory(set.folder());
         List<Scenario> scenarios =

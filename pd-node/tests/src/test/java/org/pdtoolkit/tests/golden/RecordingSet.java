@@ -9,7 +9,10 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Recorded scenarios that one player replays. The sets with the slowest scenarios come first. */
+/**
+ * A group of sessions recorded with PD or etcd that are all replayed in the same way. The sets with
+ * the slowest scenarios come first.
+ */
 enum RecordingSet {
     /** etcdctl commands and HTTP requests, recorded with etcd. */
     ETCD("wire/etcd-golden", 60),
@@ -20,7 +23,10 @@ enum RecordingSet {
     /** gRPC calls and the commands that scheduling sends to stores, recorded with PD. */
     GRPC("wire/pd-golden", 10);
 
-    /** The folder {@code shared} beside the repository, unless a system property names another. */
+    /**
+     * The directory with the recordings: {@code shared} beside the repository, unless a system
+     * property names another.
+     */
     private static final Path SHARED =
             Path.of(System.getProperty("golden.shared", "../../../shared"))
                     .toAbsolutePath()
@@ -57,7 +63,7 @@ enum RecordingSet {
         }
     }
 
-    /** Returns the ids that occur in no scenario of this set. */
+    /** Returns those of the given case ids that occur in no scenario of this set. */
     List<String> unknownCases(Set<String> ids) throws IOException {
         List<String> unknown = new ArrayList<>(ids);
         for (Scenario scenario : scenarios()) {
@@ -67,7 +73,7 @@ enum RecordingSet {
         return unknown;
     }
 
-    /** A file of cases that are played in order on a new cluster. */
+    /** A file of recorded test cases that are replayed in order on a new cluster. */
     record Scenario(RecordingSet set, Path file) {
         String name() {
             return file.getFileName().toString().replace(".jsonl", "");

@@ -27,25 +27,29 @@ record Replay(Scenario scenario, Tools tools, Deviations deviations) {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int TIMEOUT_MINUTES = 10;
 
-    /** The lowest bcrypt cost keeps a hundred logins cheap. */
+    /** Node flags for the etcd scenarios. The lowest bcrypt cost keeps their many logins fast. */
     private static final List<String> ETCD_FLAGS = List.of("--etcd-only", "--bcrypt-cost=4");
 
     /**
-     * Store config sync would connect to the status addresses of the recorded stores. The warm-up
-     * would cost more CPU than most scenarios.
+     * Node flags for the PD scenarios. They disable store config sync, which would connect to the
+     * status addresses of the recorded stores, and the JVM warm-up, which would cost more CPU than
+     * most scenarios.
      */
     private static final List<String> PD_FLAGS =
             List.of("--sync-store-config=false", "--warm-up=false");
 
-    /** Port ranges of running scenarios, first port to end. A stopped node's port looks free. */
+    /**
+     * The port ranges reserved by running scenarios, as a map from first port to end of range.
+     * Probing for free ports is not enough, because the port of a stopped node looks free.
+     */
     private static final Map<Integer, Integer> RESERVED = new HashMap<>();
 
     /**
-     * The outcome of one attempt.
+     * The outcome of one replay attempt.
      *
-     * @param differences by id of each compared case; an empty string for a match
-     * @param skipped the reason by id of each case that was not compared
-     * @param problems empty if the attempt passed
+     * @param differences the difference from the recording, by case id; an empty string for a match
+     * @param skipped the reason why a case was not compared, by case id
+     * @param problems the failure messages; empty if the attempt passed
      */
     record Result(
             Map<String, String> differences, Map<String, String> skipped, List<String> problems) {}

@@ -21,10 +21,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The programs that a recording set needs besides pd-node.
+ * The client programs needed to replay a {@link RecordingSet}.
  *
- * @param client the command line of etcdctl or pdctl; empty if the player is the only client
- * @param unsupportedCases cases that fail with this etcdctl against any server
+ * @param client the command line of etcdctl or pdctl; empty if the replay script sends all requests
+ *     itself
+ * @param unsupportedCases cases that fail with the installed etcdctl against any server
  */
 record Tools(List<String> client, Set<String> unsupportedCases) {
     private static final Path PDCTL_JARS = Path.of("../../pdctl/target/dist/lib");
@@ -41,7 +42,10 @@ record Tools(List<String> client, Set<String> unsupportedCases) {
                     "-XX:+UnlockDiagnosticVMOptions",
                     "-XX:ArchiveRelocationMode=0");
 
-    /** Commands that load most of the classes that the recorded commands need. */
+    /**
+     * pdctl commands that are run to build its class-data archive. They load most of the classes
+     * that the recorded commands need.
+     */
     private static final List<String> TRAINING_COMMANDS =
             List.of("region --jq .count", "store", "config show", "log info", "help", "store x");
 
@@ -79,7 +83,10 @@ record Tools(List<String> client, Set<String> unsupportedCases) {
                         .collect(Collectors.toSet()));
     }
 
-    /** Expands a line such as {@code kv-basic 003 017}. */
+    /**
+     * Expands a line with a scenario name and case numbers, such as {@code kv-basic 003 017}, into
+     * case ids.
+     */
     private static Stream<String> caseIds(String line) {
         String[] words = line.split(" ");
         return Stream.of(words).skip(1).map(number -> words[0] + "-" + number);

@@ -34,8 +34,8 @@ class AuditProcessTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     /**
-     * Pairs of lines: a request with its body, then a field of the audit record with its old and
-     * new value.
+     * The test cases, two lines each. The first line is a request with its body. The second is the
+     * field that the audit record must list, with its old and new value.
      */
     private static final String CHANGES =
             """
@@ -75,8 +75,9 @@ class AuditProcessTest {
     private String url;
 
     /**
-     * The audit waits one second for the state that it compares, which an overloaded machine can
-     * exceed. The scenario then starts again on a new cluster; one run must show every change.
+     * The audit log records a change only if it can read the old and new state within one second,
+     * which an overloaded machine can exceed. The test then retries on a new cluster; one attempt
+     * must record every change.
      */
     @Test
     void changesAreRecordedAndOutliveTheLeader() {

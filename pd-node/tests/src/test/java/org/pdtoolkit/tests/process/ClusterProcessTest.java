@@ -25,7 +25,10 @@ import org.pdtoolkit.tests.bench.FailoverBench.Plan;
 class ClusterProcessTest {
     private static final Duration PATIENCE = Duration.ofSeconds(240);
 
-    /** A member that misses {@link #WRITES_BEHIND} cannot catch up from the log. */
+    /**
+     * Flags that keep the Raft log short, so that a member that misses {@link #WRITES_BEHIND}
+     * writes needs a snapshot to catch up.
+     */
     private static final List<String> FLAGS =
             List.of("--snapshot-count=100", "--snapshot-catchup-entries=20");
 
@@ -34,8 +37,8 @@ class ClusterProcessTest {
     private LocalCluster cluster;
 
     /**
-     * Returns the storage backend of each member. In a mixed cluster, each backend takes every
-     * role.
+     * Returns the storage backend of each member. With mixed backends, the tests use each backend
+     * as both leader and follower.
      */
     List<String> storages() {
         return List.of("file", "h2", "file");
@@ -95,7 +98,8 @@ class ClusterProcessTest {
         writer.close();
         behind.start();
         LocalCluster.await("a snapshot installed", PATIENCE, () -> snapshots(behind) > snapshots);
-        // With the third member down, every write needs the member that was behind.
+        // Kill the third member, so that every write needs the acknowledgement of the member that
+        // has just caught up.
         third.kill();
         cluster.awaitLeader(PATIENCE);
         assertEquals(List.of(), writer.lost());

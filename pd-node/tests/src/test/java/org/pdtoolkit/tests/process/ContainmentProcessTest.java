@@ -47,7 +47,7 @@ class ContainmentProcessTest {
     /** TiDB's largest number of partitions. */
     private static final int PARTITIONS = 8_192;
 
-    /** One record of each kind that the leader loads and that may be deleted. */
+    /** One key for each kind of persisted record that the leader loads and that may be deleted. */
     private static final List<String> RECORDS =
             List.of(
                     "affinity_groups/a",

@@ -33,7 +33,7 @@ class FullHeapTest {
     private static final List<String> ALONE = List.of("--etcd-only");
     private static final int TXN_OPS = 100;
 
-    /** All keys have the same length. */
+    /** The number of the first key, large enough that all keys have the same number of digits. */
     private static final long FIRST_KEY = 100_000_000_000L;
 
     @TempDir Path directory;
@@ -52,8 +52,9 @@ class FullHeapTest {
     }
 
     /**
-     * Uses a non-physical compaction, as etcdctl does. At one step per second it would take 100
-     * seconds, which exceeds the timeout.
+     * Compacts without waiting for completion (physical=false), as etcdctl does. The compaction
+     * must proceed promptly on an idle node: at one step per second it would take 100 seconds and
+     * the test would time out.
      */
     @Test
     void anAsynchronousCompactionFreesSpaceWithoutFurtherWrites() {

@@ -177,8 +177,8 @@ class JoinTest {
     }
 
     /**
-     * Adds a member that is not started yet, with ports from {@code port}, and returns its peer
-     * URL.
+     * Adds a member to the member list without starting it, and returns its peer URL. Its ports
+     * start at {@code port}.
      */
     private String added(int port) {
         String peerUrl = "http://127.0.0.1:" + (port + 1);

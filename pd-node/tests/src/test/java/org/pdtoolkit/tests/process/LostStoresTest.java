@@ -94,7 +94,7 @@ class LostStoresTest {
                 .getRegionsList();
     }
 
-    /** Returns the simulator's number of each store that PD has not removed, by store id. */
+    /** Maps the id of each store that PD has not removed to its number in the store simulator. */
     private Map<Long, Integer> numbers() {
         GetAllStoresRequest request =
                 GetAllStoresRequest.newBuilder()
@@ -166,8 +166,8 @@ class LostStoresTest {
     }
 
     /**
-     * Waits until {@code count} stores are Disconnected. PD rejects the recovery while they count
-     * as connected.
+     * Waits until {@code count} stores are Disconnected. PD rejects unsafe recovery while the
+     * failed stores still count as connected.
      */
     private void awaitDisconnected(int count) {
         LocalCluster.await(
@@ -224,8 +224,8 @@ class LostStoresTest {
     }
 
     /**
-     * The new leader has no recovery state, so the operator must be able to start the recovery
-     * again.
+     * The new PD leader does not know about the unsafe recovery in progress, so the administrator
+     * must be able to start it again.
      */
     @Test
     @Tag("long")

@@ -136,8 +136,8 @@ class MembershipProcessTest {
     }
 
     /**
-     * Waits, with throttled load, until the peers have been connected long enough for membership
-     * changes to be accepted. The change itself then runs under full load.
+     * Waits until the peers have been connected long enough for a membership change to be accepted.
+     * The load is throttled during this wait, but not during the change itself.
      */
     private void awaitSteadyLinks() {
         endpoints.awaitQuietly(
@@ -327,7 +327,8 @@ class MembershipProcessTest {
             if (answer.statusCode() == 200) {
                 assertEquals("\"removed, pd: " + name + "\"\n", answer.body());
             }
-            // An earlier call may have succeeded although its response timed out.
+            // Accept 404 too: an earlier attempt may have removed the member although its response
+            // timed out.
             return answer.statusCode() == 200 || answer.statusCode() == 404;
         } catch (IOException e) {
             return false;

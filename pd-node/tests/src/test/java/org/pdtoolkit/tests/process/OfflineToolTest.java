@@ -69,8 +69,8 @@ class OfflineToolTest {
     }
 
     /**
-     * Runs a command in this JVM. Used only to inspect the results of other commands, which needs
-     * no separate process.
+     * Runs a {@code pd-node storage} command in this JVM and returns its output. Used only to
+     * inspect the results of other commands, which needs no separate process.
      */
     private static String look(String command, Path data) {
         ByteArrayOutputStream said = new ByteArrayOutputStream();

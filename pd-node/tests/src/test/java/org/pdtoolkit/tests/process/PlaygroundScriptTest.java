@@ -46,7 +46,7 @@ class PlaygroundScriptTest {
                 new ProcessBuilder("bash", "-c", "exec -a \"$0\" sleep 600", title).start();
         pretended.add(process);
         Files.writeString(directory.resolve(name + "/pid"), process.pid() + "\n");
-        // Until the exec, the process is still named bash.
+        // Wait for the exec; until then the process is still named bash.
         LocalCluster.await(
                 "a process with that name",
                 Duration.ofSeconds(20),
@@ -117,7 +117,9 @@ class PlaygroundScriptTest {
         assertTrue(twice.text().contains("simulated-store-2 is already running"), twice.text());
     }
 
-    /** A process's command line is briefly empty during each exec. */
+    /**
+     * The script must find a process even during an exec, when its command line is briefly empty.
+     */
     @Test
     void aProcessIsStillFoundDuringExec() throws Exception {
         String again = "exec bash -c \"$0\" \"$0\" \"$1\"";
@@ -141,8 +143,9 @@ class PlaygroundScriptTest {
     }
 
     /**
-     * Sets up a fake serving member without stores. The lines become the script that replaces the
-     * java binary.
+     * Sets up a fake running member without stores.
+     *
+     * @param java the lines of a shell script that replaces the java binary
      */
     private void startFakeMember(String... java) throws IOException {
         pretended.remove(0).destroyForcibly();
@@ -294,7 +297,7 @@ class PlaygroundScriptTest {
         assertResult(1, "no member is running", playground("--start-store=1"));
     }
 
-    /** Opens the status port of tikv1 when it has been started that many times. */
+    /** Waits until tikv1 has been started {@code starts} times, then serves its status port. */
     private HttpServer serveStatusAtStart(int starts) throws IOException {
         LocalCluster.await("tikv1", Duration.ofSeconds(60), () -> tikvLog().size() >= starts);
         return serve(basePort + 3);

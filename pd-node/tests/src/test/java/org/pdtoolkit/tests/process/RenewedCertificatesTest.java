@@ -58,7 +58,8 @@ class RenewedCertificatesTest {
 
     private record Identity(KeyManagerFactory keys, List<X509Bundle> trusted) {
         /**
-         * Shared by all connections, because building a key store takes longer than a handshake.
+         * Builds the key store once for all connections, because that takes longer than a
+         * handshake.
          */
         Identity(X509Bundle shown, List<X509Bundle> trusted) throws Exception {
             this(shown.toKeyManagerFactory(), trusted);
@@ -107,8 +108,8 @@ class RenewedCertificatesTest {
             awaitMoreWrites();
 
             trust(files, oldAuthority, newAuthority);
-            // Until every member has reloaded the CA file, a member may reject the others' new
-            // certificates.
+            // Wait until every member has reloaded the CA file. Before that, a member may reject
+            // the others' new certificates.
             TimeUnit.SECONDS.sleep(3);
             write(files, newNode);
             client = new Identity(newNode, List.of(oldAuthority, newAuthority));

@@ -32,7 +32,10 @@ class SystemdTest {
     private static final Path UNIT = ROOT.resolve("scripts/systemd/pd-node@.service");
     private static final String WATCHDOG_MICROS = "4000000";
 
-    /** In tenths of systemd-analyze's exposure scale, which goes from 0 (safe) to 10. */
+    /**
+     * The highest acceptable exposure score of {@code systemd-analyze security}, multiplied by ten.
+     * The score goes from 0 (safe) to 10.
+     */
     private static final int EXPOSURE_MAX = 30;
 
     @TempDir Path directory;
@@ -85,7 +88,10 @@ class SystemdTest {
         }
     }
 
-    /** Otherwise a script that starts three members in sequence would block on the first. */
+    /**
+     * A member must report READY without waiting for a quorum. Otherwise a script that starts three
+     * members in sequence would block on the first.
+     */
     @Test
     void theFirstOfThreeIsReadyWithoutTheOthers() {
         int port = Ports.free(6);

@@ -16,7 +16,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.net.support.Certificates;
 import org.pdtoolkit.net.tls.TlsFiles;
 
-/** On both ports, the URL scheme enables TLS; configuring a certificate does not. */
+/**
+ * Tests that the client port and the peer port each use TLS only if their URL is https. Configuring
+ * a certificate alone does not enable TLS.
+ */
 class TlsPerUrlTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -278,12 +278,12 @@ class EtcdProxyTest {
 
             @Override
             public void onError(Throwable failure) {
-                // The test detects this through the missing responses.
+                // Ignored: the test fails later because responses are missing.
             }
 
             @Override
             public void onCompleted() {
-                // The test detects this through the missing responses.
+                // Ignored: the test fails later because responses are missing.
             }
         };
     }

@@ -17,7 +17,7 @@ import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.process.Ports;
 
-/** A proxy-mode node in a separate process, with an HTTP client for it. Thread: any. */
+/** A proxy-mode node in a separate process, with an HTTP client for it. Thread-safe. */
 final class ProxyProcess implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofSeconds(60);
 

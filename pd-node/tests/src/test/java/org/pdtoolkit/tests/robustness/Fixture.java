@@ -33,8 +33,9 @@ import org.pdtoolkit.wire.pdpb.StoreStats;
 
 /**
  * Creates the stores, regions and schedulers that generated requests refer to, and restores them
- * now and then. Otherwise the first accepted bad values would make most later requests fail early.
- * Responses are not checked: a refusal here only lowers the share of accepted requests.
+ * periodically. Otherwise the first accepted bad values would make most later requests fail early.
+ * Responses are not checked: a failed restore only means that fewer generated requests are
+ * accepted.
  */
 final class Fixture {
     private static final String V1 = "/pd/api/v1";
@@ -82,7 +83,10 @@ final class Fixture {
         this.defaults = (Map<?, ?>) json(V1 + "/config");
     }
 
-    /** Returns a target for each setting that the cluster and its schedulers expose. */
+    /**
+     * Returns a request generator ({@link Target}) for each setting of the cluster and its
+     * schedulers.
+     */
     List<Target> settings() {
         List<Target> targets = new ArrayList<>();
         BiConsumer<String, Object> general =
@@ -121,7 +125,10 @@ final class Fixture {
         }
     }
 
-    /** Restores the fixture with stores from {@code firstStore} on. */
+    /**
+     * Restores the settings, stores, regions and schedulers. The stores get consecutive ids that
+     * start at {@code firstStore}.
+     */
     Values.World restore(long firstStore) {
         leader = cluster.leaderUrl();
         compact();
@@ -151,7 +158,10 @@ final class Fixture {
         return new Values.World(cluster.header().getClusterId(), listener, firstStore, learner());
     }
 
-    /** Keeps the history of a long run below the quota. */
+    /**
+     * Deletes the generated keys and compacts the MVCC history, so that a long run stays below the
+     * storage quota.
+     */
     private void compact() {
         KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(cluster.channel(leader));
         DeleteRangeRequest all =
@@ -192,7 +202,10 @@ final class Fixture {
         }
     }
 
-    /** Replaces all regions with the original ones. Thread: any, between calls of restore. */
+    /**
+     * Replaces all regions with the original ones. May be called from any thread, but not
+     * concurrently with {@link #restore}.
+     */
     void restoreRegions(long firstStore) {
         http("DELETE", V1 + "/admin/cache/regions", "");
         List<Message> heartbeats = new ArrayList<>();
@@ -258,7 +271,7 @@ final class Fixture {
                 .join();
     }
 
-    /** Returns null for a response that is not JSON. */
+    /** Sends a GET request and parses the response. Returns null if it is not a JSON object. */
     private Object json(String route) {
         RawHttp.Response answer = http("GET", route, "");
         return answer.body().startsWith("{") ? JsonTree.parse(Bytes.utf8(answer.body())) : null;

@@ -44,10 +44,13 @@ import org.pdtoolkit.wire.JsonTree;
 class GeneratedRequestsTest {
     private static final int CLIENTS = Integer.getInteger("clients", 12);
 
-    /** Requests between two restorations of the {@link Fixture}. */
+    /** The number of requests after which the {@link Fixture} is restored. */
     private static final int ROUND = 5_000;
 
-    /** Requests between two restorations of the regions, which bad heartbeats soon displace. */
+    /**
+     * The number of requests after which the regions are restored. Generated heartbeats soon
+     * replace the original regions.
+     */
     private static final int REGION_ROUND = 500;
 
     private static final int STALL_MILLIS_MAX = 1_000;
@@ -57,21 +60,27 @@ class GeneratedRequestsTest {
     private static final String RESIGN = "/pd/api/v1/leader/resign";
 
     /**
-     * Targets that block until an event occurs or stores respond. The client uses a short timeout
-     * for them.
+     * Matches the routes and RPCs that block until an event occurs or stores respond. The client
+     * uses a short timeout for them.
      */
     private static final Pattern WAITING =
             Pattern.compile(
                     "(?i)watch|observe|/lock$|campaign|SyncRegions"
                             + "|SplitRegions|SplitAndScatter|regions/split|scatter(Region)?$");
 
-    /** Targets without input that cost much more than the others, or wipe the regions. */
+    /**
+     * Matches the routes and RPCs that are called only rarely: they take no input, and are
+     * expensive or delete all regions.
+     */
     private static final Pattern COSTLY =
             Pattern.compile(
                     "(?i)snapshot$|defragment|/hash|/metrics|openapi|swagger|health$|/audit$"
                             + "|cache/regions");
 
-    /** Targets that change the state of the {@code regions} thread. */
+    /**
+     * Matches the routes and RPCs that change stores, regions, operators or rules. They are called
+     * ten times as often as the others.
+     */
     private static final Pattern CENTRAL =
             Pattern.compile("Heartbeat|PutStore|ReportBuckets|POST .*/operators|POST .*/rule$");
 
@@ -88,9 +97,9 @@ class GeneratedRequestsTest {
     private long seed;
 
     /**
-     * Uses long election timeouts, because it shares the machine with other tests. A stall of only
-     * the consensus thread is therefore detected only if it exceeds them. The long run uses the
-     * default timeouts.
+     * The short run. It uses long election timeouts because it shares the machine with other tests,
+     * so it detects a stalled consensus thread only if the stall exceeds them. The long run uses
+     * the default timeouts.
      */
     @Test
     @Tag("slow")

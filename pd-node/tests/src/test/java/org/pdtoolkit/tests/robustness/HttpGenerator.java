@@ -21,7 +21,7 @@ final class HttpGenerator {
         this.values = values;
     }
 
-    /** Returns a target for each row of {@code routes.txt}. */
+    /** Returns a request generator for each HTTP route in {@code routes.txt}. */
     static List<Target> routes() {
         List<Target> targets = new ArrayList<>();
         for (Map.Entry<?, ?> path : child(API, "paths").entrySet()) {
@@ -41,7 +41,7 @@ final class HttpGenerator {
     }
 
     /**
-     * Returns a target that changes one setting.
+     * Returns a generator of requests that change one setting.
      *
      * @param name the setting's path, with dots between nested objects
      * @param current the current value, as a {@link JsonTree}
@@ -83,7 +83,8 @@ final class HttpGenerator {
                             : "";
             return http("POST", route + query, "{\"" + name + "\":" + value + "}");
         }
-        // The controller's route takes the names of its nested settings without their group.
+        // The resource manager's controller config endpoint expects these settings without the
+        // "request-unit." prefix.
         String[] levels = name.replace("request-unit.", "").split("\\.");
         for (int i = levels.length - 1; i >= 0; i--) {
             value = "{\"" + levels[i] + "\":" + value + "}";

@@ -165,7 +165,10 @@ class RequestLimitsTest {
         assertRefused(400, "allowed (300000", http(url, "POST", "/v3/kv/txn", txn));
     }
 
-    /** Each element is a tag and a zero: an empty message, an empty key or an unknown field. */
+    /**
+     * Sends a 4 MB protobuf message of two-byte fields, each a tag and a zero length. Depending on
+     * the RPC, each field decodes as an empty message, an empty key or an unknown field.
+     */
     @ParameterizedTest
     @CsvSource({
         "etcdserverpb.KV/Txn, 2, identity",

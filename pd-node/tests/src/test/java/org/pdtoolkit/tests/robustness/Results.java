@@ -7,7 +7,10 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The request counts of a run by target, and the bugs that the run found. Thread: any. */
+/**
+ * The number of requests sent to each route, RPC or setting, and the bugs that the run found.
+ * Thread-safe.
+ */
 final class Results {
     /** Matches JDK exception messages that a handler has leaked to the client. */
     private static final Pattern UNCAUGHT =
@@ -37,7 +40,7 @@ final class Results {
     private final Map<String, Counts> byTarget = new TreeMap<>();
     private final Counts total = new Counts();
 
-    /** The first example of each kind of finding. */
+    /** The first example of each kind of bug found. */
     private final Map<String, String> findings = new TreeMap<>();
 
     void add(
@@ -98,7 +101,10 @@ final class Results {
                         total.unanswered);
     }
 
-    /** Returns a line for each target, with the last refusal of a request without bad values. */
+    /**
+     * Returns a table with the request counts of each route, RPC or setting. Each row ends with the
+     * last error returned for a request that had no bad values.
+     */
     synchronized String table() {
         StringBuilder table = new StringBuilder("    sent accepted with bad no reply target\n");
         byTarget.forEach(

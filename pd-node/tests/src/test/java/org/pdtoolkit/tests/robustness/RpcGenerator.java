@@ -72,7 +72,7 @@ final class RpcGenerator {
         this.values = values;
     }
 
-    /** Returns a target for each RPC and each path of the gateway. */
+    /** Returns a request generator for each RPC and each path of the JSON gateway. */
     static List<Target> targets() {
         List<Target> targets = new ArrayList<>();
         for (ServiceDescriptor service : SERVICES) {
@@ -114,7 +114,8 @@ final class RpcGenerator {
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException(e);
         }
-        // JSON can hold numbers that no protobuf field can.
+        // Replace some numbers with bad ones, because JSON can hold numbers that no protobuf field
+        // can.
         String json =
                 QUOTED_NUMBER
                         .matcher(body)
@@ -154,7 +155,8 @@ final class RpcGenerator {
                             ? "*"
                             : field.getName();
             String inner = path.isEmpty() ? name : path + "." + name;
-            // A deletion without a key would begin before PD's own keys.
+            // Always set the key of a delete request. With an empty key, the range could include
+            // PD's own keys.
             boolean required = isKey(field) && type.getName().startsWith("Delete");
             boolean otherChoice =
                     field.getContainingOneof() != null

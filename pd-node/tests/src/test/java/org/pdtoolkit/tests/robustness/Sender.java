@@ -53,7 +53,7 @@ final class Sender implements AutoCloseable {
         this.leader = leader;
     }
 
-    /** Sends a request to a member, which is asked to forward it if it is a follower. */
+    /** Sends a request to a member. The request asks a follower to forward it to the leader. */
     Outcome send(Target.Request request, String url, int timeoutMillis) {
         return request instanceof Target.Http http
                 ? http(http, url, timeoutMillis)
@@ -130,7 +130,7 @@ final class Sender implements AutoCloseable {
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
             return Outcome.UNANSWERED;
         }
-        // PD ends a heartbeat stream with EOF when the store closes it.
+        // EOF is not an error: PD ends a heartbeat stream with it when the store closes the stream.
         if (!status.isOk() && !String.valueOf(status.getDescription()).endsWith("EOF")) {
             return new Outcome(Result.REFUSED, status.getCode() + " " + status.getDescription());
         }

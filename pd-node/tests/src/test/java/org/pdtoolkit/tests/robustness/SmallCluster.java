@@ -148,7 +148,10 @@ final class SmallCluster implements AutoCloseable {
         return new InetSocketAddress(uri.getHost(), uri.getPort());
     }
 
-    /** Sends the whole request before it reads, as simple clients do. */
+    /**
+     * Sends an HTTP request. Writes the whole request before reading the response, as simple
+     * clients do.
+     */
     static RawHttp.Response http(String url, String method, String target, String body) {
         InetSocketAddress address = address(url);
         try (Socket socket = new Socket(address.getAddress(), address.getPort())) {

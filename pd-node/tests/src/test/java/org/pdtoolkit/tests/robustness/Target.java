@@ -13,7 +13,7 @@ record Target(String name, Function<Values, Request> generator) {
     /**
      * An HTTP request.
      *
-     * @param body one character for each byte
+     * @param body the raw body, with each byte stored as one ISO-8859-1 character
      */
     record Http(String method, String target, String body) implements Request {}
 

@@ -17,11 +17,13 @@ import org.pdtoolkit.tests.process.PdEndpoints;
 import org.pdtoolkit.tests.process.TsoClient;
 
 /**
- * Measures the gaps between the timestamps of one client, and how much of each the machine caused.
+ * Measures the gaps between the timestamps that one client receives, and how much of each gap was
+ * caused by CPU starvation.
  *
- * <p>That share is the longest time for which one thread on the path of a timestamp was runnable
- * but had no CPU, by Linux's {@code schedstat}. A thread that computes or blocks for a second is
- * therefore still seen as a stall on a busy machine. Without {@code schedstat} the share is 0.
+ * <p>Starvation is the longest time that any thread involved in serving a timestamp waited for a
+ * CPU, according to Linux's {@code schedstat}. Subtracting it removes the effect of a busy machine,
+ * while a thread that computes or blocks for a second still counts as a stall. Without {@code
+ * schedstat}, starvation is taken to be 0.
  */
 final class TimestampWatch implements AutoCloseable {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -72,7 +74,8 @@ final class TimestampWatch implements AutoCloseable {
             if (client.answered() != answered) {
                 answered = client.answered();
                 if (delaysBefore != null) {
-                    // Before the first sample, only this thread's own scheduling delay is known.
+                    // For the time before the first schedstat sample, only this polling thread's
+                    // own delay is known, so count that as CPU starvation.
                     long late = Math.max(0, sampledAt - progressAt - GAP_NANOS_MIN - POLL_NANOS);
                     long starved = late + longestIncrease(delaysBefore, runQueueDelays());
                     gaps.add(
@@ -98,7 +101,10 @@ final class TimestampWatch implements AutoCloseable {
                 .orElse(0);
     }
 
-    /** Returns for how many nanoseconds each thread on the path has waited for a CPU. */
+    /**
+     * Returns the total time that each thread involved in serving timestamps has waited for a CPU,
+     * in nanoseconds.
+     */
     private Map<Path, Long> runQueueDelays() {
         Map<Path, Long> delays = new HashMap<>();
         Stream.concat(

@@ -15,8 +15,9 @@ import java.util.regex.Pattern;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
 
 /**
- * The source of the values of one generated request: plausible ones from {@code values.txt}, each
- * of which is replaced by a bad one with a probability that is drawn per request.
+ * Supplies the field values of one generated request. Values are plausible ones from {@code
+ * values.txt}, but each may be replaced by a bad value. The probability of that is chosen at random
+ * for each request.
  */
 final class Values {
     static final int STORES = 5;
@@ -203,7 +204,10 @@ final class Values {
         return random.nextDouble() < badRate && forceBad(path);
     }
 
-    /** Returns whether this field may get a bad value, and notes that it will. */
+    /**
+     * Returns whether {@code values.txt} allows a bad value for this field. If so, records that the
+     * request contains a bad value.
+     */
     boolean forceBad(String path) {
         boolean allowed = !row(path).map(Row::pinned).orElse(false);
         usedBad |= allowed;
@@ -230,10 +234,11 @@ final class Values {
     }
 
     /**
-     * Returns a plausible value.
+     * Returns a plausible value for a field.
      *
-     * @param index position of the value, or its nearest parent, in a list
-     * @param otherwise the choices for a field without a row
+     * @param index the list position of the value, or of its nearest ancestor that is a list
+     *     element
+     * @param otherwise the values to choose from if {@code values.txt} has no row for the field
      */
     String plausible(String path, int index, List<String> otherwise) {
         List<String> values =
@@ -317,7 +322,7 @@ final class Values {
     String badString() {
         return switch (random.nextInt(8)) {
             case 0 -> badNumber();
-            // Another region's key inverts a range or makes ranges overlap.
+            // Use the key of a random region, which may invert a range or make ranges overlap.
             case 1 -> key(random.nextInt(REGIONS));
             case 2 -> any(List.of("a", "9", "1s", "/a", "(")).repeat(oneIn(20) ? 70_000 : 300);
             case 3 -> any(oneIn(2) ? DURATIONS : STRINGS);
@@ -325,7 +330,10 @@ final class Values {
         };
     }
 
-    /** Replaces each marker of {@link #badString} in an encoded request, keeping its length. */
+    /**
+     * Replaces each {@link #NOT_UTF8} placeholder in an encoded request with invalid UTF-8 bytes of
+     * the same length.
+     */
     static byte[] withRawBytes(byte[] encoded) {
         return new String(encoded, StandardCharsets.ISO_8859_1)
                 .replace(NOT_UTF8, "\u00c3(\u00ff\u00fe\u0080\u00ed\u00a0\u0080\u00c0")

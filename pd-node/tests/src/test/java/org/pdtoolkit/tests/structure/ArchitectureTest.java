@@ -42,8 +42,9 @@ import org.junit.jupiter.api.Test;
 import org.pdtoolkit.placement.PdScheduling;
 
 /**
- * Who may import whom, and what the pure modules may not touch. The class path forbids most of it
- * already; these rules cover what no pom can: parts of the JDK, and packages of one module.
+ * Checks the allowed dependencies between modules and packages, and that the deterministic modules
+ * use no I/O, clocks or threads. The Maven class path enforces most of this already. These rules
+ * cover what it cannot: parts of the JDK, and packages within one module.
  */
 class ArchitectureTest {
     private static final Pattern GENERATED = Pattern.compile(".*/org/pdtoolkit/wire/\\w+/.*");
@@ -52,7 +53,8 @@ class ArchitectureTest {
             new ClassFileImporter()
                     .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
                     .withImportOption(location -> !location.contains("-tests.jar"))
-                    // Generated from the protocols, and larger than all the rest.
+                    // Skip the generated protobuf classes, which are larger than all other code
+                    // together.
                     .withImportOption(location -> !location.matches(GENERATED))
                     .importPackages("org.pdtoolkit");
 
@@ -82,7 +84,10 @@ class ArchitectureTest {
             tools     | bytes units storage raft kv member placement wire net config
             """;
 
-    /** Futures cross the contract between the layers; nothing else of concurrency does. */
+    /**
+     * The future types, which are the only part of {@code java.util.concurrent} that the
+     * deterministic modules may use, because the interfaces between the layers return them.
+     */
     private static final DescribedPredicate<JavaClass> FUTURES =
             type(CompletableFuture.class)
                     .or(type(CompletionStage.class))
@@ -424,7 +429,10 @@ class ArchitectureTest {
                         .dependOnClassesThat(resideInAPackage("io.grpc..")));
     }
 
-    /** A page that is given to no server answers 404, and nothing else would tell. */
+    /**
+     * Checks that every class of HTTP endpoints or gRPC handlers is instantiated. If one were not
+     * registered, its routes would return 404 and no other check would notice.
+     */
     @Test
     void everyPageAndCallIsServed() {
         DescribedPredicate<JavaClass> served =

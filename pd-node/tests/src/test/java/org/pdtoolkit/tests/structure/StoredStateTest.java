@@ -24,7 +24,10 @@ import org.pdtoolkit.pdapi.grpc.metastorage.MetaStorageService;
 import org.pdtoolkit.placement.election.LeaderWriter;
 import org.pdtoolkit.placement.election.OwnerThreadKv;
 
-/** Checks that PD's state has one list of keys and one guarded write path. */
+/**
+ * Checks that all of PD's storage keys are defined in one class, and that only the permitted
+ * classes write to the replicated store.
+ */
 class StoredStateTest {
     private static final List<String> MODULES =
             List.of("placement", "cluster", "pd-api", "server", "tools");
@@ -87,7 +90,7 @@ class StoredStateTest {
                                 "org.pdtoolkit.cluster",
                                 "org.pdtoolkit.pdapi",
                                 "org.pdtoolkit.server")) {
-            // A decorator of the store only passes writes on.
+            // Skip wrappers of ReplicatedKv, which only forward writes.
             if (!type.isAssignableTo(ReplicatedKv.class)
                     && type.getAccessesFromSelf().stream().anyMatch(StoredStateTest::isWrite)) {
                 writers.add(type.getName().replaceAll(".*\\.|\\$.*", ""));
@@ -96,11 +99,11 @@ class StoredStateTest {
         assertEquals(
                 Set.of(
                         LeaderWriter.class.getSimpleName(),
-                        // Elections, leases, the cluster id and each member's own records.
+                        // Writes election keys, leases, the cluster id and each member's own keys.
                         OwnerThreadKv.class.getSimpleName(),
                         // Any member may append to the audit log.
                         AuditStore.class.getSimpleName(),
-                        // Client data, under etcd authentication.
+                        // These write client data, which etcd authentication protects.
                         MetaStorageService.class.getSimpleName(),
                         GlobalConfigCalls.class.getSimpleName()),
                 writers,

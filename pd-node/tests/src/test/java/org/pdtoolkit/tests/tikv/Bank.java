@@ -16,17 +16,20 @@ import org.tikv.kvproto.Kvrpcpb.Op;
 import org.tikv.shade.com.google.protobuf.ByteString;
 
 /**
- * Accounts in TiKV, changed by optimistic two-phase transactions. Like {@link TikvClient}, it keeps
- * the client's types out of the test class.
+ * Bank accounts in TiKV, changed by optimistic two-phase transactions. Like {@link TikvClient},
+ * this class keeps the types of TiKV's Java client out of the test class.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class Bank implements AutoCloseable {
     private static final int RPC_TIMEOUT_MILLIS = 10_000;
     private static final int BACKOFF_MILLIS = 20_000;
     private static final long LOCK_TTL_MILLIS = 5_000;
 
-    /** Every version is kept, so regions grow and split. */
+    /**
+     * The size of an account's value. Every MVCC version is kept, so large values make the regions
+     * grow and split.
+     */
     private static final int VALUE_BYTES = 4096;
 
     private final TiSession session;
@@ -64,7 +67,7 @@ final class Bank implements AutoCloseable {
         return session.getPDClient().getTimestamp(backOff()).getVersion();
     }
 
-    /** Creates an account; throws if that may have failed. */
+    /** Creates an account. Throws unless the creation is known to have succeeded. */
     void open(int number, long balance) {
         long start = timestamp();
         prewrite(number, number, new Account(balance, 0), start);
@@ -105,7 +108,8 @@ final class Bank implements AutoCloseable {
             commit(to, start, commit);
             return outcome;
         } catch (RuntimeException e) {
-            // The primary key determines the outcome. The next reader resolves the remaining lock.
+            // Only the commit of the primary key determines the outcome. The next reader resolves
+            // any remaining lock.
             count(e);
             return outcome;
         }

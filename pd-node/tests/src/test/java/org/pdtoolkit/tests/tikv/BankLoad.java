@@ -18,9 +18,10 @@ import org.pdtoolkit.tests.tikv.Bank.Account;
 import org.pdtoolkit.tests.tikv.Bank.Outcome;
 
 /**
- * Random transfers between accounts, and an auditor that checks the total of snapshots meanwhile.
+ * Runs random transfers between accounts, while an auditor thread checks that the total balance is
+ * the same in every snapshot.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class BankLoad implements AutoCloseable {
     private static final int ACCOUNTS = 200;
@@ -94,7 +95,10 @@ final class BankLoad implements AutoCloseable {
         }
     }
 
-    /** Reads a snapshot, which must have the opening total and every transfer acknowledged. */
+    /**
+     * Reads all accounts at one timestamp. Asserts that the total balance is unchanged and that
+     * every acknowledged transfer is included.
+     */
     private List<Account> audit() {
         int[] acknowledged;
         synchronized (this) {

@@ -62,7 +62,10 @@ class RealTikvTest {
         TRANSFER_LEADER
     }
 
-    /** Starts at that percentage of the duration, or when the previous change is done. */
+    /**
+     * A planned change to the set of stores. It starts after {@code percent} percent of the test's
+     * duration, but not before the previous change is done.
+     */
     private record StoreChange(int percent, String name, Runnable start, BooleanSupplier done) {}
 
     private final long seed = Long.getLong("tikv.seed", System.nanoTime());
@@ -242,7 +245,8 @@ class RealTikvTest {
     private void splitEmptyRange() {
         List<String> keys = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
-            // Memcomparable encoding: seven bytes, one byte of padding and its marker.
+            // Build the key in TiKV's memcomparable encoding: seven key bytes, one padding byte
+            // (00) and the marker byte (fe).
             String key = String.format(Locale.ROOT, "e%06d", emptySplits++);
             keys.add('"' + HexFormat.of().formatHex(key.getBytes(US_ASCII)) + "00fe\"");
         }

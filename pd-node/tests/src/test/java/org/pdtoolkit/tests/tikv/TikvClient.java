@@ -15,7 +15,7 @@ import org.tikv.shade.com.google.protobuf.ByteString;
  * Wraps the PD calls of TiKV's Java client. JUnit also inspects test classes in JVMs that lack the
  * client, so the client's types must not appear outside this class.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class TikvClient implements AutoCloseable {
     private static final int PATIENCE_MILLIS = 30_000;

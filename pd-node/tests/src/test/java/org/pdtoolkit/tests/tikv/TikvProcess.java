@@ -13,8 +13,8 @@ final class TikvProcess implements AutoCloseable {
             Path.of("..", "..", "scripts", "playground-tikv.toml");
 
     /**
-     * Makes splits and replica repairs happen within a minute. With the defaults they need
-     * gigabytes of data and half an hour.
+     * Configuration that makes splits and replica repairs happen within a minute. With the defaults
+     * they need gigabytes of data and half an hour.
      */
     private static final String SMALL_REGIONS =
             """

@@ -16,7 +16,8 @@ public final class Contract {
     private Contract() {}
 
     /**
-     * Validates entries to append to a log that holds {@code [first, last]}. See rule LOG-03.
+     * Validates that {@code entries} can be appended to a log whose indexes are {@code [first,
+     * last]}. See rule LOG-03.
      *
      * @throws IllegalArgumentException if the entries are not consecutive or start outside {@code
      *     [first, last + 1]}

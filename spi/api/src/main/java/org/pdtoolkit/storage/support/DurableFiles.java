@@ -33,8 +33,8 @@ public final class DurableFiles {
     public static void createDirectories(Path directory) throws IOException {
         Path parent = directory.toAbsolutePath().getParent();
         if (Files.isDirectory(directory)) {
-            // The previous process may have been killed after creating the directory but before
-            // syncing it.
+            // Sync the parent even if the directory exists: the previous process may have been
+            // killed after creating the directory but before syncing.
             syncIfReadable(parent);
             return;
         }
@@ -53,7 +53,7 @@ public final class DurableFiles {
                 syncDirectory(directory);
             }
         } catch (AccessDeniedException e) {
-            return; // Another user created this directory, so it needs no sync.
+            return; // An unreadable directory is not ours, so it needs no sync.
         }
     }
 

@@ -15,7 +15,10 @@ import org.pdtoolkit.storage.StorageOption;
  * @param max largest allowed value
  */
 public record NumberOption(String name, long defaultValue, long min, long max, String meaning) {
-    /** Returns this option in the form that a provider declares. */
+    /**
+     * Converts this option to the {@link StorageOption} that a provider lists in its {@code
+     * options()}.
+     */
     public StorageOption declared() {
         return new StorageOption(
                 name, Long.toString(defaultValue), meaning + ", " + min + " to " + max + ".");
@@ -58,7 +61,7 @@ public record NumberOption(String name, long defaultValue, long min, long max, S
                 return value;
             }
         } catch (NumberFormatException e) {
-            // Reported below, in the same way as a number that is out of range.
+            // The check below reports a non-numeric value like an out-of-range one.
         }
         problems.add(name + " = \"" + text + "\": expected a number from " + min + " to " + max);
         return defaultValue;

@@ -25,10 +25,13 @@ import org.pdtoolkit.storage.StorageException;
 public final class RegionFiles implements RegionStore, AutoCloseable {
     private static final int PART_BYTES_MAX = 8 << 20;
 
-    /** During compaction, each write processes at least 1/SLICES of a full file. */
+    /** Sets the minimum compaction work per write: 1/SLICES of the maximum file size. */
     private static final int SLICES = 32;
 
-    /** Each write compacts at least this multiple of its own size, so that compaction keeps up. */
+    /**
+     * Each write compacts at least this multiple of its own size, so that garbage is removed faster
+     * than writes create it.
+     */
     private static final int SLICE_FACTOR = 4;
 
     private final Path directory;

@@ -69,7 +69,8 @@ final class RegionIndex {
         }
         size--;
         places[slot] = NONE;
-        // Reinsert the following entries, which may have collided with the removed one.
+        // Linear probing must not leave a hole: reinsert the following entries, which may have
+        // collided with the removed one.
         int mask = ids.length - 1;
         for (int next = slot + 1 & mask; places[next] != NONE; next = next + 1 & mask) {
             long place = places[next];

@@ -328,7 +328,7 @@ final class RegionLog implements AutoCloseable {
                 append(0, RegionRecord.FORCED, null);
                 flush();
             } catch (NoSpaceException full) {
-                return; // The marker only helps to distinguish corruption from a torn tail.
+                return; // Safe to skip: the sync marker is only a hint for recovery.
             } finally {
                 dirty = false;
             }
@@ -351,7 +351,7 @@ final class RegionLog implements AutoCloseable {
         long place = index.get(id);
         if (scan.isTombstone(record)) {
             if (place == RegionIndex.NONE && number != parts.firstKey()) {
-                append(id, RegionRecord.DELETED, null); // An older file may hold the region.
+                append(id, RegionRecord.DELETED, null); // Keep the tombstone for older files.
             }
         } else if (place == place(number, scan.start(record), scan.size(record))) {
             Bytes value = scan.value(record);
@@ -363,8 +363,8 @@ final class RegionLog implements AutoCloseable {
     void delete(int number) throws IOException {
         force();
         Files.deleteIfExists(path(number));
-        // Persist this deletion first: the next file to be deleted may hold the tombstone of a
-        // region in this one.
+        // Make this deletion durable before deleting another file. The next file may hold the
+        // tombstone of a region in this file, and a crash must not bring that region back.
         DurableFiles.syncDirectory(directory);
         Part part = parts.remove(number);
         totalBytes -= part.bytes;

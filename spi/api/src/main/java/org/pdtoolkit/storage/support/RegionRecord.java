@@ -37,7 +37,10 @@ final class RegionRecord {
         return (HEADER + Math.max(length, 0) + UNIT - 1) & -UNIT;
     }
 
-    /** Appends a record to {@code out}. The buffer will be written at file offset {@code base}. */
+    /**
+     * Appends a record to {@code out}. {@code base} is the file offset at which the buffer will be
+     * written.
+     */
     static void put(ByteBuffer out, int file, int base, long id, int length, Bytes value) {
         int at = out.position();
         out.putInt(MAGIC).putInt(0).putInt(length).putLong(id);
@@ -64,7 +67,10 @@ final class RegionRecord {
         return Bytes.copyOf(in.array(), at + HEADER, at + HEADER + length(in, at));
     }
 
-    /** Returns whether file offset {@code at} holds a valid record that was written there. */
+    /**
+     * Returns whether the record at file offset {@code at} is valid. The checksum covers the file
+     * number and offset, so a misplaced record is invalid.
+     */
     static boolean isValid(ByteBuffer in, int at, int file) {
         if (in.limit() - at < HEADER || in.getInt(at) != MAGIC) {
             return false;

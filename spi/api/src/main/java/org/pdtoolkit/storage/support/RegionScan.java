@@ -104,7 +104,10 @@ final class RegionScan {
         starts[count++] = at;
     }
 
-    /** Returns the offset of the first sync marker after {@code bad}, or the end of the file. */
+    /**
+     * Returns the offset of the first sync marker after the invalid record at offset {@code bad},
+     * or the end of the file if there is none.
+     */
     private int nextForced(int bad) {
         int limit = content.limit();
         for (int at = bad + RegionRecord.UNIT; at < limit; at += RegionRecord.UNIT) {

@@ -9,8 +9,8 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk;
 
 /**
- * Runs a recovery check on crashed disks. Many crashes leave the same contents, so duplicates are
- * skipped.
+ * Checks that a storage recovers from each given post-crash disk. Many crashes leave identical disk
+ * contents, which are checked only once.
  */
 final class CrashChecks {
     /** The contents of a disk. Hashed with CRC32C, which is much faster than the default hash. */

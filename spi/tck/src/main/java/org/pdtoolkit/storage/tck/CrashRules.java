@@ -15,13 +15,13 @@ import org.pdtoolkit.storage.tck.disk.SimulatedDisk;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk.Survivors;
 
 /**
- * Tests that simulate a power loss at every disk step. They apply to backends with the {@code
- * DURABLE} capability.
+ * Tests that simulate a power loss at every disk operation (write, sync, rename and so on). They
+ * apply to backends with the {@code DURABLE} capability.
  */
 interface CrashRules extends KitSubject {
     /**
-     * Number of random {@code Survivors.SOME} outcomes tested per power loss. Each is also tested
-     * with a second power loss during recovery.
+     * Number of random post-crash disk states tested per power loss; each keeps a different subset
+     * of the unsynced writes. Each is also tested with a second power loss during recovery.
      */
     int SEEDS_PER_CUT = 4;
 
@@ -75,8 +75,9 @@ interface CrashRules extends KitSubject {
             disk.losePowerAt(cut);
             int done = trial.run(history, disk);
             if (done != doneBefore) {
-                // The allowed states depend only on the completed history steps, not on the disk
-                // step that lost power.
+                // Start a new checker only when another storage call has completed. The states
+                // allowed after a crash depend on the completed calls, not on which disk operation
+                // lost power.
                 crashes = new CrashChecks((left, how) -> trial.check(history, done, left, how));
                 doneBefore = done;
             }
@@ -102,8 +103,8 @@ interface CrashRules extends KitSubject {
     }
 
     /**
-     * Opens the storage and loses power in one of the first disk steps, or right after opening if
-     * opening takes fewer steps.
+     * Opens the storage and cuts the power during one of the first disk operations of recovery. If
+     * recovery finishes sooner, cuts the power right afterwards.
      */
     private static void crashWhileRecovering(FaultHarness trial, SimulatedDisk disk, long seed) {
         disk.losePowerAt(1 + new Random(seed).nextInt(8));

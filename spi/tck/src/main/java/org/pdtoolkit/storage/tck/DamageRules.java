@@ -14,8 +14,8 @@ import org.pdtoolkit.storage.tck.disk.SimulatedDisk;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk.Survivors;
 
 /**
- * Tests rule STO-01 with flipped bits and truncated files. Applies to backends with the {@code
- * DURABLE} capability.
+ * Tests that flipped bits and truncated files never change the result of a read (rule STO-01).
+ * Applies to backends with the {@code DURABLE} capability.
  */
 interface DamageRules extends KitSubject {
     @Test
@@ -30,8 +30,8 @@ interface DamageRules extends KitSubject {
     }
 
     /**
-     * Returns the distance between tested offsets that keeps the number of opens within {@code
-     * opensMax}.
+     * Returns the distance between the byte offsets to corrupt. Each corruption needs one open of
+     * the storage, and the distance keeps their number within {@code opensMax}.
      */
     private static int stride(SimulatedDisk disk, int opensMax) {
         long bytes = disk.files().values().stream().mapToLong(Integer::longValue).sum();

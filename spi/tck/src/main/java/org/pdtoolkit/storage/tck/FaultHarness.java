@@ -14,8 +14,8 @@ import org.pdtoolkit.storage.tck.disk.SimulatedDisk;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk.Survivors;
 
 /**
- * Runs histories against a backend on simulated disks and compares the recovered state with the
- * reference backend.
+ * Runs a sequence of storage calls ({@link History}) against a backend on simulated disks, and
+ * compares the recovered state with that of the in-memory reference backend.
  */
 final class FaultHarness {
     /** The data directory on a simulated disk. Neither it nor its parent exists initially. */
@@ -36,7 +36,9 @@ final class FaultHarness {
         return subject.provider().open(disk.path(HOME), subject.smallOptions());
     }
 
-    /** Runs the whole history on a new disk, closes the storage, and returns the disk. */
+    /**
+     * Makes all calls of {@code history} on a new disk, closes the storage, and returns the disk.
+     */
     SimulatedDisk runToCompletion(History history) {
         SimulatedDisk disk = new SimulatedDisk();
         assertEquals(history.length(), run(history, disk));
@@ -44,8 +46,8 @@ final class FaultHarness {
     }
 
     /**
-     * Runs the history until it ends or the disk loses power. Returns the number of completed
-     * steps, or -1 if opening did not finish.
+     * Makes the storage calls of {@code history} until they end or the disk loses power. Returns
+     * the number of completed calls, or -1 if opening the storage did not finish.
      */
     int run(History history, SimulatedDisk disk) {
         int done = -1;
@@ -67,8 +69,8 @@ final class FaultHarness {
     }
 
     /**
-     * Performs one step and returns the storage to use for the next, which is a new instance after
-     * a reopen.
+     * Makes one storage call. Returns the storage to use for the next call, which is a new instance
+     * if this step reopened the storage.
      */
     Storage perform(History.Step step, Storage storage, SimulatedDisk disk) {
         if (History.reopens(step)) {
@@ -86,22 +88,22 @@ final class FaultHarness {
                 storage.close();
             }
         } catch (RuntimeException | SimulatedDisk.PowerLoss expected) {
-            return; // Writes fail after a power loss.
+            return; // Expected: closing writes to a disk that has lost power.
         }
     }
 
     /**
-     * Returns the name of the step that was running when the history stopped after {@code done}
-     * steps.
+     * Returns the name of the storage call that was interrupted after {@code done} calls had
+     * completed.
      */
     static String nameOf(History history, int done) {
         return done < 0 || done >= history.length() ? "open or close" : history.step(done).name();
     }
 
     /**
-     * Opens the storage on {@code disk} and returns the recovered state. Because a node acts on
-     * that state, also asserts that it survives another power loss, and that new writes succeed and
-     * are durable.
+     * Opens the storage on {@code disk} and returns the recovered state. Also asserts that this
+     * state survives another power loss, because a node would act on it, and that new writes
+     * succeed and are durable.
      */
     Picture recover(SimulatedDisk disk, String where) {
         try {
@@ -161,8 +163,8 @@ final class FaultHarness {
     }
 
     /**
-     * Asserts that {@code disk} holds a state that is allowed after a crash with {@code completed}
-     * steps done.
+     * Asserts that the state on {@code disk} is valid for a crash after the first {@code completed}
+     * storage calls of {@code history}.
      */
     void check(History history, int completed, SimulatedDisk disk, String where) {
         int done = Math.max(completed, 0);

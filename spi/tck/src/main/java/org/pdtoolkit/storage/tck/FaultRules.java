@@ -46,8 +46,8 @@ interface FaultRules extends KitSubject {
     }
 
     /**
-     * Runs the history until the first failure. Returns the number of completed steps, or -1 if
-     * opening failed.
+     * Makes the storage calls of {@code history} until one fails. Returns the number of completed
+     * calls, or -1 if opening the storage failed.
      */
     private static int runToFailure(FaultHarness trial, History history, SimulatedDisk disk) {
         Storage storage;
@@ -90,8 +90,8 @@ interface FaultRules extends KitSubject {
     }
 
     /**
-     * A leader uses an empty append to check that its disk still works before it continues to
-     * serve.
+     * An append that changes nothing must still reach the disk, because a leader uses such an
+     * append to check that its disk works.
      */
     @Test
     default void LOG_03_anAppendThatChangesNothingAsksTheDiskAllTheSame() {
@@ -131,8 +131,8 @@ interface FaultRules extends KitSubject {
     }
 
     /**
-     * Runs the history, freeing space and retrying when the disk is full. Returns the number of
-     * calls that failed.
+     * Makes the storage calls of {@code history}. When a call fails on a full disk, frees space and
+     * retries it. Returns the number of calls that failed.
      */
     private static int runPastFull(
             FaultHarness trial, History history, SimulatedDisk disk, String where) {
@@ -216,8 +216,8 @@ interface FaultRules extends KitSubject {
     }
 
     /**
-     * Makes the disk read-only at history step {@code at} and runs until a step fails. Returns the
-     * number of completed steps.
+     * Makes the storage calls of {@code history} until one fails, turning the disk read-only at
+     * call number {@code at}. Returns the number of completed calls.
      */
     private static int runToReadOnly(
             FaultHarness trial, History history, int at, SimulatedDisk disk) {

@@ -20,7 +20,10 @@ import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.StorageProvider;
 import org.pdtoolkit.storage.support.StorageFormat;
 
-/** Tests rule PRV-05 of {@link StorageProvider}. Skipped for a backend without files. */
+/**
+ * Tests how a {@link StorageProvider} handles the directory of another backend or format version
+ * (rule PRV-05). Skipped for a backend without files.
+ */
 interface FormatRules extends KitSubject {
     private void assumeFiles() {
         assumeTrue(provider().capabilities().contains(Capability.DURABLE), "backend has no files");
@@ -65,7 +68,7 @@ interface FormatRules extends KitSubject {
         assertTrue(refusal.getMessage().contains(named), refusal.getMessage());
         assertTrue(refusal.getMessage().contains(directory().toString()), refusal.getMessage());
         Map<Path, Bytes> after = content();
-        after.keySet().retainAll(before.keySet()); // The lock file may be new.
+        after.keySet().retainAll(before.keySet()); // Ignore a newly created lock file.
         assertEquals(before, after);
     }
 

@@ -46,7 +46,7 @@ public final class History {
         }
     }
 
-    /** Makes all calls on a new storage, without reopening it. */
+    /** Makes all calls of this sequence on a new storage, skipping the steps that reopen it. */
     public void runOn(Storage storage) {
         steps.forEach(step -> step.call().run(storage));
     }
@@ -63,14 +63,14 @@ public final class History {
         return step.call() == REOPEN;
     }
 
-    /** Returns the expected state after the first {@code count} steps. */
+    /** Returns the expected storage contents after the first {@code count} calls. */
     Picture after(int count) {
         return pictures.get(count);
     }
 
     /**
-     * Returns how many steps must be durable in the ordered store once {@code count} steps have
-     * completed.
+     * Returns how many of the first {@code count} calls the ordered store must retain after a
+     * crash: all up to the last call that made its state durable.
      */
     int durableStateAfter(int count) {
         for (int done = count; done > 0; done--) {
@@ -81,12 +81,12 @@ public final class History {
         return 0;
     }
 
-    /** Returns an empty history, which only opens and closes the storage. */
+    /** Returns an empty call sequence. Running it only opens and closes the storage. */
     static History none() {
         return new History(List.of());
     }
 
-    /** Returns a short history with a variety of calls and little data. */
+    /** Returns a short sequence of varied storage calls that writes little data. */
     static History brief() {
         Builder builder = new Builder(new Random(1));
         builder.addInitialize();
@@ -103,8 +103,8 @@ public final class History {
     }
 
     /**
-     * Returns a history that initializes the log, makes random calls of all kinds, and ends with a
-     * reopen.
+     * Returns a call sequence that initializes the log, makes random calls of all kinds, and
+     * finally reopens the storage.
      */
     public static History random(long seed, int length) {
         Builder builder = new Builder(new Random(seed));
@@ -116,7 +116,7 @@ public final class History {
         return new History(builder.steps);
     }
 
-    /** Builds a history, tracking just enough state to generate valid calls. */
+    /** Builds a sequence of storage calls, tracking just enough state to keep each call valid. */
     private static final class Builder {
         private final List<Step> steps = new ArrayList<>();
         private final Random random;

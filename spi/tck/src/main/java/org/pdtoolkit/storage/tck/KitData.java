@@ -18,8 +18,8 @@ final class KitData {
     private KitData() {}
 
     /**
-     * Returns the entries {@code [from, until)} of {@code term}. The data of each includes its
-     * index and term.
+     * Returns log entries with the indexes {@code [from, until)} and the given term. Each payload
+     * includes the entry's index and term.
      */
     static List<LogRecord> entries(long from, long until, long term) {
         return LongStream.range(from, until).mapToObj(i -> entry(i, term, 40)).toList();

@@ -18,7 +18,7 @@ final class KitProcess {
     static final String OPEN = "open";
     static final String LOCKED = "locked";
 
-    /** The index of the last entry and of the last commit that the process makes durable. */
+    /** The child process durably writes log entries and commits up to this index. */
     static final int WRITES = 20;
 
     private KitProcess() {}

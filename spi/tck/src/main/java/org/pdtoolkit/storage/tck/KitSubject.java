@@ -20,7 +20,7 @@ public interface KitSubject {
 
     /**
      * Returns options that make the backend roll and rewrite files after a few kilobytes, so that
-     * short histories cover every code path.
+     * short tests cover every code path.
      */
     Map<String, String> smallOptions();
 

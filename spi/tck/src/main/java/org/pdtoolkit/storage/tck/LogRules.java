@@ -18,7 +18,10 @@ import org.pdtoolkit.storage.LogRecord;
 import org.pdtoolkit.storage.LogStore;
 import org.pdtoolkit.storage.Storage;
 
-/** Tests the LOG rules of {@link LogStore} that need no simulated crash. */
+/**
+ * Tests the {@link LogStore} contract (rules LOG-nn), except for the parts that need a simulated
+ * crash.
+ */
 interface LogRules extends KitSubject {
     @Test
     default void LOG_01_metadataSurvivesAndIsWrittenOnce() {

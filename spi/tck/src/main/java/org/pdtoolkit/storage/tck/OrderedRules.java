@@ -24,7 +24,10 @@ import org.pdtoolkit.storage.OrderedStore.View;
 import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.storage.Storage;
 
-/** Tests the ORD rules of {@link OrderedStore} that need no simulated crash. */
+/**
+ * Tests the {@link OrderedStore} contract (rules ORD-nn), except for the parts that need a
+ * simulated crash.
+ */
 interface OrderedRules extends KitSubject {
     @Test
     default void ORD_01_viewDoesNotChange() {

@@ -16,8 +16,8 @@ import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageException;
 
 /**
- * Tests rule PRV-03 across processes on the real file system. Applies to backends with the {@code
- * DURABLE} capability.
+ * Tests that only one process at a time can open a data directory (rule PRV-03), on the real file
+ * system. Applies to backends with the {@code DURABLE} capability.
  */
 interface ProcessRules extends KitSubject {
     private void assumeDurable() {

@@ -12,7 +12,7 @@ import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.StorageProvider;
 
-/** Tests the PRV rules of {@link StorageProvider}. */
+/** Tests the {@link StorageProvider} contract (rules PRV-nn). */
 interface ProviderRules extends KitSubject {
     @Test
     default void PRV_01_nameIsLowerCaseAscii() {

@@ -26,8 +26,8 @@ import org.pdtoolkit.storage.tck.disk.SimulatedDisk;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk.Survivors;
 
 /**
- * Tests the RGN rules on crashes, corruption and I/O errors. Applies to backends with the {@code
- * DURABLE} capability.
+ * Tests the {@link RegionStore} contract (rules RGN-nn) under crashes, corruption and I/O errors.
+ * Applies to backends with the {@code DURABLE} capability.
  */
 interface RegionCrashRules extends RegionRules {
     Bytes WRITTEN = Bytes.utf8("written");
@@ -154,8 +154,8 @@ interface RegionCrashRules extends RegionRules {
     }
 
     /**
-     * Checks that a corrupt store loads only values that were once written, and that a later load
-     * reports no corruption. Returns whether the first load reported it.
+     * Loads a corrupt region store and checks that every value was really written at some time, and
+     * that a second load reports no corruption. Returns whether the first load reported corruption.
      */
     private static boolean loadReportsCorruption(
             FaultHarness trial,
@@ -293,7 +293,10 @@ interface RegionCrashRules extends RegionRules {
         assertFalse(refusals == 0, "no write failed on the full disk");
     }
 
-    /** The caller drops a write that failed on a full disk and makes a different write instead. */
+    /**
+     * A write fails on a full disk, and the caller makes a different write instead of retrying.
+     * After a crash, the failed write must not override the later one.
+     */
     @Test
     default void RGN_07_whatWasRefusedNeverFollowsALaterWrite() {
         assumeRegions();
@@ -321,8 +324,8 @@ interface RegionCrashRules extends RegionRules {
     }
 
     /**
-     * Asserts that the store holds a prefix of the rejected writes, and that the later write
-     * overrides them.
+     * Asserts that the store holds a prefix of the writes that failed on the full disk, and that
+     * none of them overrides the later successful write.
      */
     private static void assertPrefix(FaultHarness trial, SimulatedDisk disk, boolean written) {
         try (Storage storage = trial.open(disk)) {

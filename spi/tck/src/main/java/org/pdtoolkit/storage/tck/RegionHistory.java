@@ -28,8 +28,8 @@ final class RegionHistory {
     private record Step(Kind kind, List<Write> writes) {}
 
     /**
-     * The progress of a run. After a crash, the store must reflect between {@code durable} and
-     * {@code begun} writes.
+     * Counts the writes of a test run. After a crash, the store must contain at least the first
+     * {@code durable} writes and at most the first {@code begun}.
      */
     static final class Progress {
         private int durable;
@@ -69,8 +69,8 @@ final class RegionHistory {
     }
 
     /**
-     * Returns a random value. Many values have the same size, so that remnants of one write can
-     * align with the records of another.
+     * Returns a random value. Many values have the same size, so that stale bytes of an earlier
+     * write can line up with the record boundaries of a later one.
      */
     private static Bytes value(Random random) {
         int dice = random.nextInt(12);
@@ -123,7 +123,7 @@ final class RegionHistory {
         return found;
     }
 
-    /** Runs the steps until they end or the disk loses power. */
+    /** Makes the region store calls until they end or the disk loses power. */
     Progress run(FaultHarness trial, SimulatedDisk disk) {
         Progress progress = new Progress();
         Storage storage = null;

@@ -18,9 +18,15 @@ import org.pdtoolkit.storage.RegionStore;
 import org.pdtoolkit.storage.RegionStore.Write;
 import org.pdtoolkit.storage.Storage;
 
-/** Tests the RGN rules of {@link RegionStore} that need no simulated crash. */
+/**
+ * Tests the {@link RegionStore} contract (rules RGN-nn), except for the parts that need a simulated
+ * crash.
+ */
 interface RegionRules extends KitSubject {
-    /** The constant overhead that rule RGN-04 allows with small options. */
+    /**
+     * The constant part of the disk usage limit (rule RGN-04) for a backend opened with {@link
+     * #smallOptions}.
+     */
     long SPARE_BYTES = 64 << 10;
 
     /** Skips the test if the backend does not persist regions. */
@@ -39,7 +45,7 @@ interface RegionRules extends KitSubject {
             try (Storage storage = open()) {
                 RegionStore store = storage.regions();
                 assertSame(store, storage.regions());
-                if (opening % 2 == 0) { // Otherwise, write before the first load.
+                if (opening % 2 == 0) { // Odd iterations write without loading first.
                     assertEquals(expected, RegionHistory.load(store));
                 }
                 for (int i = 0; i < 30; i++) {

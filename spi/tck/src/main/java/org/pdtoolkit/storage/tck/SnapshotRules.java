@@ -15,7 +15,10 @@ import org.pdtoolkit.storage.SnapshotStore;
 import org.pdtoolkit.storage.SnapshotStore.SnapshotId;
 import org.pdtoolkit.storage.Storage;
 
-/** Tests the SNP rules of {@link SnapshotStore} that need no simulated crash. */
+/**
+ * Tests the {@link SnapshotStore} contract (rules SNP-nn), except for the parts that need a
+ * simulated crash.
+ */
 interface SnapshotRules extends KitSubject {
     /** Returns pseudo-random content determined by the seed. */
     static byte[] content(long seed, int bytes) {

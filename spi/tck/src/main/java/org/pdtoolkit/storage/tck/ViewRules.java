@@ -21,7 +21,10 @@ import org.pdtoolkit.storage.OrderedStore.View;
 import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.storage.Storage;
 
-/** Tests rule ORD-01 with readers that run concurrently with the writer. */
+/**
+ * Tests that a view of the ordered store does not change (rule ORD-01), with readers that run
+ * concurrently with the writer.
+ */
 interface ViewRules extends KitSubject {
     int READERS = 3;
     int VIEWS_PER_READER = 100;
@@ -29,8 +32,8 @@ interface ViewRules extends KitSubject {
     int COMMITS_MAX = 20_000;
 
     /**
-     * State {@code i} holds exactly the keys below {@code i % 23}, each with the value {@code i},
-     * so a single scan shows whether a view is consistent.
+     * After commit {@code i}, the store holds exactly the keys below {@code i % 23}, each with the
+     * value {@code i}. A single scan therefore shows whether a view is consistent.
      */
     @Test
     default void ORD_01_readersBesideTheOwnerSeeWholeStates() throws Exception {

@@ -29,7 +29,10 @@ import org.pdtoolkit.storage.StorageProvider;
 import org.pdtoolkit.storage.tck.plain.Flaw;
 import org.pdtoolkit.storage.tck.plain.PlainStorageProvider;
 
-/** Tests the kit itself: when a backend breaks a rule, a test for that rule must fail. */
+/**
+ * Tests the compatibility kit itself: when a backend breaks a rule of the storage contract, the
+ * kit's test for that rule must fail.
+ */
 @Tag("slow")
 class PlantedFlawsTest {
     @TempDir Path temporary;

@@ -59,8 +59,8 @@ class RegionFilesTest {
     }
 
     /**
-     * Blocks that survive after a lost block must not become valid again when the gap is
-     * overwritten.
+     * A crash may lose one disk block and keep later ones. The records in those later blocks must
+     * not become valid again when new writes fill the gap.
      */
     @Test
     void recordsAfterALostBlockNeverReappear() {
@@ -101,7 +101,10 @@ class RegionFilesTest {
         }
     }
 
-    /** A file with tombstones must be deleted after the files that hold the deleted regions. */
+    /**
+     * Compaction must delete a file with tombstones only after the older files that hold those
+     * regions. Otherwise a crash would bring the regions back.
+     */
     @Test
     void deletedRegionsStayAwayWhileTheirFilesAreDeleted() {
         SimulatedDisk disk = new SimulatedDisk();
@@ -128,7 +131,7 @@ class RegionFilesTest {
             failing = disk.afterKill();
         }
         try (RegionFiles files = open(failing, 16 << 20)) {
-            failing.failReadAt(failing.reads() + 3); // Fail the second part.
+            failing.failReadAt(failing.reads() + 3); // Fail a read in mid-file.
             RegionStore.Loaded loaded = files.load((id, value) -> {});
             assertTrue(loaded.regions() > 2900 && loaded.regions() < 3100, loaded.toString());
             assertTrue(loaded.damage().orElseThrow().contains("0000001.regions at offset 10"));

@@ -51,23 +51,25 @@ enum CrashPoint {
 
     /** The member to crash (the victim), and the event that takes it to the crash point. */
     enum Scenario {
-        /** The PD leader, under load. */
+        /** Crashes the PD leader under load. */
         LEADER,
-        /** Any other member, under load. */
+        /** Crashes a follower under load. */
         FOLLOWER,
-        /** One of the two remaining members after the leader is killed. */
+        /** Kills the leader, and crashes one of the two remaining members during the election. */
         ELECTION,
-        /** The target of a leader transfer. */
+        /** Crashes the target of a leader transfer. */
         TRANSFER,
-        /** The leader, when a restarted member needs a snapshot. */
+        /** Crashes the leader while it sends a snapshot to a restarted member. */
         SENDS_SNAPSHOT,
-        /** A restarted member that needs a snapshot. */
+        /** Crashes a restarted member while it receives a snapshot. */
         TAKES_SNAPSHOT,
-        /** Any member, while keys are overwritten repeatedly and their history is compacted. */
+        /**
+         * Crashes any member while keys are overwritten repeatedly and their history is compacted.
+         */
         COMPACTION,
-        /** Any member, when a learner is added or removed. */
+        /** Crashes any member while a learner is being added or removed. */
         MEMBERS,
-        /** A member during startup. */
+        /** Crashes a member during startup. */
         RESTART
     }
 

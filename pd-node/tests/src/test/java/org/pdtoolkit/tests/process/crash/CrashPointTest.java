@@ -98,13 +98,14 @@ class CrashPointTest {
             cluster.awaitLeader(PATIENCE);
             assertEquals(List.of(), writer.lost());
             assertEquals(List.of(), TsoHistory.violations(List.of(client.history())));
-            // The last victim may still be starting, and would not yet handle SIGTERM gracefully.
+            // Wait for the last crashed member to finish restarting; until then it would not handle
+            // SIGTERM gracefully.
             cluster.awaitAll(PATIENCE);
             cluster.nodes().forEach(node -> assertEquals(0, node.stop(), node.output()));
         }
     }
 
-    /** Repeats {@code work} against any member until the victim has exited. */
+    /** Repeats {@code work} against the members in turn, until {@code victim} has crashed. */
     private static void until(NodeProcess victim, LocalCluster cluster, Consumer<Channel> work) {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         for (int turn = 0; victim.isAlive() && System.nanoTime() < deadline; turn++) {
@@ -112,7 +113,7 @@ class CrashPointTest {
             try {
                 work.accept(cluster.endpoints().channel(url));
             } catch (StatusRuntimeException e) {
-                // This member may be the victim, or may have lost leadership. Try the next one.
+                // This member may have crashed or lost leadership. Try the next one.
             }
         }
     }

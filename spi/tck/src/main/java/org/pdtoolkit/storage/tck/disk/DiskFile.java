@@ -158,8 +158,8 @@ final class DiskFile implements DiskNode {
     }
 
     /**
-     * Picks a random state: the oldest or the newest half of the time, otherwise any state with
-     * equal probability.
+     * Picks the index of one of the file's unsynced versions. Half of the time it picks the oldest
+     * or the newest; otherwise it picks uniformly at random.
      */
     private static int pick(int states, Random random) {
         return switch (random.nextInt(4)) {

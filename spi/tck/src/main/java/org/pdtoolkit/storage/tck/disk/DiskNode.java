@@ -4,7 +4,10 @@ import java.util.Map;
 import java.util.Random;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk.Survivors;
 
-/** A file or directory, like an inode. Guarded by the disk's monitor. */
+/**
+ * A simulated file or directory, like an inode. Guarded by the monitor of its {@link
+ * SimulatedDisk}.
+ */
 sealed interface DiskNode permits DiskFile, DiskDirectory {
     /** Makes the content of a file, or the entries of a directory, durable. */
     void force();

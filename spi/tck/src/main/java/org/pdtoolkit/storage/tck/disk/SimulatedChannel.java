@@ -340,6 +340,7 @@ final class SimulatedChannel extends FileChannel {
 
     @Override
     protected void implCloseChannel() {
-        // Nothing to release: closing invalidates the locks, and nodes do not count their channels.
+        // Nothing to release: closing the channel invalidates its locks, and files keep no count of
+        // open channels.
     }
 }

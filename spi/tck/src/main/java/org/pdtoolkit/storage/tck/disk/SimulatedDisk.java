@@ -38,7 +38,10 @@ public final class SimulatedDisk {
     private static final int NEVER = Integer.MAX_VALUE;
     private static final long CAPACITY = 1L << 40;
 
-    /** Signals a simulated power loss. Thrown by the interrupted step and by all later steps. */
+    /**
+     * Signals a simulated power loss. Thrown by the interrupted disk operation and by all later
+     * ones.
+     */
     public static final class PowerLoss extends Error {
         private static final long serialVersionUID = 1L;
 
@@ -57,12 +60,14 @@ public final class SimulatedDisk {
         SOME
     }
 
-    /** The fault injected into a step. */
+    /** The fault injected into a disk operation. */
     enum Fault {
         NONE,
         POWER_LOSS,
         ERROR,
-        /** The first step on a full disk. A write is partial and returns a short count. */
+        /**
+         * The disk fills up during this operation: a write is partial and returns a short count.
+         */
         FILLS_UP,
         FULL
     }
@@ -92,7 +97,9 @@ public final class SimulatedDisk {
         return fileSystem.getPath(text);
     }
 
-    /** Returns the number of steps so far. */
+    /**
+     * Returns the number of modifying disk operations (writes, syncs, renames and so on) so far.
+     */
     public synchronized int steps() {
         return steps;
     }
@@ -102,7 +109,9 @@ public final class SimulatedDisk {
         return reads;
     }
 
-    /** Schedules a power loss at the given step. */
+    /**
+     * Schedules a power loss at the disk operation with this number, as counted by {@link #steps}.
+     */
     public synchronized void losePowerAt(int step) {
         powerLossAt = step;
     }
@@ -116,21 +125,24 @@ public final class SimulatedDisk {
     }
 
     /**
-     * Makes the given step fail with an I/O error. A failed write writes half of its bytes; a
-     * failed force syncs nothing.
+     * Makes the disk operation with this number fail with an I/O error. A failed write writes half
+     * of its bytes; a failed force syncs nothing.
      */
     public synchronized void failAt(int step) {
         errorAt = step;
     }
 
-    /** Makes only the given read fail with an I/O error. */
+    /**
+     * Makes the read with this number, as counted by {@link #reads}, fail with an I/O error. Later
+     * reads succeed.
+     */
     public synchronized void failReadAt(int read) {
         readErrorAt = read;
     }
 
     /**
-     * Makes the disk full from the given step until {@link #makeRoom}: creating or extending a file
-     * fails.
+     * Makes the disk full from the operation with this number until {@link #makeRoom} is called.
+     * Meanwhile, creating or extending a file fails.
      */
     public synchronized void fullFrom(int step) {
         fullFrom = step;
@@ -221,7 +233,7 @@ public final class SimulatedDisk {
 
     // The methods below are for the file system classes. Callers must hold this disk's monitor.
 
-    /** Counts a step and returns the fault to inject into it. */
+    /** Counts a modifying disk operation and returns the fault to inject into it. */
     Fault step(boolean needsSpace) {
         requirePower();
         steps++;
@@ -238,7 +250,10 @@ public final class SimulatedDisk {
         return Fault.NONE;
     }
 
-    /** Counts an atomic step and throws if a fault is injected into it. */
+    /**
+     * Counts a disk operation that cannot partly succeed, and throws if a fault is scheduled for
+     * it.
+     */
     void atomicStep(boolean needsSpace, Path path) throws IOException {
         raise(step(needsSpace), path);
     }

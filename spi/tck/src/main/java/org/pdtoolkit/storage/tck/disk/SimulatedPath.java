@@ -176,8 +176,8 @@ final class SimulatedPath implements Path {
     @Override
     public URI toUri() {
         try {
-            // URI would first try to parse a bare number as an IP address, which costs an
-            // exception.
+            // Prefix the number with "disk". URI would try to parse a bare number as an IP address,
+            // which throws and catches an exception internally and is slow.
             String authority = "disk" + fileSystem.id();
             String path = toAbsolutePath().toString();
             return new URI(SimulatedProvider.SCHEME, authority, path, null, null);

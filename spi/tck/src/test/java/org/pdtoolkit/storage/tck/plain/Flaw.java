@@ -1,6 +1,9 @@
 package org.pdtoolkit.storage.tck.plain;
 
-/** A bug that can be injected into this backend, with the rule whose tests must detect it. */
+/**
+ * A bug that can be injected into the example backend, with the storage contract rule whose tests
+ * must detect it.
+ */
 public enum Flaw {
     NONE(""),
 

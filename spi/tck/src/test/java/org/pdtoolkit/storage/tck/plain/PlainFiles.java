@@ -23,8 +23,8 @@ import org.pdtoolkit.storage.support.Fuse;
  * Replaces whole files atomically: writes the content and its CRC-32C to a temporary file, syncs
  * it, renames it, and syncs the directory. A crash leaves either the old or the new content.
  *
- * <p>Every method can throw {@code StorageException.Full} (nothing changed), {@code Failed}
- * (recorded in the fuse) or {@code Corrupt}.
+ * <p>Every method can throw {@code StorageException.Full} (nothing changed), {@code Failed} (all
+ * later calls fail too) or {@code Corrupt}.
  */
 final class PlainFiles {
     private static final int CRC_BYTES = 4;
