@@ -27,7 +27,10 @@ import org.pdtoolkit.wire.v3lockpb.LockGrpc;
  */
 public record GatewayRoute(
         String path, MethodDescriptor<? extends Message, ? extends Message> method) {
-    /** Exceeds the nesting of the response to the deepest transaction that the gateway accepts. */
+    /**
+     * Recursion limit for parsing a Txn response. It is high enough for the most deeply nested
+     * transaction that the gateway accepts.
+     */
     private static final int RESPONSE_DEPTH_MAX = 1_000;
 
     /** The prefix of all gateway paths. */

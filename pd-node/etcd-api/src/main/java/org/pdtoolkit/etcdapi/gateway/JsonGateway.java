@@ -71,8 +71,8 @@ public final class JsonGateway implements HttpHandler {
     }
 
     /**
-     * Returns whether the client closed its side. As in etcd, that cancels the request even if the
-     * response is ready.
+     * Returns whether the client has closed its side of the connection. As in etcd, that cancels
+     * the request even if the response is ready.
      */
     private static boolean isGone(HttpCall call) {
         return call.disconnected().toCompletableFuture().isDone();
@@ -95,7 +95,8 @@ public final class JsonGateway implements HttpHandler {
             onward.request(1);
             requests.forEach(onward::sendMessage);
             onward.halfClose();
-            // Register this last, because sending on a cancelled call throws.
+            // Register the cancellation only after the requests are sent, because sending on a
+            // cancelled call throws.
             call.disconnected().thenRun(() -> onward.cancel("context canceled", null));
         } catch (BadBodyException e) {
             reply.complete(failure(ErrorCatalogue.BAD_JSON.status(e.getMessage())));

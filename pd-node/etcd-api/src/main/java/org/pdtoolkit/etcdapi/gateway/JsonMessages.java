@@ -30,12 +30,15 @@ public final class JsonMessages {
     private static final int DEPTH_MAX = 200;
 
     /**
-     * protobuf's JSON parser needs more memory per value than the client port's request budget
-     * assumes.
+     * Maximum number of JSON tokens in a body. This extra limit is needed because protobuf's JSON
+     * parser uses more memory per value than the client port's memory budget assumes.
      */
     private static final int TOKENS_MAX = 300_000;
 
-    /** The requests of a stream are all sent at once, without flow control. */
+    /**
+     * Maximum number of requests in the body of a streaming call. Limited because they are all sent
+     * to the service at once, without flow control.
+     */
     private static final int MESSAGES_MAX = 10_000;
 
     private static final JsonFactory FACTORY =
@@ -44,7 +47,8 @@ public final class JsonMessages {
                             StreamReadConstraints.builder()
                                     .maxNestingDepth(DEPTH_MAX)
                                     .maxTokenCount(TOKENS_MAX)
-                                    // The client port already limits the body size.
+                                    // No string length limit is needed: the client port already
+                                    // limits the body size.
                                     .maxStringLength(Integer.MAX_VALUE)
                                     .build())
                     .build();
@@ -93,7 +97,7 @@ public final class JsonMessages {
         return marshaller.getMessagePrototype();
     }
 
-    // The prototype's builder builds a message of the same type.
+    // The cast is safe: the prototype's builder builds a message of the same type.
     @SuppressWarnings("unchecked")
     private static <T extends Message> T parse(T prototype, String json) throws BadBodyException {
         Message.Builder builder = prototype.newBuilderForType();

@@ -34,7 +34,8 @@ public final class LocalServices implements AutoCloseable {
 
     public static LocalServices open(
             List<BindableService> services, List<? extends ServerStreamTracer.Factory> tracers) {
-        // The connection limit bounds the queue, because each connection has one request at a time.
+        // The queue needs no limit: the number of connections is limited, and each has one request
+        // at a time.
         BackgroundPool threads = new BackgroundPool("json-gateway", THREADS, Integer.MAX_VALUE);
         String name = InProcessServerBuilder.generateName();
         InProcessServerBuilder builder = InProcessServerBuilder.forName(name).directExecutor();

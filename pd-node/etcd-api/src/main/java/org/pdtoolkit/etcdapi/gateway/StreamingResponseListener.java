@@ -15,12 +15,12 @@ import org.pdtoolkit.net.port.HttpField;
 import org.pdtoolkit.net.port.HttpReply;
 
 /**
- * Streams the messages of a call as the lines of an HTTP response. The response starts with the
- * first message, or when the call closes.
+ * Streams the messages of a gRPC call as the lines of an HTTP response. The response starts with
+ * the first message, or when the call closes.
  *
- * <p>A message is requested only when the port requests a line, so at most one is buffered.
- * Listener methods run one at a time and subscription methods run on the event loop. Shared state
- * is guarded by this object.
+ * <p>The next gRPC message is requested only when the HTTP connection asks for another line, so at
+ * most one is buffered. Listener methods run one at a time and subscription methods run on the
+ * event loop. Shared state is guarded by this object.
  */
 final class StreamingResponseListener<A extends Message> extends ClientCall.Listener<A>
         implements Flow.Publisher<List<ByteBuffer>>, Flow.Subscription {
@@ -30,7 +30,10 @@ final class StreamingResponseListener<A extends Message> extends ClientCall.List
     private final ClientCall<?, A> call;
     private final CompletableFuture<HttpReply> reply;
 
-    /** Lines not yet requested: at most one message, followed by the error if the call failed. */
+    /**
+     * Lines that the HTTP connection has not asked for yet: at most one message, followed by the
+     * error if the call failed.
+     */
     private final Queue<String> lines = new ArrayDeque<>();
 
     private Flow.Subscriber<? super List<ByteBuffer>> subscriber;

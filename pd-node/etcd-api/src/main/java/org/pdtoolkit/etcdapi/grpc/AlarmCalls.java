@@ -50,7 +50,7 @@ final class AlarmCalls {
                     request.getAlarm() == AlarmType.NONE
                             ? CompletableFuture.completedFuture(List.of())
                             : alarms.deactivate(request.getMemberID(), type(request.getAlarm()));
-            // etcd crashes on an unknown action.
+            // Reject an unknown action with an error; etcd crashes on it.
             case UNRECOGNIZED -> throw unknown();
         };
     }

@@ -317,7 +317,8 @@ final class AuthGrpcService extends AuthGrpc.AuthImplBase {
     }
 
     /**
-     * Responds from the auth state after a read barrier. {@code answer} throws to reject the call.
+     * Serves a linearizable read of users and roles. {@code answer} builds the response from the
+     * auth state, or throws to reject the call.
      */
     private <A> void read(StreamObserver<A> client, BiFunction<AuthView, Caller, A> answer) {
         Identity identity = CallIdentity.current();

@@ -59,8 +59,8 @@ final class AuthInterceptor implements ServerInterceptor {
     private static final String BEARER = "Bearer ";
 
     /**
-     * Set by a gateway, which connects with the server's certificate. That certificate does not
-     * identify the user.
+     * The header that marks a call from a JSON gateway. A gateway connects with the server's own
+     * certificate, so the certificate of such a call must not be used as the user's identity.
      */
     private static final Metadata.Key<String> GATEWAY = text("grpcgateway-accept");
 

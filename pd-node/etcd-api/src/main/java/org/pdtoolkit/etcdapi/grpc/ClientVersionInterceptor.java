@@ -16,7 +16,10 @@ import org.pdtoolkit.wire.ErrorCatalogue;
  * <p>Runs on the event loops.
  */
 final class ClientVersionInterceptor implements ServerInterceptor {
-    /** Reads the raw bytes, because a string key would replace invalid ones. */
+    /**
+     * The {@code client-api-version} header as raw bytes. A string-valued metadata key would
+     * silently replace invalid bytes.
+     */
     private static final Metadata.Key<byte[]> VERSION =
             InternalMetadata.keyOf("client-api-version", new RawBytes());
 

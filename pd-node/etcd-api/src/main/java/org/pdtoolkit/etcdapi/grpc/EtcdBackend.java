@@ -34,7 +34,7 @@ public record EtcdBackend(
         EtcdAccess access,
         AlarmControl alarms) {
 
-    /** Allowance by which a gRPC message may exceed the proposal size limit. */
+    /** The number of bytes by which a gRPC message may exceed {@code max-request-bytes}. */
     private static final int MESSAGE_OVERHEAD_BYTES = 512 << 10;
 
     /** Returns the maximum size of an incoming gRPC message, as in etcd. */

@@ -19,7 +19,10 @@ import org.pdtoolkit.net.work.BackgroundPool;
  * <p>Thread-safe.
  */
 public final class EtcdServices implements AutoCloseable {
-    /** Kept small because each thread holds a snapshot of the whole store. */
+    /**
+     * Size of the maintenance pool. Kept small, because each running task holds a snapshot of the
+     * whole store.
+     */
     private static final int MAINTENANCE_THREADS = 2;
 
     private static final int MAINTENANCE_QUEUE_MAX = 16;

@@ -51,8 +51,8 @@ final class ForwardedCallInterceptor implements ServerInterceptor {
     }
 
     /**
-     * Returns whether another member forwarded the call, in which case the certificate is not the
-     * caller's.
+     * Returns whether another member forwarded the call. If so, the TLS client certificate belongs
+     * to that member and not to the original caller.
      */
     static boolean isForwarded(Metadata metadata) {
         return metadata.containsKey(MARK);

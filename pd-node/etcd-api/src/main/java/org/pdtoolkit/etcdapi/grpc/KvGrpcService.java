@@ -33,8 +33,9 @@ import org.pdtoolkit.wire.etcdserverpb.TxnResponse;
  */
 final class KvGrpcService extends KVGrpc.KVImplBase {
     /**
-     * Maximum message nesting. A transaction uses two levels, and 129 nested transactions must
-     * still parse so that they get etcd's error. The parser's stack size sets the upper bound.
+     * Maximum protobuf nesting depth. Each nested transaction takes two levels, and 129 nested
+     * transactions must still parse so that they are rejected with etcd's error rather than a parse
+     * error. A much higher limit would overflow the parser's stack.
      */
     private static final int MESSAGE_DEPTH_MAX = 1_000;
 
@@ -107,7 +108,8 @@ final class KvGrpcService extends KVGrpc.KVImplBase {
             return;
         }
         if (whole.sortTarget() != Op.SortTarget.KEY) {
-            // Sorting by another field needs all pairs, so send a single chunk.
+            // Sorting by anything but the key needs all key-value pairs at once, so send a single
+            // chunk.
             EtcdResponses.send(
                     client,
                     () -> reads.range(whole),

@@ -103,7 +103,8 @@ final class KvRequests {
             case LEASE -> number(request, keys, Compare.Target.LEASE, request.getLease());
             case VALUE ->
                     request.getResult() == CompareResult.UNRECOGNIZED
-                            // An unknown operator matches any existing key.
+                            // An unknown comparison operator is true for any existing key, so test
+                            // version > 0.
                             ? new Compare(
                                     keys,
                                     Compare.Target.VERSION,
@@ -116,7 +117,7 @@ final class KvRequests {
                                     relation(request.getResult()),
                                     0,
                                     bytes(request.getValue()));
-            // As in etcd, an unknown target compares as equal.
+            // As in etcd, an unknown compare target is evaluated as if both sides were equal.
             case UNRECOGNIZED ->
                     switch (request.getResult()) {
                         case EQUAL, UNRECOGNIZED -> always(keys);

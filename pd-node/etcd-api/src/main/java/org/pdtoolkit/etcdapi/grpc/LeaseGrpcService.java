@@ -30,8 +30,8 @@ import org.pdtoolkit.wire.etcdserverpb.LeaseTimeToLiveResponse;
  */
 final class LeaseGrpcService extends LeaseGrpc.LeaseImplBase {
     /**
-     * Deadline for a forwarded call. The leader has its own timeout; this one covers an
-     * unresponsive leader.
+     * Deadline for a call forwarded to the leader. The leader times out requests itself, so this
+     * matters only if the leader is unresponsive.
      */
     private static final int FORWARD_SECONDS_MAX = 3;
 

@@ -17,7 +17,7 @@ import org.pdtoolkit.wire.v3lockpb.UnlockResponse;
  * Thread-safe.
  */
 final class LockGrpcService extends LockGrpc.LockImplBase {
-    /** The message of etcd's client library. */
+    /** The error for an expired lease, with the same message as in etcd's client library. */
     private static final Status SESSION_EXPIRED =
             Status.UNKNOWN.withDescription("mutex: session is expired");
 

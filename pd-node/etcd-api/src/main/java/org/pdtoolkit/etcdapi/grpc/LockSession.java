@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import org.pdtoolkit.kv.EtcdKv;
 
 /**
- * The lease attached to a caller's lock or election key: either the caller's own, or one that the
- * server grants and that outlives the call until its TTL expires.
+ * The lease attached to a caller's lock or election key. The caller may supply the lease. Otherwise
+ * the server grants one, which remains after the call until its TTL expires.
  *
  * <p>Thread-safe.
  */

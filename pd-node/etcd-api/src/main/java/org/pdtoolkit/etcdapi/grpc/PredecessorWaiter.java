@@ -81,7 +81,10 @@ final class PredecessorWaiter {
                         });
     }
 
-    /** Reads again after the predecessor was deleted or the watch was compacted. */
+    /**
+     * Looks for the predecessor again, after the watched key was deleted or the watch failed
+     * because of compaction.
+     */
     private void recheck() {
         synchronized (this) {
             stopWatch();

@@ -94,7 +94,8 @@ final class RangeStreamCall {
                 0,
                 0,
                 0,
-                // Later chunks need no barrier: their revision is already applied.
+                // Only the first chunk needs a linearizable read. Later chunks use its revision,
+                // which this member has already applied.
                 !first || whole.serializable());
     }
 
@@ -114,7 +115,8 @@ final class RangeStreamCall {
             response.addKvs(KvResponses.pair(pair));
         }
         if (!chunk.more() || sent >= limit) {
-            // The chunk's count covers the rest of the range, regardless of the limit.
+            // The total count is the keys before this chunk plus chunk.count(), which covers the
+            // rest of the range regardless of the limit.
             response.setHeader(headers.at(shownRevision))
                     .setMore(chunk.more())
                     .setCount(before + chunk.count());

@@ -11,8 +11,8 @@ import org.pdtoolkit.net.work.BackgroundPool;
 
 /**
  * Runs multi-key reads on a thread pool, off the apply thread and the event loops, because they can
- * be long and may wait for the disk. A single key is read on the thread that completes its read
- * barrier.
+ * be long and may wait for the disk. A single-key read skips the pool: it runs on the thread that
+ * completes its ReadIndex wait.
  *
  * <p>Thread-safe. The futures of multi-key reads complete on the pool.
  */
@@ -32,7 +32,8 @@ final class ReadPool implements AutoCloseable {
     }
 
     /**
-     * Returns a reader that shares these threads, for another store or another caller's view of it.
+     * Returns a {@code ReadPool} that shares this pool's threads but reads from {@code other}, such
+     * as the same store with another caller's permissions.
      */
     ReadPool of(EtcdKv other) {
         return new ReadPool(other, threads);
@@ -40,7 +41,8 @@ final class ReadPool implements AutoCloseable {
 
     CompletableFuture<OpResult.Range> range(Op.Range range) {
         if (range.range().key().isEmpty()) {
-            // Validate before the barrier, so that a bad request fails even without a quorum.
+            // Validate before waiting for ReadIndex, so that a bad request fails even without a
+            // quorum.
             return CompletableFuture.failedFuture(new KvException(KvError.KEY_EMPTY));
         }
         if (range.range().isSingle()) {

@@ -85,7 +85,10 @@ final class RequireLeaderInterceptor implements ServerInterceptor, AutoCloseable
             close(status, new Metadata());
         }
 
-        /** Returns whether the timer closed the call, without the service knowing. */
+        /**
+         * Returns whether the timer has closed the call for lack of a leader. The service does not
+         * know of such a close.
+         */
         boolean ended() {
             return ended;
         }
@@ -125,7 +128,8 @@ final class RequireLeaderInterceptor implements ServerInterceptor, AutoCloseable
         public void onComplete() {
             streams.remove(call);
             if (call.ended()) {
-                // The service sees this as a cancellation by the client.
+                // The call was closed for lack of a leader. Report that to the service as a client
+                // cancellation.
                 super.onCancel();
             } else {
                 super.onComplete();

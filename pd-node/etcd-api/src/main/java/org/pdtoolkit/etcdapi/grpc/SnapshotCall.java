@@ -15,7 +15,8 @@ import org.pdtoolkit.wire.etcdserverpb.SnapshotResponse;
  * Streams a snapshot to a client in blobs of up to 32 KiB, followed by the SHA-256 of the data.
  * Source: etcd's {@code v3rpc/maintenance.go}.
  *
- * <p>Runs on a thread that may block until the call's ready or cancel handler wakes it.
+ * <p>Runs on a "maintenance" thread, and blocks it until the client is ready for more data or
+ * cancels.
  */
 final class SnapshotCall {
     private static final int BLOB_BYTES = 32 << 10;
@@ -31,8 +32,8 @@ final class SnapshotCall {
     private long remaining;
 
     /**
-     * Must be called before the service method returns, because gRPC rejects handlers that are set
-     * later.
+     * Registers the call's ready and cancel handlers. Must be called before the gRPC service method
+     * returns, because gRPC rejects handlers that are set later.
      */
     SnapshotCall(ServerCallStreamObserver<SnapshotResponse> client) {
         this.client = client;

@@ -9,13 +9,14 @@ import org.pdtoolkit.wire.mvccpb.Event;
  * The send queue of one watch stream. Responses go straight to the transport while it is ready, and
  * are queued otherwise.
  *
- * <p>Event producers must check {@link #hasRoom} first. Control responses may exceed the limit,
- * because no further request is read until there is room.
+ * <p>Event producers must check {@link #hasRoom} first. Responses to create, cancel and progress
+ * requests may exceed the queue limit; they are bounded because no further request is read until
+ * there is room.
  *
  * <p>Guarded by the lock of the {@link WatchStream}.
  */
 final class WatchOutbox {
-    /** Same limit as in etcd. */
+    /** Maximum number of queued responses, as in etcd. */
     private static final int RESPONSES_MAX = 128;
 
     private static final long BYTES_MAX = 4 << 20;

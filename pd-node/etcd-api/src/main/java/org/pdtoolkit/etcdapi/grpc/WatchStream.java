@@ -121,8 +121,9 @@ final class WatchStream implements StreamObserver<WatchRequest> {
         long id = create.getWatchId() == 0 ? unusedId() : create.getWatchId();
         OpenWatch watch = new OpenWatch(id, create.getFragment(), create.getProgressNotify());
         watches.put(id, watch);
-        // If the stream breaks before the first event, the client resumes from this revision. A
-        // watch "from now" must therefore start exactly one revision later.
+        // A watch without a start revision must begin exactly one revision after the one in this
+        // response, because the client resumes from the response's revision if the stream breaks
+        // before the first event.
         outbox.send(WatchMessages.created(headers.at(revision), id));
         long start = create.getStartRevision() == 0 ? revision + 1 : create.getStartRevision();
         watch.inner = kv.watch(WatchMessages.request(create, range, start), watch);
@@ -168,8 +169,8 @@ final class WatchStream implements StreamObserver<WatchRequest> {
     // ---- progress -----------------------------------------------------------------------------
 
     /**
-     * Requests the progress of all watches. Returns true if the result is pending; no request is
-     * read until it arrives.
+     * Handles a client's progress request, which covers all watches of the stream. Returns true if
+     * the response is still pending; no further request is read until it is sent.
      */
     private boolean requestProgress() {
         if (watches.isEmpty()) {
@@ -190,8 +191,8 @@ final class WatchStream implements StreamObserver<WatchRequest> {
     }
 
     /**
-     * Sends a progress notification for each watch that requested them and had no events since the
-     * last tick.
+     * Sends a progress notification for each watch that has {@code progress_notify} set and had no
+     * events since the last tick.
      */
     private synchronized void tick() {
         if (ended) {

@@ -98,7 +98,10 @@ final class EtcdNode implements AutoCloseable {
         return start(directory, Optional.empty());
     }
 
-    /** Starts the member. If present, {@code consensus} replaces the real one for the services. */
+    /**
+     * Starts the member. If {@code consensus} is present, the services use it in place of the
+     * member's real Raft state.
+     */
     static EtcdNode start(Path directory, Optional<Consensus> consensus) throws Exception {
         InetSocketAddress peer = Loopback.candidate();
         List<String> urls = List.of("http://127.0.0.1:" + peer.getPort());

@@ -367,8 +367,8 @@ class KvGrpcServiceTest {
                             .addSuccess(RequestOp.newBuilder().setRequestTxn(nested))
                             .build();
         }
-        // The nested branch is not executed, because the test's stub could not parse such a deep
-        // response.
+        // Add a failing compare so that the nested branch is not executed: the test's gRPC client
+        // could not parse such a deep response.
         TxnRequest request =
                 nested.toBuilder()
                         .addCompare(Compare.newBuilder().setKey(key("none")).setVersion(1))
@@ -381,7 +381,8 @@ class KvGrpcServiceTest {
     }
 
     /**
-     * If the gateway could not parse the response, an applied write would appear to have failed.
+     * The gateway must be able to parse the response to every transaction that it accepts.
+     * Otherwise an applied write would appear to have failed.
      */
     @ParameterizedTest
     @CsvSource({"1, 200", "49, 200", "50, 200", "51, 400", "67, 400", "20000, 400"})

@@ -182,8 +182,8 @@ class MaintenanceGrpcServiceTest {
     }
 
     /**
-     * Starts a snapshot, retrying while the pool is full, because the server notices cancellations
-     * with a delay.
+     * Starts a snapshot, retrying while the maintenance pool is full. Slots of cancelled calls are
+     * freed only after a delay.
      */
     private static Iterator<SnapshotResponse> snapshot() {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
@@ -201,7 +201,10 @@ class MaintenanceGrpcServiceTest {
         }
     }
 
-    /** Clients that do not read occupy both threads and all sixteen queue slots for a minute. */
+    /**
+     * Snapshot clients that do not read occupy both maintenance threads and all sixteen queue slots
+     * for a minute, so a further snapshot must be rejected.
+     */
     @Test
     void moreSnapshotsThanThereIsRoomForAreRefused() throws Exception {
         put("filler", "f".repeat(1_000_000));

@@ -62,7 +62,8 @@ public final class JwtTokens implements TokenService {
     /**
      * Loads the keys for a signing method.
      *
-     * @param method HS, RS, PS or ES with 256, 384 or 512, or EdDSA
+     * @param method the JWT algorithm, such as RS256: HS, RS, PS or ES followed by 256, 384 or 512,
+     *     or EdDSA
      * @param publicKey PEM file; without a private key this member can only verify tokens
      * @param privateKey PEM file, or the shared secret for HS methods
      * @throws IllegalArgumentException if the method or a key file is invalid

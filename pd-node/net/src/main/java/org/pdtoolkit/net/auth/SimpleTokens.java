@@ -27,8 +27,9 @@ public final class SimpleTokens implements TokenService {
     private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * Maximum number of log entries by which a token's index may exceed the applied index and still
-     * be waited for. A token further ahead is forged, or its client must log in again.
+     * How far, in log entries, a token's login may be ahead of this member's applied index. Within
+     * this distance a request waits for the login to be applied. A token further ahead is either
+     * forged or its client must log in again.
      */
     private static final long AHEAD_MAX = 5_000;
 
@@ -39,7 +40,7 @@ public final class SimpleTokens implements TokenService {
     private final LongFunction<CompletableFuture<Void>> awaitApplied;
     private final SecureRandom random = new SecureRandom();
 
-    // Guarded by this object.
+    // The valid logins by token. Guarded by this object.
     private final Map<String, Login> logins = new HashMap<>();
     private long sweptNanos;
 

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 
 /**
  * The node's Prometheus metrics. A metric is either a supplier that is called at each scrape, or an
- * object that its owner updates. The registry stores no values itself.
+ * object that the instrumented code updates. The registry stores no values itself.
  *
  * <p>Thread-safe. Suppliers run on the scraping thread, possibly concurrently, and must not block.
  */
@@ -31,7 +31,8 @@ public final class MetricRegistry {
     private record Family(Type type, String help, SampleWriter lines) {}
 
     /**
-     * The samples of one family, keyed by what follows its name: a summary suffix and the labels.
+     * The value suppliers of one metric family. The key is the text after the metric name in a
+     * sample line: an optional {@code _sum} or {@code _count} suffix, then the labels.
      */
     private static final class SuppliedSamples implements SampleWriter {
         private final Map<String, DoubleSupplier> byRest = new ConcurrentSkipListMap<>();

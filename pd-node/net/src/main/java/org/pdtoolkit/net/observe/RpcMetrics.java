@@ -23,7 +23,10 @@ import java.util.concurrent.atomic.LongAdder;
 public final class RpcMetrics extends ServerStreamTracer.Factory {
     private static final String[] LABELS = {"grpc_service", "grpc_method", "grpc_type"};
 
-    /** The method whose messages bypass gRPC once the call has started. */
+    /**
+     * The TSO method. Once its call has started, its messages bypass gRPC's tracers and are counted
+     * through {@link #received} and {@link #sent}.
+     */
     private static final String PASSING = "pdpb.PD/Tso";
 
     /** The first latency bucket. The buckets range from 0.5 ms to 8 s. */
@@ -38,7 +41,7 @@ public final class RpcMetrics extends ServerStreamTracer.Factory {
     private final LongAdder sentBytes = new LongAdder();
     private final Map<String, Method> methods;
 
-    /** Null when this port does not serve {@link #PASSING}. */
+    /** The metrics of the TSO method ({@link #PASSING}), or null if this port does not serve it. */
     private final Method passing;
 
     public RpcMetrics(List<BindableService> services, MetricRegistry metrics) {
@@ -101,7 +104,10 @@ public final class RpcMetrics extends ServerStreamTracer.Factory {
         private final Map<String, String> labels;
         private final MetricRegistry metrics;
 
-        /** Created on the first call, because most methods are never called. */
+        /**
+         * The call counter and latency histogram. Created on the first call, because most methods
+         * are never called.
+         */
         private volatile Calls calls;
 
         Method(MethodDescriptor<?, ?> descriptor, MetricRegistry metrics) {
@@ -176,7 +182,10 @@ public final class RpcMetrics extends ServerStreamTracer.Factory {
         return name.toString();
     }
 
-    /** Traces one call. The method is null if this port does not serve it. */
+    /**
+     * Traces one call. Its {@code method} is null if the client called a method that this port does
+     * not serve.
+     */
     private final class Call extends ServerStreamTracer {
         private final Method method;
         private final long startNanos = System.nanoTime();

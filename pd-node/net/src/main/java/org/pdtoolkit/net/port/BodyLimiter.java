@@ -16,8 +16,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Rejects an HTTP body that is too large, or for which the {@link RequestBudget} has no room, by
- * passing a failed message to the aggregator.
+ * Rejects an HTTP body that is too large, or for which the {@link RequestBudget} has no room. It
+ * does so by passing a message with a failed decoder result to Netty's HTTP aggregator.
  *
  * <p>The rest of the body is read and discarded before the connection closes. Otherwise a client
  * that sends its whole body first would see a connection reset instead of the response.
@@ -49,7 +49,8 @@ final class BodyLimiter extends ChannelDuplexHandler {
             received += content.content().readableBytes();
             if (received <= bytesMax && buffer.resize(received)) {
                 if (content instanceof LastHttpContent) {
-                    // HttpConnection accounts for complete requests.
+                    // The body is complete. Release its reservation, because HttpConnection makes
+                    // its own for complete requests.
                     buffer.release();
                 }
                 ctx.fireChannelRead(content);
@@ -69,8 +70,8 @@ final class BodyLimiter extends ChannelDuplexHandler {
     private void checkHead(HttpRequest head) {
         received = 0;
         if (head.decoderResult().isSuccess() && HttpUtil.getContentLength(head, 0L) > bytesMax) {
-            // With these headers the aggregator would send its own error response, which has no
-            // message.
+            // Clear Expect and Content-Length. Otherwise Netty's aggregator would reject the
+            // request itself, without an error message.
             HttpUtil.set100ContinueExpected(head, false);
             HttpUtil.setContentLength(head, 0);
             head.setDecoderResult(refuse(tooLarge()));

@@ -86,7 +86,8 @@ public final class ClientPort implements AutoCloseable {
      * Starts listening on every address.
      *
      * @param listen at least one address; port 0 picks a free port, see {@link #addresses}
-     * @param gate clients can connect before this completes, but their requests are not read
+     * @param gate completes when the port may start reading requests; clients can already connect
+     *     before then
      * @throws PortException if an address is in use or unresolvable, or a TLS file is invalid; no
      *     address stays open in that case
      */
@@ -101,8 +102,8 @@ public final class ClientPort implements AutoCloseable {
     }
 
     /**
-     * Starts a port that serves {@code content}; otherwise like {@link #start(List, Optional, List,
-     * HttpHandler, PortLimits, CompletableFuture)}.
+     * Like {@link #start(List, Optional, List, HttpHandler, PortLimits, CompletableFuture)}, but
+     * takes the services and handlers as one {@link PortServices}.
      */
     public static ClientPort start(
             List<InetSocketAddress> listen,
@@ -160,13 +161,14 @@ public final class ClientPort implements AutoCloseable {
                                                 SMALLEST_READ_BYTES, FIRST_READ_BYTES, TURN_BYTES)
                                         .maxMessagesPerRead(1))
                         .directExecutor()
-                        // ProtocolSniffer has its own timeout. This one would close HTTP/1.1
-                        // connections.
+                        // Disable gRPC's handshake timeout, which would close HTTP/1.1 connections.
+                        // ProtocolSniffer has its own.
                         .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS)
                         .maxInboundMessageSize(limits.messageBytesMax())
                         .maxInboundMetadataSize(limits.headerBytesMax())
                         .maxConcurrentCallsPerConnection(limits.streamsMax())
-                        // Same as PD and etcd. gRPC grows the window for busy clients.
+                        // The same initial window as in PD and etcd. gRPC grows it for busy
+                        // clients.
                         .initialFlowControlWindow(64 << 10)
                         .maxRstFramesPerWindow(RESETS_PER_WINDOW, RESET_WINDOW_SECONDS);
         content.keepalive().applyTo(builder);

@@ -9,7 +9,8 @@ import java.util.concurrent.CompletableFuture;
  * The settings and state shared by all connections of a port.
  *
  * @param open the currently open connections
- * @param gate connections are accepted but not read until this completes
+ * @param gate completes when the port may start reading requests; until then connections are only
+ *     accepted
  * @param bytes counts messages that bypass gRPC
  */
 record ConnectionSetup(

@@ -60,15 +60,18 @@ final class HttpConnection extends ChannelDuplexHandler {
     private static final Logger LOG = LogManager.getLogger(HttpConnection.class);
     private static final String TEXT = "text/plain; charset=utf-8";
 
-    /** The status that proxies log when the client closed the connection before the response. */
+    /**
+     * The nonstandard HTTP status that proxies log when the client closed the connection before the
+     * response.
+     */
     private static final int CLIENT_GONE = 499;
 
     private final HttpHandler handler;
     private final HttpDeadlines deadlines;
 
     /**
-     * Requests that arrived in the same read as the current one. Reading pauses until they are
-     * handled.
+     * Pipelined requests that arrived together with the request in progress. Reading from the
+     * socket pauses until they are handled.
      */
     private final Queue<Request> pipelined = new ArrayDeque<>();
 
@@ -84,7 +87,7 @@ final class HttpConnection extends ChannelDuplexHandler {
     private StreamedBody streaming;
     private ChannelPromise closeAfterResponse;
 
-    /** A complete request and the reservation for its buffered body. */
+    /** A complete request, and the {@link RequestBudget} memory reserved for its buffered body. */
     private record Request(FullHttpRequest message, RequestBudget.Buffer buffer) {
         void release() {
             buffer.release();
@@ -206,7 +209,8 @@ final class HttpConnection extends ChannelDuplexHandler {
     }
 
     /**
-     * Passes a small request to the handler immediately, and a large one once the budget admits it.
+     * Passes a small request to the handler immediately, and a large one once the {@link
+     * RequestBudget} has memory for it.
      */
     private CompletionStage<HttpReply> handle(
             ChannelHandlerContext ctx, Request request, CompletionStage<Void> clientGone) {
@@ -298,7 +302,8 @@ final class HttpConnection extends ChannelDuplexHandler {
             streaming = body;
             deadlines.awaitingChunk();
             reply.stream().get().subscribe(body);
-            // The client may already be gone. Cancelling has no effect if the body is complete.
+            // Cancel the stream if the client has already disconnected. This has no effect if the
+            // body is complete.
             if (inputEnded || !ctx.channel().isActive()) {
                 body.cancel();
             }
@@ -339,7 +344,8 @@ final class HttpConnection extends ChannelDuplexHandler {
             deadlines.idle();
             ctx.read();
         } else {
-            // Use a new task: handlers that respond immediately would otherwise recurse.
+            // Handle the next pipelined request in a new task, because handlers that respond
+            // immediately would otherwise cause recursion.
             ctx.executor().execute(() -> nextPipelined(ctx));
         }
     }
@@ -357,7 +363,8 @@ final class HttpConnection extends ChannelDuplexHandler {
             ctx.write(message, promise);
             return;
         }
-        // The gRPC server sends its own command object to force a connection to close.
+        // Any other message is the command with which the gRPC server forces a connection to close,
+        // so close it.
         ReferenceCountUtil.release(message);
         ctx.close(promise);
     }
@@ -365,7 +372,8 @@ final class HttpConnection extends ChannelDuplexHandler {
     @Override
     public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
         if (streaming != null) {
-            // A streamed body may never end, so do not wait. The client sees a truncated body.
+            // Close now instead of waiting for the response, because a streamed body may never end.
+            // The client sees a truncated body.
             ctx.close(promise);
         } else if (requestInProgress && ctx.channel().isActive() && closeAfterResponse == null) {
             closeAfterResponse = promise;

@@ -54,7 +54,8 @@ final class HttpDeadlines extends ChannelInboundHandlerAdapter {
     /** Stops the timer when a request is complete. Handlers have no timeout. */
     void requestArrived() {
         stop();
-        // Pipelined bytes must not start the request timer before idle() is called.
+        // Keep this flag set until idle() is called, so that the bytes of a pipelined request do
+        // not start the request timer.
         arriving = true;
     }
 

@@ -15,8 +15,8 @@ public record Keepalive(long minTimeMillis, long intervalMillis, long timeoutMil
     public static final Keepalive DEFAULT = new Keepalive(5_000, 7_200_000, 20_000);
 
     /**
-     * Applies the settings. Clients ping every 10 s, some without an active call, which gRPC would
-     * reject by default.
+     * Applies the settings. Also permits pings without an active call, which gRPC rejects by
+     * default, because some clients send one every 10 s.
      */
     void applyTo(NettyServerBuilder builder) {
         builder.permitKeepAliveTime(minTimeMillis, TimeUnit.MILLISECONDS)

@@ -31,13 +31,18 @@ final class LimitedCall<A> extends SimpleForwardingServerCall<Object, A> {
     private final AtomicReference<RequestBudget.Permit> held = new AtomicReference<>();
     private ServerCall.Listener<Object> service;
 
-    /** Delivers a large request and the events behind it. */
+    /**
+     * The executor that delivers a large request, and the events queued behind it, to the service.
+     */
     private Executor delivery;
 
-    /** Events that wait for a large request; null while none is in progress. Guarded by this. */
+    /**
+     * Listener events queued behind a large request that is being parsed; null if there is no such
+     * request. Guarded by {@code this}.
+     */
     private volatile Queue<Runnable> queued;
 
-    /** Guarded by this. */
+    /** Whether the call has been closed. Guarded by {@code this}. */
     private boolean closed;
 
     private volatile boolean refused;
@@ -47,7 +52,7 @@ final class LimitedCall<A> extends SimpleForwardingServerCall<Object, A> {
         this.budget = budget;
     }
 
-    /** Returns {@code method} with the limits in front of its handler. */
+    /** Returns a copy of {@code method} whose requests are subject to the memory budget. */
     @SuppressWarnings(
             "unchecked") // The handler only receives messages parsed by its own marshaller.
     static <Q, A> ServerMethodDefinition<Object, A> limit(
@@ -65,7 +70,8 @@ final class LimitedCall<A> extends SimpleForwardingServerCall<Object, A> {
     private ServerCall.Listener<Object> start(
             ServerCallHandler<Object, A> handler, Metadata headers) {
         service = handler.startCall(this, headers);
-        // A service that uses a WireStream keeps its state on the event loop, so deliver there.
+        // Deliver large requests on the event loop if the service uses a WireStream, because its
+        // state is confined to that thread.
         WireStreams streams = getAttributes().get(WireStream.CONNECTION);
         WireStream wire = streams == null ? null : streams.started();
         delivery = wire == null ? budget.workers() : wire::later;
@@ -107,7 +113,10 @@ final class LimitedCall<A> extends SimpleForwardingServerCall<Object, A> {
         refused = true;
     }
 
-    /** Replaces the permit that the call holds; null releases it. */
+    /**
+     * Releases the call's current memory permit, if any, and holds {@code permit} instead, which
+     * may be null.
+     */
     private void hold(RequestBudget.Permit permit) {
         RequestBudget.Permit previous = held.getAndSet(permit);
         if (previous != null) {
@@ -136,7 +145,10 @@ final class LimitedCall<A> extends SimpleForwardingServerCall<Object, A> {
         runGuarded(event);
     }
 
-    /** An event that suspends the queue until its request has been delivered. */
+    /**
+     * The arrival of a large request. Later events of the call are queued until this request has
+     * been parsed and delivered.
+     */
     private final class LargeRequest implements Runnable {
         private final Deferred request;
 

@@ -9,19 +9,25 @@ import java.util.concurrent.TimeUnit;
  * The low-priority tasks of one event loop, such as decoding a batch of region heartbeats. The loop
  * polls its sockets after each task, so a request waits for at most one task.
  *
- * <p>After {@link #throttle}, the loop also pauses between tasks. The tasks, and the work that they
- * cause on other threads, then leave CPU time for timestamps.
+ * <p>After {@link #throttle}, the loop also pauses between tasks. This slows down the tasks and the
+ * work that they cause on other threads, which leaves CPU time for TSO requests.
  *
- * <p>Thread: the event loop; {@link #add} from any.
+ * <p>Confined to the event loop, except that {@link #add} may be called from any thread.
  */
 final class LowPriorityQueue implements Runnable {
     /** A pause lasts this many times as long as the preceding task. */
     private static final int PAUSE_FACTOR = 5;
 
-    /** Bounds the slowdown on a slow machine or after a GC pause. */
+    /**
+     * Maximum length of a pause. Bounds the slowdown when a task took long, on a slow machine or
+     * because of a GC pause.
+     */
     private static final long PAUSE_NANOS_MAX = 750_000;
 
-    /** Pauses per urgent request. An occasional request therefore causes little delay. */
+    /**
+     * Number of tasks that are followed by a pause after each urgent (TSO) request. Kept small, so
+     * that an occasional request barely delays the tasks.
+     */
     private static final int PAUSES = 8;
 
     private static final ThreadLocal<LowPriorityQueue> OF_LOOP = new ThreadLocal<>();
@@ -34,7 +40,7 @@ final class LowPriorityQueue implements Runnable {
         this.loop = loop;
     }
 
-    /** Must be called on that event loop. */
+    /** Returns the queue of an event loop. Must be called on that loop's thread. */
     static LowPriorityQueue of(EventExecutor loop) {
         if (OF_LOOP.get() == null) {
             OF_LOOP.set(new LowPriorityQueue(loop));
@@ -42,7 +48,10 @@ final class LowPriorityQueue implements Runnable {
         return OF_LOOP.get();
     }
 
-    /** Pauses between the next tasks, because more urgent requests are likely to follow. */
+    /**
+     * Makes the loop pause after each of the next few tasks. Called for an urgent request, because
+     * further ones are likely to follow.
+     */
     void throttle() {
         pauses = PAUSES;
     }
@@ -59,7 +68,10 @@ final class LowPriorityQueue implements Runnable {
         }
     }
 
-    /** Schedules the task, because Netty drains all plain tasks before it polls the sockets. */
+    /**
+     * Schedules the next task. Uses {@code schedule} rather than {@code execute}, because Netty
+     * runs all tasks submitted with {@code execute} before it polls the sockets again.
+     */
     private void schedule(long restNanos) {
         loop.schedule(this, restNanos, TimeUnit.NANOSECONDS);
     }

@@ -30,7 +30,10 @@ final class MessageBoundaries {
         }
     }
 
-    /** Returns whether exactly this many messages have been seen, and no byte of the next. */
+    /**
+     * Returns whether the data seen so far consists of exactly this many complete messages, with no
+     * partial message after them.
+     */
     boolean isAfter(long messages) {
         return begun == messages && prefixSeen == 0 && missing == 0;
     }

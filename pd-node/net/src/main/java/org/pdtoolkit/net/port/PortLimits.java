@@ -30,7 +30,10 @@ public record PortLimits(
         int ioThreads) {
     private static final int MIB = 1 << 20;
 
-    /** Returns the limits of LIMITS.md. Messages may be as large as in PD if the heap allows it. */
+    /**
+     * Returns the default limits, as documented in LIMITS.md. Messages may be as large as in PD if
+     * the heap allows it.
+     */
     public static PortLimits defaults() {
         return new PortLimits(
                 10_000,
@@ -42,8 +45,9 @@ public record PortLimits(
                 (int) Math.min(150 * MIB + (512 << 10), RequestBudget.PROCESS.requestBytesMax()),
                 1_000,
                 Duration.ofSeconds(2),
-                // Half the cores, because a loop with several connections wakes up less often. With
-                // four clients on two cores, one loop used 0.58 times PD's CPU and two used 0.78.
+                // Use one event loop per two cores, because a loop that serves several connections
+                // wakes up less often. Measured with four clients on two cores: one loop used 58%
+                // of PD's CPU time, and two loops 78%.
                 Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
     }
 

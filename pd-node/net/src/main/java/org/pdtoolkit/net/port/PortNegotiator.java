@@ -35,8 +35,8 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
     private static final Logger MESSAGE_LOG = Logger.getLogger("io.grpc.netty.NettyServerStream");
 
     static {
-        // Otherwise gRPC logs a stack trace for every malformed HTTP/2 frame, early client
-        // disconnect and oversized message.
+        // Raise the log level, or gRPC would log a stack trace for every malformed HTTP/2 frame,
+        // early client disconnect and oversized message.
         CONNECTION_LOG.setLevel(Level.WARNING);
         STREAM_LOG.setLevel(Level.SEVERE);
         MESSAGE_LOG.setLevel(Level.SEVERE);

@@ -43,7 +43,7 @@ public record PortServices(
     }
 
     /**
-     * Returns the content of a proxy port, which forwards every request.
+     * Returns the services of a proxy port, which forwards every request.
      *
      * @param all provides a handler for any method name
      */

@@ -18,25 +18,34 @@ import org.pdtoolkit.net.work.BackgroundPool;
  * event loops. LIMITS.md states the limits for users.
  *
  * <p>A request uses memory in two stages. While it arrives and waits, its bytes are buffered off
- * the heap, and it is rejected if the buffers are full. Then its values are counted without being
- * built, and the request is admitted once the estimated size of its parsed form fits into the heap
- * budget. A request that fits overtakes larger waiting ones.
+ * the heap, and it is rejected if the buffers are full. Then its JSON or protobuf values are
+ * counted, without building objects, to estimate its parsed size. The request is admitted once that
+ * estimate fits into the heap budget. A request that fits overtakes larger waiting ones.
  *
  * <p>Thread-safe and non-blocking.
  */
 final class RequestBudget {
-    /** A request within both limits is parsed on its event loop and not charged to the budget. */
+    /**
+     * A request with at most this many bytes and {@link #SMALL_VALUES} values is parsed on its
+     * event loop and not charged to the budget.
+     */
     static final int SMALL_BYTES = 16 << 10;
 
     static final int SMALL_VALUES = 512;
 
-    /** A value takes at least two bytes, so a request up to this size needs no value count. */
+    /**
+     * Requests up to this size are known to be small without counting their values, because each
+     * encoded value takes at least two bytes.
+     */
     static final int UNCOUNTED_BYTES = 2 * SMALL_VALUES;
 
-    /** Heap per byte of a request: its copy, the parser's buffers and the parsed strings. */
+    /**
+     * Estimated heap bytes per byte of a request, for its copy, the parser's buffers and the parsed
+     * strings.
+     */
     private static final int BYTE_COST = 5;
 
-    /** Heap per value: an object and its slot in a list or map. */
+    /** Estimated heap bytes per parsed value: an object and its slot in a list or map. */
     private static final int VALUE_COST = 80;
 
     private static final int THREADS = 2;
@@ -47,7 +56,7 @@ final class RequestBudget {
             new RequestBudget(
                     Runtime.getRuntime().maxMemory(),
                     Duration.ofSeconds(20),
-                    // The connection and stream limits bound the queue.
+                    // The queue needs no limit: the connection and stream limits already bound it.
                     new BackgroundPool("large-request", THREADS, Integer.MAX_VALUE).executor());
 
     private final long bufferedMax;
@@ -56,7 +65,9 @@ final class RequestBudget {
     private final Executor workers;
     private final AtomicLong buffered = new AtomicLong();
 
-    /** Guarded by this, as is {@link #available}. */
+    /**
+     * The requests that are waiting for memory. Guarded by {@code this}, as is {@link #available}.
+     */
     private final Set<Permit> waiting = new LinkedHashSet<>();
 
     private long available;
@@ -64,7 +75,8 @@ final class RequestBudget {
     RequestBudget(long heapBytes, Duration waitMax, Executor workers) {
         this.bufferedMax = heapBytes / 4;
         this.requestCostMax = heapBytes / 3;
-        // Leaves room for store heartbeats beside a request of the largest size.
+        // The total (3/8 of the heap) exceeds the limit for one request (1/3), so that store
+        // heartbeats still fit beside the largest request.
         this.available = heapBytes / 8 * 3;
         this.waitMax = waitMax;
         this.workers = workers;
@@ -88,7 +100,10 @@ final class RequestBudget {
     final class Buffer {
         private long reserved;
 
-        /** Returns false, and releases the reservation, if there is no room for this size. */
+        /**
+         * Changes the reservation to {@code size} bytes. If there is no room, releases the
+         * reservation and returns false.
+         */
         boolean resize(long size) {
             long growth = Math.max(0, size - SMALL_BYTES) - reserved;
             if (growth == 0) {
@@ -108,9 +123,9 @@ final class RequestBudget {
     }
 
     /**
-     * Waits for room on the heap for a request.
+     * Reserves heap for parsing a request, waiting asynchronously until there is room.
      *
-     * @param values counts the request's values; runs on a worker
+     * @param values counts the request's JSON or protobuf values; runs on a worker
      * @return completes on a worker, or fails with a {@link RequestRefusedException} as its cause
      */
     CompletableFuture<Permit> admit(long bytes, LongSupplier values) {
@@ -150,12 +165,15 @@ final class RequestBudget {
                         });
     }
 
-    /** Returns false if the permit was granted meanwhile. */
+    /** Removes a permit from the waiting set. Returns false if it was granted in the meantime. */
     private synchronized boolean withdraw(Permit permit) {
         return waiting.remove(permit);
     }
 
-    /** Returns {@code cost} to the budget and removes the waiting permits that now fit. */
+    /**
+     * Gives {@code cost} bytes back to the budget. Removes and returns the waiting permits that now
+     * fit.
+     */
     private synchronized List<Permit> refund(long cost) {
         available += cost;
         List<Permit> granted = new ArrayList<>();
@@ -179,7 +197,7 @@ final class RequestBudget {
             this.cost = cost;
         }
 
-        /** Must be called exactly once. */
+        /** Gives the reserved memory back to the budget. Must be called exactly once. */
         void release() {
             refund(cost).forEach(next -> next.granted.complete(null));
         }

@@ -11,21 +11,27 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * Counts the values that parsing a request would build, in linear time and constant memory. The
- * count ends at malformed input, because the real parser fails there too.
+ * Counts the values (objects, list elements and scalars) that parsing a request would create, in
+ * linear time and constant memory. Counting stops at malformed input, because the real parser fails
+ * there too.
  */
 final class ValueCounter {
     /**
-     * Jackson's default depth and length limits are at least as high as those of the server's
-     * parsers.
+     * Uses Jackson's default depth and length limits. They are at least as high as those of the
+     * server's real parsers, so counting never stops earlier than parsing would.
      */
     private static final JsonFactory JSON =
             JsonFactory.builder().disable(JsonFactory.Feature.INTERN_FIELD_NAMES).build();
 
-    /** Higher than the nesting limit of every protobuf parser in the server. */
+    /**
+     * Maximum nesting depth to count. Higher than the limit of every protobuf parser in the server.
+     */
     private static final int MESSAGE_DEPTH_MAX = 1_000;
 
-    /** protobuf keeps a map entry and five lists for an unknown field. */
+    /**
+     * The number of values charged for an unknown field, for which protobuf allocates a map entry
+     * and five lists.
+     */
     private static final int UNKNOWN_FIELD_VALUES = 5;
 
     private long values;

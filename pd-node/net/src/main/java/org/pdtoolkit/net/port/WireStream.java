@@ -13,9 +13,8 @@ import io.netty.handler.codec.http2.Http2Stream;
 import java.util.Optional;
 
 /**
- * Gives a service direct access to the HTTP/2 stream of a gRPC call. Decoding a message,
- * dispatching it through gRPC and encoding the response costs several times as much as allocating a
- * timestamp.
+ * Gives a service direct access to the HTTP/2 stream of a gRPC call. This exists because gRPC's
+ * decoding, dispatching and encoding cost several times as much as allocating a timestamp.
  *
  * <p>gRPC still starts and ends the call, and delivers the messages that the service declines.
  * Order is preserved: a {@link Reader} receives messages only while gRPC has no undelivered message
@@ -28,12 +27,16 @@ public final class WireStream {
 
     private static final int PREFIX_BYTES = MessageBoundaries.PREFIX_BYTES;
 
-    /** Larger messages go through gRPC, where the {@link RequestBudget} applies to them. */
+    /**
+     * Maximum size of a message that is passed directly to a {@link Reader}. Larger messages go
+     * through gRPC, where the {@link RequestBudget} applies to them.
+     */
     private static final int TAKEN_BYTES_MAX = 256 << 10;
 
     /**
-     * Flow-control window of a stream whose messages are queued. gRPC would grow the window to 8
-     * MiB, and the queued messages of a hundred stores would then fill the heap.
+     * Cap on the HTTP/2 flow-control window of a stream whose reader queues its messages. gRPC
+     * would otherwise grow the window to 8 MiB, and the queued messages of a hundred stores would
+     * fill the heap.
      */
     static final int KEPT_BYTES_MAX = 32 << 10;
 
@@ -67,10 +70,16 @@ public final class WireStream {
     /** The start of an incomplete message, or null. */
     private ByteBuf partialMessage;
 
-    /** Bytes that the reader has queued while the current frame was processed. */
+    /**
+     * Bytes of the messages that the reader has queued with {@link #retain} during the current
+     * HTTP/2 frame.
+     */
     private int kept;
 
-    /** Bytes of queued messages that were already returned to the flow-control window. */
+    /**
+     * Bytes of queued messages that were already credited to the flow-control window, and that
+     * {@link #release} must not credit again.
+     */
     private int early;
 
     /** Tracks the messages passed to gRPC. The last one may be incomplete. */
@@ -108,7 +117,10 @@ public final class WireStream {
         LowPriorityQueue.add(context.executor(), task);
     }
 
-    /** Makes each response on this stream throttle the event loop's {@link LowPriorityQueue}. */
+    /**
+     * Gives this stream priority: each response that it sends slows down the tasks in the event
+     * loop's {@link LowPriorityQueue}.
+     */
     public void prioritize() {
         urgent = true;
     }
@@ -215,13 +227,17 @@ public final class WireStream {
         }
         int dealtWith = size - data.readableBytes() - kept;
         kept = 0;
-        // A queued message began in an earlier frame, whose bytes were already returned to the
-        // window.
+        // A negative value means that a queued message began in an earlier frame, whose bytes were
+        // already credited to the flow-control window. Remember them so that they are not credited
+        // twice.
         early += Math.max(0, -dealtWith);
         return Math.max(0, dealtWith);
     }
 
-    /** Returns false if the next message is incomplete or must go to gRPC. */
+    /**
+     * Offers the next message to the reader. Returns false if the message is incomplete or must go
+     * to gRPC.
+     */
     private boolean takeOne(ByteBuf data) throws Http2Exception {
         int from = data.readerIndex() + PREFIX_BYTES;
         int size = plainSize(data);

@@ -50,7 +50,7 @@ final class WireStreams extends Http2FrameListenerDecorator {
                 });
     }
 
-    /** Accounts for the incomplete message of a stream. */
+    /** Tracks the partially received message of a stream, and the buffer memory reserved for it. */
     private record Inbound(MessageBoundaries boundaries, RequestBudget.Buffer buffer) {}
 
     /**
@@ -129,7 +129,10 @@ final class WireStreams extends Http2FrameListenerDecorator {
         return taken + super.onDataRead(ctx, streamId, data, padding, endOfStream);
     }
 
-    /** Resets the stream if its message cannot be buffered; clients see RESOURCE_EXHAUSTED. */
+    /**
+     * Reserves buffer memory for a partially received message. Resets the stream if there is no
+     * room; the client sees RESOURCE_EXHAUSTED.
+     */
     private void account(Http2Stream stream, ByteBuf data) throws Http2Exception {
         Inbound inbound = stream.getProperty(inboundKey);
         if (inbound == null) {

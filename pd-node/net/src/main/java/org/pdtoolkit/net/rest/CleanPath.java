@@ -8,7 +8,7 @@ import org.pdtoolkit.net.port.HttpReply;
 
 /**
  * Redirects a path with repeated slashes or dot segments to its canonical form. Clients depend on
- * this: if their base URL ends in a slash, every request path starts with two.
+ * this: if their base URL ends in a slash, every request path starts with two slashes.
  */
 final class CleanPath {
     private CleanPath() {}

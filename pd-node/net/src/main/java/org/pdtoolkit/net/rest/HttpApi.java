@@ -40,7 +40,7 @@ public final class HttpApi implements HttpHandler {
      * Creates the handler and registers the endpoints.
      *
      * @param gateway handles paths under {@code /v3/}
-     * @param pd empty on a node that runs with {@code --etcd-only}
+     * @param pd the dispatcher for PD's API; empty on a node that runs with {@code --etcd-only}
      */
     public HttpApi(
             AccessRules access,

@@ -66,7 +66,11 @@ public final class JsonBody {
         return texts;
     }
 
-    /** Parses a JSON array. For {@code type}, see {@link #object(Object, String)}. */
+    /**
+     * Parses a JSON array.
+     *
+     * @param type the Go type that PD names in its error message
+     */
     public static List<?> list(HttpCall call, String type) {
         Object value = value(call);
         if (value instanceof List<?> list) {

@@ -29,7 +29,8 @@ public final class Router {
     public static final String RESOURCE_ROOT = "/resource-manager/";
 
     /**
-     * Starts a placeholder whose segment is not decoded, because it may contain encoded slashes.
+     * The prefix of a route placeholder whose path segment is passed to the endpoint undecoded,
+     * because it may contain encoded slashes.
      */
     private static final String AS_SENT = "{%";
 
@@ -81,7 +82,10 @@ public final class Router {
         return route(call, path, gate);
     }
 
-    /** Runs an internal GET request on behalf of {@code cause}, bypassing the filter. */
+    /**
+     * Runs an internal GET request on behalf of the client request {@code cause}, bypassing the
+     * {@link Filter}.
+     */
     public CompletionStage<HttpReply> internalGet(HttpCall cause, String target) {
         HttpCall call =
                 new HttpCall(

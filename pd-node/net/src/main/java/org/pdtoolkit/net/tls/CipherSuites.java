@@ -31,7 +31,10 @@ public final class CipherSuites {
         return KNOWN.matcher(name).matches();
     }
 
-    /** Returns the JVM's names for those suites that it supports with TLS 1.2. */
+    /**
+     * Converts Go cipher suite names to the JVM's names, dropping the suites that the JVM does not
+     * support with TLS 1.2.
+     */
     public static List<String> usable(List<String> names) {
         List<String> supported = names.isEmpty() ? List.of() : supported();
         return names.stream()

@@ -29,7 +29,8 @@ public final class CommonName {
     }
 
     /**
-     * Returns the name in a PEM file's first certificate; empty if it has none or is unreadable.
+     * Returns the common name of a PEM file's first certificate; empty if it has none or the file
+     * is unreadable.
      */
     public static Optional<String> ofFile(Path pem) {
         try {

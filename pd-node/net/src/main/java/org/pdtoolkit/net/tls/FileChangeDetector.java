@@ -31,7 +31,10 @@ final class FileChangeDetector {
     private final List<Path> files;
     private final Function<Path, byte[]> reader;
 
-    /** Versions of the last read; empty if the files were too recently modified to be trusted. */
+    /**
+     * The file versions at the last read. Empty if a file had just been modified and might have
+     * been incomplete, so that the files are read again.
+     */
     private List<Version> read = List.of();
 
     FileChangeDetector(List<Path> files, Function<Path, byte[]> reader) {

@@ -49,10 +49,11 @@ final class ReloadingSslContext {
     /**
      * The files and rules from which a context is built.
      *
-     * @param certificate present if and only if {@code key} is; without them no certificate is
-     *     presented
+     * @param certificate the certificate file; present if and only if {@code key} is. Without them
+     *     no certificate is presented
      * @param authority the CA certificates; if empty, the system trust store is used
-     * @param rules must not restrict common names or hosts if there is no CA file
+     * @param rules further restrictions; must not restrict common names or hosts if there is no CA
+     *     file
      * @param trustsAnybody disables certificate verification; for tests only
      */
     record Sources(

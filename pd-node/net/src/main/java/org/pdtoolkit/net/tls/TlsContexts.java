@@ -88,7 +88,7 @@ public final class TlsContexts {
     /**
      * Returns a client context for gRPC calls to any server.
      *
-     * @param certificate present if and only if {@code key} is
+     * @param certificate the client certificate file; present if and only if {@code key} is
      * @param trustsAnybody disables certificate verification; for tests only
      */
     public static SslContext grpc(
@@ -146,7 +146,10 @@ public final class TlsContexts {
                 false);
     }
 
-    /** Adds all file names to a failure, because the cause may be a mismatch between them. */
+    /**
+     * Loads a context. If that fails, the error names all the files, because the cause may be a
+     * mismatch between them.
+     */
     private static ReloadingSslContext withFileNames(
             TlsFiles files, Supplier<ReloadingSslContext> context) {
         try {

@@ -21,7 +21,8 @@ public final class AdapterTimer extends ScheduledThreadPoolExecutor implements A
                     thread.setDaemon(true);
                     return thread;
                 });
-        // Otherwise the cancelled task of a closed watch would stay queued for minutes.
+        // Remove cancelled tasks at once; otherwise the periodic task of a closed watch would stay
+        // queued for minutes.
         setRemoveOnCancelPolicy(true);
     }
 

@@ -15,7 +15,10 @@ import org.apache.logging.log4j.Logger;
 public final class FailureLog {
     private static final Logger LOG = LogManager.getLogger(FailureLog.class);
 
-    /** A checker can fail for every region, so each source logs at most this often. */
+    /**
+     * Minimum interval between log messages from the same component. Without it, a checker that
+     * fails for every region would flood the log.
+     */
     private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final int ERROR_CHARS_MAX = 500;
@@ -24,7 +27,7 @@ public final class FailureLog {
     private static final Map<String, Long> LOGGED_AT_NANOS = new TreeMap<>();
 
     /**
-     * The failures of one source since the process started.
+     * The failures of one component ({@code source}) since the process started.
      *
      * @param lastMillis Unix time of the last failure
      */
@@ -55,7 +58,7 @@ public final class FailureLog {
         LOG.error("internal error, the node continues: source={} count={}", source, count, cause);
     }
 
-    /** Returns the sources that have failed, ordered by name. */
+    /** Returns one entry for each component that has failed, ordered by name. */
     public static List<Entry> entries() {
         synchronized (ENTRIES) {
             return List.copyOf(ENTRIES.values());

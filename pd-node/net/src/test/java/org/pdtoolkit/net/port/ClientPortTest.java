@@ -184,7 +184,8 @@ class ClientPortTest {
                                     return HttpReply.of(200, "text/plain", call.target());
                                 }),
                 PortLimits.defaults());
-        // More than 128 pipelined requests in one read would close the connection.
+        // Stay below 128: the server closes a connection that pipelines more requests than that in
+        // one read.
         int requests = 100;
         try (RawHttp http = new RawHttp(address())) {
             StringBuilder all = new StringBuilder();
@@ -256,7 +257,8 @@ class ClientPortTest {
             try {
                 answer = String.valueOf(http.answer().status());
             } catch (IOException reset) {
-                // The response can be lost if the server closes the socket with unread data.
+                // Accept a connection reset too: the response can be lost if the server closes the
+                // socket with unread data.
                 answer = "reset";
             }
         }
@@ -383,7 +385,10 @@ class ClientPortTest {
         }
     }
 
-    /** Rapid reset: calls that are cancelled immediately cost the server more than the client. */
+    /**
+     * Guards against the HTTP/2 rapid reset attack, in which a client starts and immediately
+     * cancels calls at little cost to itself.
+     */
     @Test
     void aConnectionMayNotBeginAndCancelCallsWithoutEnd() throws IOException {
         open();

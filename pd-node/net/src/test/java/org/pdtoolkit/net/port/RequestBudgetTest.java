@@ -14,7 +14,8 @@ class RequestBudgetTest {
     private static final int MIB = 1 << 20;
 
     /**
-     * Returns a budget with 60 MiB of buffers, and 80 MiB of heap per request and 90 MiB in total.
+     * Returns a budget that allows 60 MiB of buffered bytes, 80 MiB of heap for one request, and 90
+     * MiB of heap for all requests.
      */
     private static RequestBudget budget(Duration waitMax) {
         return new RequestBudget(240 * MIB, waitMax, Runnable::run);

@@ -13,7 +13,10 @@ class ExtremeJsonTest {
         return JsonTree.parseRequest(json.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** A store may report these values in its slow trend, which appears in every store list. */
+    /**
+     * A store may report NaN or infinity in its slow-trend statistics, which appear in every store
+     * list response.
+     */
     @Test
     void aResponseWithNanOrInfinityIsValidJson() {
         List<Double> values =

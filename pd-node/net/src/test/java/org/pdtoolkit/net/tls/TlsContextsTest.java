@@ -67,8 +67,8 @@ class TlsContextsTest {
     }
 
     /**
-     * Encodes the extension by hand, because the builder rejects names that are not valid DNS
-     * names.
+     * Encodes a subject alternative name extension directly in DER, because the certificate builder
+     * rejects invalid DNS names.
      */
     private static byte[] dnsName(String name) {
         byte[] text = name.getBytes(StandardCharsets.US_ASCII);
@@ -145,8 +145,8 @@ class TlsContextsTest {
     }
 
     /**
-     * Replaces the files one at a time, as an operator would, and leaves the first half-written for
-     * a while.
+     * Replaces the TLS files one at a time, as an administrator would, and leaves the first
+     * half-written for a while.
      */
     @Test
     void renewedFilesCountSoonAndNoCallFailsMeanwhile() throws Exception {

@@ -40,8 +40,8 @@ public record ApiRoute(
     }
 
     /**
-     * Returns the service label, under which rate limits are set. Source: {@code
-     * server/api/router.go} in PD.
+     * Returns the route's service label: the name by which PD's rate limit configuration refers to
+     * it. Source: {@code server/api/router.go} in PD.
      */
     public Optional<String> name() {
         return Optional.ofNullable(details.get("name"));

@@ -28,23 +28,26 @@ import org.pdtoolkit.wire.JsonTree;
  * Audits HTTP write requests. A record holds the caller, its address, the result, and the fields
  * that changed.
  *
- * <p>To find the changes, this class reads the request's <i>subject</i> before and after the
- * request. The subject is the GET endpoint that the route names under {@code changes} in {@code
- * routes.txt}.
+ * <p>To find the changes, this class reads the resource that a request modifies (its
+ * <i>subject</i>) before and after the request. The route names the resource's GET endpoint under
+ * {@code changes} in {@code routes.txt}.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe and non-blocking.
  */
 public final class Audit {
     /** The header that names the member that forwarded a request. */
     public static final String REDIRECTOR = "PD-Redirector";
 
     /**
-     * The header with the name in the client certificate that the forwarding member saw,
-     * percent-encoded.
+     * The header in which a forwarding member passes on the common name of the client's
+     * certificate, percent-encoded.
      */
     public static final String FORWARDED_NAME = "X-Forwarded-Certificate-Name";
 
-    /** The longest that one audit step may delay a request, even without a quorum. */
+    /**
+     * The maximum time for which one audit read or write may delay a request, even without a
+     * quorum.
+     */
     private static final long WAIT_MILLIS = 1_000;
 
     private static final int NAME_CHARS_MAX = 128;
@@ -55,7 +58,10 @@ public final class Audit {
 
     private static final int INLINE_BODY_BYTES_MAX = 16 << 10;
 
-    /** The queue needs no limit of its own: the client port limits the memory of large requests. */
+    /**
+     * Handles requests with large bodies. The queue is unbounded, because the client port already
+     * limits the memory of large requests.
+     */
     private static final BackgroundPool LARGE_BODIES =
             new BackgroundPool("large-body", 2, Integer.MAX_VALUE);
 
@@ -65,8 +71,9 @@ public final class Audit {
     private final Executor executor;
 
     /**
-     * Subjects that are too large to compare, with the time until which they are skipped. TiDB sets
-     * rules for each new table, so reading all rules each time would take quadratic time.
+     * The paths of resources that are too large for a before/after comparison, each with the time
+     * until which it is not read again. TiDB sets rules for each new table, so reading all rules on
+     * every change would take quadratic time.
      */
     private final Map<String, Long> tooLargeUntil = new ConcurrentHashMap<>();
 
@@ -97,15 +104,16 @@ public final class Audit {
         private final ApiRoute route;
 
         /**
-         * The subject's path (empty if the route has none), optionally followed by a pattern for
-         * the fields to compare.
+         * The GET path of the resource that this request changes (empty if the route declares
+         * none), optionally followed by a regex that selects the fields to compare.
          */
         private final String[] subject;
 
         private final AuditRecord.Request request;
 
         /**
-         * The subject's path and query. Cached, because computing it may parse the request body.
+         * The path and query of the resource that this request changes. Cached, because computing
+         * it may parse the request body.
          */
         private String subjectTarget;
 
@@ -121,8 +129,8 @@ public final class Audit {
         }
 
         CompletionStage<HttpReply> run(Supplier<CompletionStage<HttpReply>> endpoint) {
-            // Record a removal in advance too: a member that removes itself cannot write
-            // afterwards.
+            // Audit a member removal before it runs as well as after, because a member that removes
+            // itself cannot write a record afterwards.
             boolean removal = route.group().equals("members") && route.method().equals("DELETE");
             CompletionStage<Void> begun =
                     removal
@@ -139,8 +147,9 @@ public final class Audit {
         }
 
         /**
-         * Moves requests with large bodies to a pool. The read of the subject completes on a shared
-         * thread, which must not parse a large body.
+         * Returns the executor that runs the endpoint: a pool if the request body is large.
+         * Otherwise the body would be parsed on the shared thread that completed the preceding
+         * audit read.
          */
         private Executor endpointExecutor() {
             return call.body().length > INLINE_BODY_BYTES_MAX
@@ -164,8 +173,9 @@ public final class Audit {
         }
 
         /**
-         * Reads the subject, or returns null if it does not exist. Sets the note if the read fails
-         * or is too large.
+         * Reads the current state of the resource that this request changes; null if it does not
+         * exist. If the read fails or is too large, sets {@link #note} to explain that in the audit
+         * record.
          */
         private CompletionStage<Object> readSubject() {
             if (wallMillis.getAsLong() < tooLargeUntil.getOrDefault(subject[0], 0L)) {
@@ -185,15 +195,16 @@ public final class Audit {
         private String subjectTarget(String template) {
             if (subjectTarget == null) {
                 String path = ApiRoute.expand(template, this::segment);
-                // Pass the query on, because it may name the keyspace.
+                // Append the request's query string, because it may name the keyspace.
                 subjectTarget = path.contains("?") ? path : path + "?" + call.rawQuery();
             }
             return subjectTarget;
         }
 
         /**
-         * Marks a subject that is too large to compare. Also runs after the read has timed out,
-         * which happens for the largest subjects.
+         * If the resource is too large to compare, stops auditing from reading it for a while. Also
+         * runs if the response arrives after the read has timed out, as it does for the largest
+         * resources.
          */
         private HttpReply rememberIfLarge(HttpReply reply) {
             if (reply.body().length > RESPONSE_BYTES_MAX) {
@@ -208,7 +219,8 @@ public final class Audit {
                 return null;
             }
             Object body = reply == null ? null : JsonDiff.parsed(reply.body());
-            // PD often responds with 500 for an object that merely does not exist.
+            // Treat a 5xx response as a failed read unless it says "not found": PD often responds
+            // with 500 for an object that merely does not exist.
             if (reply == null
                     || (reply.status() >= 500
                             && !text(body).matches("(?s).*not (found|exist).*"))) {

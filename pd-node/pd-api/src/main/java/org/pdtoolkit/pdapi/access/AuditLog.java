@@ -19,15 +19,18 @@ import org.pdtoolkit.wire.Redaction;
 /**
  * Writes audit records to this member's log and, one at a time, to the {@link AuditStore}.
  *
- * <p>A record is only logged if the store is full or unavailable, or if records arrive too fast.
- * The next record that is stored says how many were dropped.
+ * <p>If the store is full or unavailable, or if records arrive too fast, a record goes to the log
+ * but is not stored. The next stored record says how many were dropped.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe and non-blocking.
  */
 public final class AuditLog {
     private static final Logger LOG = LogManager.getLogger(AuditLog.class);
 
-    /** Keeps a client in a tight loop from filling the store's history between compactions. */
+    /**
+     * Limits the rate of stored audit records, so that a client in a tight loop cannot fill the
+     * key-value store with old revisions between compactions.
+     */
     private static final RateLimit STORE_LIMIT = new RateLimit(5, 1_000, 1_000);
 
     private final AuditStore store;

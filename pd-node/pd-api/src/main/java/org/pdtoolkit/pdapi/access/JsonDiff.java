@@ -15,8 +15,8 @@ import org.pdtoolkit.wire.JsonTree;
 /** Compares two JSON values field by field. */
 final class JsonDiff {
     /**
-     * Fields that identify an array element. Matching by them keeps an insertion from showing up as
-     * a change to every later element.
+     * Fields that identify an array element. Elements are paired by these fields rather than by
+     * index, so that an insertion does not show up as a change to every later element.
      */
     private static final List<String> NAMES =
             List.of("id", "name", "key", "group_id", "service_id");

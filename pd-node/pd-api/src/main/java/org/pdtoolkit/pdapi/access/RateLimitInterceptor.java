@@ -14,7 +14,7 @@ import org.pdtoolkit.wire.ErrorCatalogue;
 /**
  * Rejects gRPC calls that exceed their configured rate limit or concurrency limit.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe and non-blocking.
  */
 public final class RateLimitInterceptor implements ServerInterceptor {
     private final RateLimiter guard;

@@ -17,7 +17,7 @@ import org.pdtoolkit.cluster.access.ServiceMiddlewareStore;
  * Enforces the configured rate limits on this member. Each member polls the replicated
  * configuration and counts its own requests.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe and non-blocking.
  */
 public final class RateLimiter {
     private static final Logger LOG = LogManager.getLogger(RateLimiter.class);
@@ -28,7 +28,7 @@ public final class RateLimiter {
     private final LongSupplier nanos;
     private final Map<Section, Map<String, Limiter>> limiters = new EnumMap<>(Section.class);
 
-    /** Written only by {@link #apply}. */
+    /** The rate limit and audit configuration in effect. Written only by {@link #apply}. */
     private volatile ServiceMiddlewareConfig settings = ServiceMiddlewareConfig.DEFAULT;
 
     /** The revision of {@link #settings}. */
@@ -52,7 +52,7 @@ public final class RateLimiter {
     }
 
     /**
-     * Admits a request unless it exceeds the limit of its service label.
+     * Admits a request unless it exceeds the limit configured for {@code name}, its service label.
      *
      * @return a callback to run when the request completes, or null if it is rejected
      */
@@ -77,7 +77,10 @@ public final class RateLimiter {
                         });
     }
 
-    /** Applies changes made through other members. Must be called every few seconds. */
+    /**
+     * Reloads the configuration to pick up changes made through other members. Must be called every
+     * few seconds.
+     */
     public void tick() {
         CompletableFuture<Void> unused =
                 store.readLocal()

@@ -12,8 +12,8 @@ public final class FailureReplies {
     private FailureReplies() {}
 
     /**
-     * Returns a response with the status of a {@link ApiException}. Any other failure becomes a 500
-     * with its message, as in PD.
+     * Converts a failure to a response. An {@link ApiException} supplies its own HTTP status; any
+     * other failure becomes a 500 with its message, as in PD.
      */
     public static HttpReply failed(Throwable failure) {
         Throwable cause = KvException.unwrapped(failure);
@@ -32,7 +32,8 @@ public final class FailureReplies {
             return PlacementErrorRows.text(refused);
         }
         boolean fromJdk = cause.getClass().getName().startsWith("java.");
-        // Some handlers deliberately wrap a Refusal to respond with 500, as PD does.
+        // A wrapped ApiException is not a bug: some handlers wrap one to respond with 500, as PD
+        // does.
         boolean deliberate = cause.getCause() instanceof ApiException;
         if (cause instanceof Error || fromJdk && cause instanceof RuntimeException && !deliberate) {
             FailureLog.record("http", cause);

@@ -33,8 +33,8 @@ public final class PlacementErrorRows {
     }
 
     /**
-     * Returns the client message for a placement failure. If the key-value store caused it, the
-     * message is that of the store's error.
+     * Returns the error message to send to the client. If a key-value store error caused the
+     * failure, returns that error's message.
      */
     public static String text(PlacementException failure) {
         ErrorCatalogue row = of(failure.error());

@@ -18,8 +18,9 @@ public enum Access {
     BOOTSTRAPPED,
 
     /**
-     * Like {@link #BOOTSTRAPPED}, but the bootstrap check comes first. Only the leader runs the
-     * cluster, so a follower responds with NOT_BOOTSTRAPPED and does not forward the call.
+     * Like {@link #BOOTSTRAPPED}, but checks the bootstrap state before leadership. Only the leader
+     * regards the cluster as bootstrapped, so a follower responds with NOT_BOOTSTRAPPED and does
+     * not forward the call.
      */
     BOOTSTRAPPED_FIRST,
 

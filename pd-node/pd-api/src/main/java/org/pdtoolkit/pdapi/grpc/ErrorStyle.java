@@ -46,8 +46,8 @@ public final class ErrorStyle {
     }
 
     /**
-     * Converts a failure. Loss of leadership is left as it is, because all calls report it the same
-     * way.
+     * Converts a failure to this error style. A loss-of-leadership error is returned unchanged,
+     * because all calls report it the same way.
      */
     private Throwable converted(Throwable failure) {
         Throwable cause = KvException.unwrapped(failure);

@@ -25,7 +25,7 @@ import org.pdtoolkit.wire.pdpb.PDGrpc;
  * which then serves the call normally. The header is cleared when forwarding, so a call makes at
  * most one hop. {@link PdCallTable} decides which calls honour the header.
  *
- * <p>Thread: network event loops; never blocks.
+ * <p>Runs on the network event loops and never blocks.
  */
 final class Forwarding implements ServerInterceptor {
     static final Metadata.Key<String> HOST =
@@ -91,7 +91,10 @@ final class Forwarding implements ServerInterceptor {
                 .equals(PDGrpc.getTsoMethod().getFullMethodName());
     }
 
-    /** Wraps the status of a TSO call in a second one, as PD's additional TSO layer does. */
+    /**
+     * Nests an error message in a second "rpc error: ..." message. PD's TSO calls report errors
+     * this way, because they pass through an additional layer.
+     */
     private static Status wrapped(Status refusal) {
         return refusal.withDescription(
                 "rpc error: code = InvalidArgument desc = " + refusal.getDescription());

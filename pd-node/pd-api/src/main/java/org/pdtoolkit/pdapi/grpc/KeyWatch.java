@@ -17,8 +17,8 @@ import org.pdtoolkit.net.errors.KvErrorMapping;
  * Streams the changes of a key range to a gRPC client until the client cancels. A slow client
  * receives its events later and loses none.
  *
- * <p>Thread: the store's watch thread sends events; network event loops resume and cancel the
- * watch.
+ * <p>Events are sent on the key-value store's "watch" thread. The network event loops resume and
+ * cancel the watch.
  *
  * @param <T> the response message type
  */
@@ -49,8 +49,8 @@ public final class KeyWatch<T> implements WatchListener {
     }
 
     /**
-     * Like {@link #open}, but starts the watch when {@code request} completes. The read that
-     * produces the request may send the first response.
+     * Like {@link #open}, but starts the watch only when {@code request} completes. This lets the
+     * caller first read the current data and send it as the first response.
      */
     public static <T> void openAfter(
             CompletableFuture<WatchRequest> request,
@@ -93,7 +93,7 @@ public final class KeyWatch<T> implements WatchListener {
         if (ended) {
             opened.cancel();
         } else {
-            // The stream may have become ready before the watch existed.
+            // Resume now, in case the stream's onReady callback fired before the watch existed.
             opened.resume();
         }
     }

@@ -12,10 +12,11 @@ import org.pdtoolkit.placement.PdLeadership;
  * Holds client requests briefly during a leader change. A client that receives "no leader" backs
  * off for at least 100 ms, while a leader change takes a fraction of that.
  *
- * <p>Each loss of a leader starts one wait. Once it has timed out, for example without a quorum,
- * clients get an immediate response so that they can try another member.
+ * <p>Requests are held for only one waiting period each time the leader is lost. If that period
+ * ends without a new leader, for example without a quorum, clients get an immediate response so
+ * that they can try another member.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe and non-blocking.
  */
 public final class LeaderChange {
     private static final Duration WAIT = Duration.ofMillis(150);
@@ -25,7 +26,10 @@ public final class LeaderChange {
     private final ScheduledExecutorService timer;
     private final Duration wait;
 
-    /** Whether a leader has been known since the last wait began. */
+    /**
+     * Whether a leader has been seen since requests were last held. If not, no new waiting period
+     * starts.
+     */
     private boolean hadLeader;
 
     private CompletableFuture<Void> pending = NONE;
@@ -64,7 +68,10 @@ public final class LeaderChange {
         }
     }
 
-    /** Returns whether the PD leader is also the Raft leader; otherwise it has stopped serving. */
+    /**
+     * Returns whether a PD leader is known and is also the Raft leader. A PD leader that has lost
+     * Raft leadership no longer serves requests.
+     */
     private boolean hasLeader() {
         Member leader = leadership.leader().orElse(null);
         Member ofRaft = leadership.raftLeader().orElse(null);
@@ -80,15 +87,16 @@ public final class LeaderChange {
     }
 
     /**
-     * Completes the wait on the timer thread, because the caller may be the thread that renews the
-     * lease.
+     * Releases the held requests after {@code delay}. They are released on the timer thread,
+     * because the caller may be the thread that renews the leader lease and must not be delayed.
      */
     private void end(Duration delay) {
         CompletableFuture<Void> waiting = pending;
         try {
             timer.schedule(() -> waiting.complete(null), delay.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException stopping) {
-            // The client port is closed before the timer, so the waiting calls are already closed.
+            // The node is shutting down. No request needs releasing: the client port closes its
+            // calls before the timer stops.
             pending = NONE;
         }
     }

@@ -17,7 +17,7 @@ import org.pdtoolkit.wire.pdpb.ResponseHeader;
  * The preconditions that PD's gRPC calls share. {@link PdCallTable} checks them for unary calls.
  * Streaming handlers check them for each message, wherever PD does.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe and non-blocking.
  */
 public final class PdChecks {
     /**
@@ -66,8 +66,9 @@ public final class PdChecks {
     }
 
     /**
-     * Like {@link #refusal}, for a heartbeat with this cluster ID. Heartbeats are also accepted
-     * while the leader is briefly fenced.
+     * Like {@link #refusal}, for a heartbeat with this cluster ID. Unlike other requests,
+     * heartbeats are also accepted while the leader has briefly suspended serving because it cannot
+     * confirm its leadership.
      */
     public Optional<Status> heartbeatRefusal(long requestedCluster) {
         return refusal(leadership.promoted(), requestedCluster);
@@ -167,8 +168,8 @@ public final class PdChecks {
     }
 
     /**
-     * Stores in the gRPC context whether the client allows a follower to respond, for {@link
-     * #check}.
+     * Wraps a handler so that the gRPC context records whether the client allows a follower to
+     * serve the call. {@link #check} reads that flag.
      */
     static <Q, A> ServerCallHandler<Q, A> withFollowerAllowed(ServerCallHandler<Q, A> next) {
         return (call, metadata) ->

@@ -28,7 +28,8 @@ import org.pdtoolkit.wire.pdpb.ResponseHeader;
  * <p>The message types share no interface, so the {@code header} field is accessed through protobuf
  * descriptors.
  *
- * <p>Thread: network event loops; the response is sent by the thread that completes it.
+ * <p>Runs on the network event loops. The response is sent by the thread that completes the
+ * handler's future.
  */
 public final class UnaryCall<Q extends Message, A extends Message>
         implements ServerCalls.UnaryMethod<Q, A> {

@@ -99,8 +99,8 @@ public final class ClusterRoutes {
     }
 
     /**
-     * Returns whether the failure is reported as "not bootstrapped". PD uses that error too when a
-     * follower is asked to serve the request itself.
+     * Returns whether the failure is reported as "not bootstrapped". PD also returns that error
+     * from a follower that is asked to serve a request instead of forwarding it.
      */
     public static boolean isNotBootstrapped(Throwable cause) {
         return cause instanceof PlacementException refused

@@ -32,7 +32,7 @@ import org.pdtoolkit.wire.ErrorCatalogue;
  * <p>If no leader is known, a v1 request waits, because an election is usually short; a v2 request
  * fails immediately. A request that another member has forwarded is not forwarded again.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe and non-blocking.
  */
 final class LeaderProxy {
 

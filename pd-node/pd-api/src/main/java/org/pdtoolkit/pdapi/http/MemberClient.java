@@ -18,7 +18,7 @@ import org.pdtoolkit.net.tls.TlsFiles;
  * Sends HTTP requests to other members and to stores, with this node's certificate if TLS is
  * enabled. Redirects are not followed.
  *
- * <p>Thread: any; only {@link #get} blocks.
+ * <p>Thread-safe. Only {@link #get} blocks.
  */
 public final class MemberClient {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
@@ -42,9 +42,9 @@ public final class MemberClient {
     }
 
     /**
-     * Returns whether the named member responds to a ping at this client URL. The name is checked
-     * because two members may advertise the same URL; older versions do not send it. The future
-     * never fails.
+     * Returns whether the named member responds to a ping at this client URL. The name in the
+     * response is compared, because two members may advertise the same URL; older versions send no
+     * name. The future never fails.
      */
     public CompletableFuture<Boolean> ping(String name, String clientUrl) {
         HttpRequest.Builder request;
@@ -57,7 +57,8 @@ public final class MemberClient {
                 .sendAsync(
                         request.timeout(PING_TIMEOUT).header(PdApi.ALLOW_FOLLOWER, "true").build(),
                         HttpResponse.BodyHandlers.discarding())
-                // The request timeout applies only until the response headers arrive.
+                // Bound the whole exchange: the request's own timeout ends when the response
+                // headers arrive.
                 .orTimeout(PING_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .handle(
                         (response, failure) ->
@@ -102,7 +103,7 @@ public final class MemberClient {
         } catch (ExecutionException e) {
             throw new IOException(e.getCause().toString(), e);
         } finally {
-            // Closes the connection of an exchange that has not completed.
+            // Close the connection if the exchange has not completed.
             exchange.cancel(true);
         }
     }

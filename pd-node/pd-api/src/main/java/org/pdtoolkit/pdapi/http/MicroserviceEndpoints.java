@@ -43,7 +43,8 @@ public final class MicroserviceEndpoints implements HttpEndpoints {
                 .add("DELETE", GROUPS + "/{id}", group())
                 .add("PATCH", GROUPS + "/{id}", group())
                 .add("PATCH", GROUPS + "/{id}/{node}", group())
-                // A node address may be a URL with unescaped slashes.
+                // This route matches a node address that is a URL with unescaped slashes, such as
+                // http://host:port.
                 .add("PATCH", GROUPS + "/{id}/{scheme}/{nothing}/{node}", group())
                 .add("POST", GROUPS + "/{id}/alloc", group())
                 .add("POST", GROUPS + "/{id}/split", validated(this::split))

@@ -8,7 +8,10 @@ import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.access.OpenApi;
 
-/** Serves the OpenAPI description, also at the path where PD builds with Swagger serve theirs. */
+/**
+ * Serves the OpenAPI description. It is also available at the path that a Swagger-enabled build of
+ * PD uses.
+ */
 public final class OpenApiEndpoints implements HttpEndpoints {
     static final String PATH = PdApi.V1 + "/openapi.json";
 

@@ -4,11 +4,13 @@ import java.util.HexFormat;
 import org.pdtoolkit.wire.ApiException;
 
 /**
- * Measures a regular expression before it is compiled. RE2/J expands counted repetitions, so {@code
- * ((a{1000}){1000}){1000}} would fill the heap. It also recurses into nested groups, copies a table
- * for each Unicode class, and folds the case of a range character by character.
+ * Estimates the compiled size of a regular expression, so that an expensive one can be rejected
+ * before it is compiled. RE2/J expands counted repetitions, so {@code ((a{1000}){1000}){1000}}
+ * would fill the heap. It also recurses into nested groups, copies a table for each Unicode class,
+ * and folds the case of a range character by character.
  *
- * <p>The syntax is not checked here: RE2/J rejects an invalid expression before it expands any.
+ * <p>The syntax is not checked here: RE2/J rejects an invalid expression before it expands any
+ * repetition.
  */
 final class PatternSize {
     static final int DEPTH_MAX = 100;
@@ -19,7 +21,10 @@ final class PatternSize {
     private static final int UNICODE_CLASS_SIZE = 100;
     private static final int FOLDED_CHARACTERS_PER_ELEMENT = 32;
 
-    /** RE2/J 1.8 loops forever when it folds the case of these old Cyrillic letter variants. */
+    /**
+     * Start of a range of old Cyrillic letter variants that are rejected in case-insensitive
+     * patterns, because RE2/J 1.8 loops forever when it folds their case.
+     */
     private static final int UNFOLDABLE_FIRST = 0x1C80;
 
     private static final int UNFOLDABLE_LAST = 0x1C88;
@@ -30,10 +35,16 @@ final class PatternSize {
     private final String regex;
     private int at;
 
-    /** Whether the flag {@code i} has occurred; its scope is not tracked. */
+    /**
+     * Whether the case-insensitive flag {@code (?i)} has occurred so far. It is assumed to apply to
+     * the rest of the expression.
+     */
     private boolean foldsCase;
 
-    /** The cost of building character classes, which repetitions share. */
+    /**
+     * The total cost of building character classes. Counted separately, because repeating a class
+     * does not build it again.
+     */
     private long classes;
 
     private PatternSize(String regex) {
@@ -52,14 +63,17 @@ final class PatternSize {
         return size.sequence(0) + size.classes;
     }
 
-    /** Reads up to the parenthesis that closes the current group. */
+    /**
+     * Parses up to the parenthesis that closes the current group, and returns the size of that
+     * part.
+     */
     private long sequence(int depth) {
         if (depth > DEPTH_MAX) {
             throw RequestPattern.refusal(
                     "expression nests too deeply: expected at most %d levels", DEPTH_MAX);
         }
         long before = 0;
-        // The operand that a repetition at this point would repeat.
+        // The size of the last operand, which a following repetition operator would multiply.
         long last = 0;
         while (at < regex.length()) {
             char next = regex.charAt(at++);
@@ -79,7 +93,10 @@ final class PatternSize {
         return before + last;
     }
 
-    /** Skips {@code (?flags)} or an empty quotation: a repetition applies to what precedes them. */
+    /**
+     * Skips {@code (?flags)} or an empty {@code \Q\E}, and returns whether one was found. Neither
+     * is an operand: a repetition after them applies to the operand before them.
+     */
     private boolean skipEmpty(char first) {
         int end = at;
         if (first == '(' && regex.startsWith("?", at)) {
@@ -94,7 +111,10 @@ final class PatternSize {
         return empty;
     }
 
-    /** Reads the rest of {@code {n}}, {@code {n,}} or {@code {n,m}}; 0 if the brace is literal. */
+    /**
+     * Parses the rest of {@code {n}}, {@code {n,}} or {@code {n,m}} and returns the largest count,
+     * or 0 if the brace is a literal character.
+     */
     private long count() {
         int end = skip(at, "0123456789,");
         if (end == at || !regex.startsWith("}", end)) {
@@ -165,8 +185,9 @@ final class PatternSize {
     }
 
     /**
-     * Reads a character or an escape. Returns its code point or {@link #CLASS}; for a short escape,
-     * which stands for a low code point, returns 0.
+     * Reads a character or an escape sequence, and returns its code point or {@link #CLASS}. Short
+     * escapes such as {@code \n} are not decoded: their code points are low, and 0 is returned for
+     * them.
      */
     private int character() {
         int first = next();

@@ -16,7 +16,7 @@ import org.pdtoolkit.placement.PdLeadership;
  * paths and requests with the {@link #ALLOW_FOLLOWER} header. A follower forwards all other
  * requests to the PD leader, without checking whether the path exists.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe and non-blocking.
  */
 public final class PdApi implements HttpApi.Dispatcher {
     public static final String V1 = "/pd/api/v1";
@@ -29,8 +29,8 @@ public final class PdApi implements HttpApi.Dispatcher {
     static final String MEMBER_NAME = "PD-Member-Name";
 
     /**
-     * Served locally, because it returns this node's startup configuration along with the
-     * replicated settings.
+     * Each member serves this path itself, because the response contains the member's own startup
+     * configuration along with the replicated settings.
      */
     private static final String CONFIG = V1 + "/config";
 

@@ -21,8 +21,8 @@ public final class SchedulerErrors {
     }
 
     /**
-     * Returns the status for endpoints of an existing scheduler. {@code POST /schedulers} always
-     * uses 400.
+     * Returns the HTTP status for a rejected request to an existing scheduler. Not used for {@code
+     * POST /schedulers}, which always fails with 400.
      */
     static int status(SchedulerRequestException refused) {
         return switch (refused.problem()) {

@@ -10,8 +10,8 @@ import org.pdtoolkit.net.rest.Router;
 
 /**
  * Handles the PD endpoints that pd-node does not implement. They respond with an explanation, so
- * that users do not mistake a 404 for a typo in the path. Where a default build of PD lacks the
- * feature too, the status is PD's.
+ * that users do not mistake a 404 for a typo in the path. If a default build of PD lacks the
+ * feature too, the HTTP status is the one that PD returns.
  */
 public final class UnsupportedEndpoints implements HttpEndpoints {
     private static final String PLUGIN =
@@ -63,7 +63,8 @@ public final class UnsupportedEndpoints implements HttpEndpoints {
             router.add("GET", PdApi.V1 + "/metric/" + name, noStorage)
                     .add("POST", PdApi.V1 + "/metric/" + name, noStorage);
         }
-        // In dr-auto-sync mode, each member writes its own DR_STATE file.
+        // This endpoint is not needed: in dr-auto-sync mode, each member writes its own DR_STATE
+        // file.
         router.add(
                 "POST",
                 PdApi.V1 + "/admin/persist-file/{name}",

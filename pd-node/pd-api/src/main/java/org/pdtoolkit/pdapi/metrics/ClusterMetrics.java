@@ -18,7 +18,7 @@ import org.pdtoolkit.schedule.cluster.RegionStateCounts.Condition;
  * scrape returns the latest sample. Region statistics need a scan of all regions, which runs on a
  * background thread; the longer a scan takes, the less often it runs. Followers publish no samples.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe and non-blocking.
  */
 public final class ClusterMetrics {
     /** The interval between calls of {@link #read}. */
@@ -102,7 +102,7 @@ public final class ClusterMetrics {
                             "Number of regions by the location label at which their"
                                     + " peers are isolated.");
 
-    /** Runs the scan of all regions off the scheduling thread. */
+    /** Runs the scan of all regions outside the "regions" thread. */
     public interface Background {
         void execute(Runnable work, CompletableFuture<?> answer);
     }
@@ -140,7 +140,8 @@ public final class ClusterMetrics {
     }
 
     /**
-     * Attaches the event counters when this member starts scheduling as leader. Thread: "regions".
+     * Attaches the event counters when this member starts scheduling as leader. Runs on the
+     * "regions" thread.
      */
     public void onSchedulingStarted(Scheduling state) {
         state.operators().watch(operators);
@@ -154,7 +155,7 @@ public final class ClusterMetrics {
         regions = MetricSamples.NONE;
     }
 
-    /** Samples the gauges on the scheduling thread, and starts a region scan if one is due. */
+    /** Samples the gauges on the "regions" thread, and starts a region scan if one is due. */
     public CompletableFuture<Void> read() {
         return cluster.query(
                 state -> {
@@ -197,7 +198,7 @@ public final class ClusterMetrics {
                 .forEach(
                         (label, n) ->
                                 counted.put("pd_regions_label_level", Map.of("type", label), n));
-        // PD's alert rule for missing peers uses this spelling.
+        // Also export the missing-peer count under the label value that PD's alert rule uses.
         counted.put(
                 "pd_regions_status",
                 Map.of("type", "miss_peer_region_count"),

@@ -13,8 +13,8 @@ import org.pdtoolkit.schedule.cluster.Reason;
  * Counts checker and scheduler runs, and the reasons for which they skip stores and regions. Label
  * values are PD's wherever PD has a name for the reason.
  *
- * <p>Thread: "regions". Called up to 100,000 times a second, so each counter is looked up by its
- * labels only once and then cached.
+ * <p>Not thread-safe; use only on the "regions" thread. Called up to 100,000 times a second, so
+ * each counter is looked up by its labels only once and then cached.
  */
 final class DecisionMetrics implements DiagnosisListener {
     private static final String SOURCE = " source";
@@ -112,7 +112,8 @@ final class DecisionMetrics implements DiagnosisListener {
     @Override
     public void onSkipped(String by, Reason reason, long regionId, long storeId) {
         if (!by.contains("-checker") && !by.contains("-scheduler")) {
-            // Other sources, such as placement rules, report on behalf of a checker.
+            // Count only checkers and schedulers. Other components, such as placement rules, report
+            // skips on behalf of a checker.
             return;
         }
         String filter = filter(reason);

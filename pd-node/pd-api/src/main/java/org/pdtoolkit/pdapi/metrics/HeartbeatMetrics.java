@@ -19,7 +19,7 @@ import org.pdtoolkit.schedule.region.Region;
  *
  * <p>Source: {@code server/metrics.go} and {@code pkg/schedule/hbstream/metric.go} in PD.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe and non-blocking.
  */
 public final class HeartbeatMetrics {
     private static final String[] LABELS = {"address", "store", "type", "status"};

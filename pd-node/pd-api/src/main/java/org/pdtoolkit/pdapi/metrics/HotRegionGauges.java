@@ -15,7 +15,7 @@ import org.pdtoolkit.schedule.store.Store;
  *
  * <p>Source: {@code collectHotMetrics} in PD's {@code pkg/schedule/coordinator.go}.
  *
- * <p>Thread: "regions".
+ * <p>Not thread-safe; use only on the "regions" thread.
  */
 final class HotRegionGauges {
     private final HotPeers hot;
@@ -34,7 +34,7 @@ final class HotRegionGauges {
     }
 
     /**
-     * Samples one traffic type for leaders or for all peers.
+     * Samples the read or write load, either of leaders or of all peers.
      *
      * @param role the peer role as spelled in the labels of per-store gauges
      * @param kind the peer role as spelled in the labels of the averages

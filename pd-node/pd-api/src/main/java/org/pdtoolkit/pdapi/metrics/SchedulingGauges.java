@@ -19,7 +19,7 @@ import org.pdtoolkit.schedule.store.Store;
  * <p>Source: {@code collect} in PD's {@code pkg/statistics/store_collection.go} and {@code
  * CollectSchedulerMetrics} in {@code pkg/schedule/schedulers/scheduler_controller.go}.
  *
- * <p>Thread: "regions".
+ * <p>Not thread-safe; use only on the "regions" thread.
  */
 final class SchedulingGauges {
     /**

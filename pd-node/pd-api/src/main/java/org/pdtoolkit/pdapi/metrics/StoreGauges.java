@@ -25,10 +25,13 @@ import org.pdtoolkit.schedule.store.StoreStats;
  *
  * <p>Source: {@code pkg/statistics/store_collection.go} in PD.
  *
- * <p>Thread: "regions".
+ * <p>Not thread-safe; use only on the "regions" thread.
  */
 final class StoreGauges {
-    /** The health states. Exactly one is 1 for a store that is not offline or a tombstone. */
+    /**
+     * The label values for store health. Exactly one of these gauges is 1 for each store, unless
+     * the store is offline or a tombstone.
+     */
     private static final List<String> HEALTH =
             List.of("down", "unhealth", "disconnected", "slow", "up");
 

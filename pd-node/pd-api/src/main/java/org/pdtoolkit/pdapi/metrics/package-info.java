@@ -3,7 +3,7 @@
  * schedulers, stores, regions and heartbeats. Metric names and labels are PD's.
  *
  * <p>Unlike the HTTP and gRPC adapters, this package reads the scheduling state directly, on the
- * scheduling thread, because sampling that state is its purpose. It never changes the state.
+ * "regions" thread, because sampling that state is its purpose. It never changes the state.
  *
  * <p>Start with {@link org.pdtoolkit.pdapi.metrics.ClusterMetrics}.
  */

@@ -14,8 +14,9 @@ final class StatusAddress {
     private StatusAddress() {}
 
     /**
-     * Returns {@code host:port}. TiKV advertises its listen address unless told otherwise, so the
-     * host of the store's main address replaces a wildcard or loopback host, as in PD.
+     * Returns the status server's {@code host:port}. By default TiKV advertises its listen address,
+     * which may have a wildcard or loopback host. As in PD, such a host is replaced with the host
+     * of the store's main address.
      *
      * @throws IllegalArgumentException if the status address is not a host and a port
      */

@@ -18,17 +18,21 @@ import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.store.StoreInfo;
 
 /**
- * Reads the configuration of one TiKV store once a minute and stores it when it has changed.
+ * Reads the configuration of one TiKV store once a minute and persists it when it has changed.
  *
- * <p>The same store is used for as long as it responds, so stores that differ do not make the
- * values alternate.
+ * <p>The same store is used for as long as it responds, so that the values do not flip between
+ * stores that are configured differently.
  *
- * <p>Thread: {@link #tick} on any one thread; requests run on the thread "store-config".
+ * <p>{@link #tick} must always be called from the same thread. HTTP requests run on the
+ * "store-config" thread.
  */
 public final class StoreConfigSync implements AutoCloseable {
     static final long INTERVAL_MILLIS = 60_000;
 
-    /** The delay before the next store is tried. A store registers before its status port opens. */
+    /**
+     * The delay after a failed request before the next store is tried. Failures are expected at
+     * startup, because a store registers before its status port opens.
+     */
     static final long RETRY_MILLIS = 5_000;
 
     /** Size limit for a response. TiKV's is about 30 KiB. */

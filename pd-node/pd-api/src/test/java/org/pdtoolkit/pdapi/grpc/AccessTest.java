@@ -113,7 +113,7 @@ class AccessTest {
             Access access, String node, String forTheLeader, String forAnyone) {
         placement.clusterId = node.equals("unstarted") ? 0 : CLUSTER;
         placement.serving = node.equals("leader") || node.equals("unbootstrapped");
-        // Only the leader runs the cluster.
+        // Only the leader regards the cluster as bootstrapped.
         placement.bootstrapped = node.equals("leader");
         open(access);
         assertEquals(forTheLeader, answer(CLUSTER, new Metadata()));

@@ -317,7 +317,8 @@ class ClusterCallsTest {
     }
 
     /**
-     * A leader usually keeps its leadership after a pause, so stores should not have to reconnect.
+     * A leader that briefly stops serving after a pause usually keeps its leadership. It must keep
+     * accepting heartbeats, so that stores do not have to reconnect.
      */
     @Test
     void reportsAreTakenWhileTheLeadersFenceIsClosedForAMoment() throws Exception {

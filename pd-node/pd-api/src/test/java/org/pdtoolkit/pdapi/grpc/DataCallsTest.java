@@ -60,7 +60,7 @@ class DataCallsTest {
                                     new PdChecks(placement, placement), keyspaces, kv, kv)),
                     new MetaStorageService(placement, placement, kv));
 
-    /** {@code ApiGuardsTest} covers authentication, on a real node. */
+    /** Lets every call through. {@code ApiGuardsTest} covers authentication on a real node. */
     private static final class NoAuthentication implements ServerInterceptor {
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(

@@ -12,7 +12,10 @@ import org.pdtoolkit.pdapi.grpc.tso.AllocatorCalls;
 import org.pdtoolkit.pdapi.grpc.tso.TsoCalls;
 import org.pdtoolkit.pdapi.grpc.tso.TsoCounters;
 
-/** Builds the gRPC handlers that use the placement layer, with a scripted placement layer. */
+/**
+ * Builds gRPC handlers for tests, backed by a fake of the placement layer (leadership, ids and
+ * timestamps).
+ */
 public final class PdCallsOf {
     private PdCallsOf() {}
 

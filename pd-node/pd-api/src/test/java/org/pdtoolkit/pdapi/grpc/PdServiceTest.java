@@ -57,7 +57,10 @@ import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
 import org.pdtoolkit.wire.pdpb.ServiceMode;
 
-/** Tests the unary calls over a real port, with a scripted placement layer. */
+/**
+ * Tests the unary calls over a real port, with a fake placement layer (leadership, ids and
+ * timestamps).
+ */
 class PdServiceTest {
     private final ScriptedPlacement placement = new ScriptedPlacement();
     private final FixedKv kv = new FixedKv();

@@ -19,7 +19,10 @@ import org.pdtoolkit.cluster.record.LabelFormat;
 import org.pdtoolkit.units.GoDuration;
 import org.pdtoolkit.wire.ApiException;
 
-/** The timeout only ends a test that would otherwise run for years. */
+/**
+ * Tests the limits on regular expressions in requests. The timeout is not a performance check; it
+ * stops a match that would otherwise run for years.
+ */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class RequestPatternTest {
     private static String refusal(String regex) {
@@ -121,7 +124,10 @@ class RequestPatternTest {
         assertTrue(valid > 5_000, "valid expressions: " + valid);
     }
 
-    /** These use java.util.regex, which recurses for each repetition of a group. */
+    /**
+     * Fixed formats are matched with java.util.regex, which recurses for each repetition of a
+     * group. A long value must not overflow the stack.
+     */
     @Test
     void fixedFormatsSurviveLongValues() {
         String letters = "a".repeat(1_000_000);

@@ -27,7 +27,10 @@ import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreInfo;
 import org.pdtoolkit.schedule.store.StoreStats;
 
-/** Uses three stores and one region, which has peers on the first two. */
+/**
+ * Tests the cluster metrics with three stores and one region, which has peers on the first two
+ * stores.
+ */
 class ClusterMetricsTest {
     private static final long GIB = 1L << 30;
 

@@ -42,7 +42,7 @@ import org.pdtoolkit.wire.pdpb.SetGlobalGCBarrierResponse;
  * The RPCs for GC safe points and barriers. Errors are returned in the response header with the
  * type UNKNOWN.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe and non-blocking.
  */
 public final class GcCalls implements PdCalls {
     private final SafePoints safePoints;
@@ -73,7 +73,10 @@ public final class GcCalls implements PdCalls {
                         form.of(this::deleteGlobalBarrier));
     }
 
-    /** Returns the keyspace id of a request. A request without a scope selects unified GC. */
+    /**
+     * Returns the keyspace id of a request. A request without a keyspace scope refers to the
+     * cluster-wide (unified) GC.
+     */
     private static long keyspace(boolean given, KeyspaceScope scope) {
         return given ? Integer.toUnsignedLong(scope.getKeyspaceId()) : GcScope.NO_KEYSPACE;
     }
@@ -185,7 +188,8 @@ public final class GcCalls implements PdCalls {
     }
 
     /**
-     * Returns the TTL to report for a new barrier: the requested TTL, however long the write took.
+     * Returns the TTL to put in the response for a new GC barrier. This is the requested TTL, not
+     * reduced by the time that the write took.
      */
     private static long reportedTtl(Barrier barrier, long asked) {
         return barrier.expirySeconds() == Barrier.NEVER ? Barrier.NEVER : asked;

@@ -39,7 +39,7 @@ import org.pdtoolkit.wire.pdpb.WatchGCSafePointV2Response;
  * The legacy GC RPCs, which most deployed clients still use. Errors are gRPC statuses, because
  * these clients do not check the response header.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe and non-blocking.
  */
 public final class LegacyGcCalls implements PdCalls {
     private static final long MILLIS_PER_SECOND = 1_000;
@@ -49,7 +49,9 @@ public final class LegacyGcCalls implements PdCalls {
     private final PdTimestamps timestamps;
 
     /**
-     * @param timestamps the clock for the TTLs in responses
+     * Creates the handlers.
+     *
+     * @param timestamps supplies the current time, from which the TTLs in responses are computed
      */
     public LegacyGcCalls(SafePoints safePoints, PdTimestamps timestamps) {
         this.safePoints = safePoints;

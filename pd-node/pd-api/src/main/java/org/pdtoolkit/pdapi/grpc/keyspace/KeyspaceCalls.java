@@ -39,7 +39,7 @@ import org.pdtoolkit.wire.keyspacepb.WatchKeyspacesResponse;
 /**
  * Implements {@code keyspacepb.Keyspace}: looks up, lists, watches and updates keyspaces.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe and non-blocking.
  */
 public final class KeyspaceCalls implements PdCalls {
     private final PdChecks checks;
@@ -48,7 +48,9 @@ public final class KeyspaceCalls implements PdCalls {
     private final PdKv keys;
 
     /**
-     * @param keys builds the keys of the keyspace records
+     * Creates the handlers.
+     *
+     * @param keys builds the storage keys under which keyspaces are stored
      */
     public KeyspaceCalls(PdChecks checks, Keyspaces keyspaces, ReplicatedKv kv, PdKv keys) {
         this.checks = checks;
@@ -76,7 +78,10 @@ public final class KeyspaceCalls implements PdCalls {
                 .build();
     }
 
-    /** Looks up a keyspace by name. It is not found until regions are split at its boundaries. */
+    /**
+     * Looks up a keyspace by name. A new keyspace is reported as not found until regions have been
+     * split at its boundaries.
+     */
     private LoadKeyspaceResponse named(LoadKeyspaceRequest request) {
         return found(keyspaces.directory().named(request.getName()).filter(keyspaces::isSplit));
     }

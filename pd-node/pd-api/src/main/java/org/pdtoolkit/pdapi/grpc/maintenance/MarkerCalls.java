@@ -12,7 +12,7 @@ import org.pdtoolkit.wire.pdpb.PDGrpc;
 /**
  * Implements {@code IsSnapshotRecovering}, which a store calls at startup.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe and non-blocking.
  */
 public final class MarkerCalls implements PdCalls {
     private final RestoreMarkers markers;

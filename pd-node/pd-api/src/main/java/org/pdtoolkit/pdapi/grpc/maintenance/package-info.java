@@ -1,5 +1,5 @@
 /**
- * The RPC that reports a snapshot recovery to stores.
+ * The RPC with which a store asks whether the cluster is being restored from a snapshot.
  *
  * <p>Start with {@link org.pdtoolkit.pdapi.grpc.maintenance.MarkerCalls}.
  */

@@ -12,7 +12,8 @@ import org.pdtoolkit.wire.pdpb.AllocIDResponse;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 
 /**
- * Handles {@code AllocID}, which allocates store, region and peer IDs. Thread: any; never blocks.
+ * Handles {@code AllocID}, which allocates store, region and peer IDs. Thread-safe and
+ * non-blocking.
  */
 public final class IdCalls implements PdCalls {
     private final PdIds ids;
@@ -28,7 +29,8 @@ public final class IdCalls implements PdCalls {
 
     private CompletionStage<AllocIDResponse> allocate(AllocIDRequest request) {
         if (request.getCount() < 0) {
-            // The unsigned count exceeds 2^31 - 1, which can only be a client bug.
+            // The count is unsigned, so a negative value exceeds 2^31 - 1. Reject it as a client
+            // bug.
             throw HeaderError.of(ErrorCatalogue.ID_EXHAUSTED);
         }
         int count = Math.max(request.getCount(), 1);

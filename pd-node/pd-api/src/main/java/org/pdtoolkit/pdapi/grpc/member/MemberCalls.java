@@ -17,8 +17,8 @@ import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.ServiceMode;
 
 /**
- * Handles the calls by which clients discover the members and the leader. Thread: any; never
- * blocks.
+ * Handles the calls by which clients discover the members and the leader. Thread-safe and
+ * non-blocking.
  */
 public final class MemberCalls implements PdCalls {
     private static final org.pdtoolkit.wire.pdpb.Member NO_MEMBER =
@@ -28,7 +28,7 @@ public final class MemberCalls implements PdCalls {
     private final PdDatacentres datacentres;
     private final LeaderChange change;
 
-    /** The last known allocator of each datacentre. */
+    /** The member last known to host the Local TSO allocator of each dc-location. */
     private final Map<String, Member> servedBy = new ConcurrentHashMap<>();
 
     public MemberCalls(PdLeadership leadership, PdDatacentres datacentres, LeaderChange change) {
@@ -49,7 +49,8 @@ public final class MemberCalls implements PdCalls {
     private GetMembersResponse members() {
         GetMembersResponse.Builder response = GetMembersResponse.newBuilder();
         leadership.members().forEach(member -> response.addMembers(message(member)));
-        // Omit a leader that has not published its client URLs yet; clients would give up on it.
+        // Omit a leader that has not published its client URLs yet, because clients give up on a
+        // leader without URLs.
         leadership
                 .leader()
                 .filter(leader -> !leader.clientUrls().isEmpty())
@@ -64,9 +65,9 @@ public final class MemberCalls implements PdCalls {
     }
 
     /**
-     * Returns the allocator of a datacentre. During a transfer this is the previous one, which
-     * rejects requests so that clients retry. An empty member is avoided because PD's Go client
-     * exits its process when a datacentre that it uses has no allocator (client-go 2.0.7).
+     * Returns the member that hosts the Local TSO allocator of a dc-location. During a transfer,
+     * returns the previous host, which rejects requests so that clients retry. Returning no member
+     * would make PD's Go client exit its process (client-go 2.0.7).
      */
     private org.pdtoolkit.wire.pdpb.Member allocator(String datacentre, Optional<Member> now) {
         now.ifPresent(leader -> servedBy.put(datacentre, leader));

@@ -6,10 +6,11 @@ import org.pdtoolkit.kv.ReplicatedKv;
 
 /**
  * The KV store with etcd's authentication and quota applied, for the PD APIs that read and write
- * keys chosen by the client: MetaStorage and global config. As in PD, these writes have no leader
- * guard.
+ * keys chosen by the client: MetaStorage and global config. As in PD, these writes are not
+ * conditional on this member being the PD leader.
  *
- * @param kv acts as the caller of the current RPC, so it must be called on the RPC's thread
+ * @param kv the store; uses the identity of the current RPC's caller, so it must be called on the
+ *     RPC's thread
  * @param authenticator identifies that caller; must intercept every RPC that uses {@code kv}
  */
 public record AuthenticatedKv(ReplicatedKv kv, ServerInterceptor authenticator) {

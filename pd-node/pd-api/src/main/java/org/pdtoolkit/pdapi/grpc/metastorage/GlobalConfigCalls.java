@@ -55,7 +55,7 @@ import org.pdtoolkit.wire.pdpb.WatchGlobalConfigResponse;
  * <p>Source: {@code StoreGlobalConfig} and the related handlers in PD's {@code
  * server/grpc_service.go}.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe and non-blocking.
  */
 public final class GlobalConfigCalls implements PdCalls {
     private static final String ROOT = KeyPath.GLOBAL_CONFIG.toUtf8();
@@ -185,8 +185,8 @@ public final class GlobalConfigCalls implements PdCalls {
     }
 
     /**
-     * Builds the response and checks its size. A name may be repeated, so the quota does not bound
-     * it.
+     * Builds the response, or fails if it is too large. The storage quota does not bound its size,
+     * because a request may list the same name many times.
      */
     private static LoadGlobalConfigResponse response(List<GlobalConfigItem> items) {
         if (items.stream().mapToLong(item -> item.getPayload().size()).sum() > NAMED_BYTES_MAX) {

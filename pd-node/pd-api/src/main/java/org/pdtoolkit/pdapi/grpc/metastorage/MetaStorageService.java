@@ -42,10 +42,11 @@ import org.pdtoolkit.wire.meta_storagepb.WatchResponse;
  * Implements {@code meta_storagepb.MetaStorage}: access to the KV store through the PD leader.
  *
  * <p>Every Go client calls Get at startup to discover router services, and retries for seconds if
- * the call is UNIMPLEMENTED. The store must be a {@link AuthenticatedKv}, because clients choose
+ * the call is UNIMPLEMENTED. The store must be an {@link AuthenticatedKv}, because clients choose
  * the keys.
  *
- * <p>Thread: event loops; responses are sent by the thread that completes the call.
+ * <p>Runs on the network event loops. A response is sent by the thread that completes the store
+ * operation.
  */
 public final class MetaStorageService extends MetaStorageGrpc.MetaStorageImplBase {
     private final PdLeadership leadership;

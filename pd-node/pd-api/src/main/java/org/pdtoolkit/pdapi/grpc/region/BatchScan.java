@@ -21,6 +21,8 @@ final class BatchScan {
     private BatchScan() {}
 
     /**
+     * Returns the regions in the requested key ranges.
+     *
      * @throws ApiException if the ranges overlap or are out of order, or if {@code
      *     contain_all_key_range} is set and the regions have a hole
      */

@@ -17,9 +17,10 @@ import org.pdtoolkit.wire.pdpb.ResponseHeader;
 
 /**
  * Sends commands to stores. PD never connects to a store; it writes to the region heartbeat stream
- * that the store has opened. If a store has several streams, the most recently bound one is used.
+ * that the store has opened. If a store has several streams, the most recently registered one is
+ * used.
  *
- * <p>Thread: any; never blocks. A message is dropped if the store is not reading, and operators
+ * <p>Thread-safe and non-blocking. A message is dropped if the store is not reading; operators
  * resend their commands.
  */
 public final class HeartbeatStreams {
@@ -38,6 +39,8 @@ public final class HeartbeatStreams {
     /** Receives a callback for each message addressed to a store. */
     public interface Listener {
         /**
+         * Called after each attempt to send a message to a store.
+         *
          * @param taken false if the message was dropped because the store has no stream or is not
          *     reading
          */
@@ -103,8 +106,8 @@ public final class HeartbeatStreams {
     }
 
     /**
-     * Sends every store a message with only the cluster id, which stores ignore, and unbinds
-     * removed stores.
+     * Sends every store a keepalive, and forgets the streams of removed stores. A keepalive
+     * contains only the cluster id, and stores ignore it.
      */
     public void keepAlive() {
         RegionHeartbeatResponse message =

@@ -24,7 +24,7 @@ import org.pdtoolkit.wire.pdpb.RegionResponse;
  * request gets one response, in order. The stream stops reading while the client does not read its
  * responses.
  *
- * <p>Thread: the connection's event loop.
+ * <p>Runs on the connection's event loop.
  */
 final class QueryRegionStream implements StreamObserver<QueryRegionRequest> {
     private final PdChecks checks;
@@ -92,7 +92,8 @@ final class QueryRegionStream implements StreamObserver<QueryRegionRequest> {
         QueryRegionResponse.Builder response =
                 QueryRegionResponse.newBuilder().setHeader(checks.header());
         boolean buckets = request.getNeedBuckets() && RegionCalls.returnsBuckets(checks, cluster);
-        // Clients match results to keys by position, so a miss adds id 0.
+        // Clients match results to keys by position, so add region id 0 for a key that has no
+        // region.
         long begin = System.nanoTime();
         for (ByteString key : request.getKeysList()) {
             response.addKeyIdMap(

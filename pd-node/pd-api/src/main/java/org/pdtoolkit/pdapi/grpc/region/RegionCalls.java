@@ -47,7 +47,10 @@ public final class RegionCalls implements PdCalls {
     private final RegionQueryMetrics counters;
 
     /**
-     * @param inSync returns whether this member is a follower that has caught up with the leader
+     * Creates the handlers.
+     *
+     * @param inSync returns whether this member is a follower whose region cache has caught up with
+     *     the leader's
      */
     public RegionCalls(
             PdChecks checks,
@@ -170,7 +173,7 @@ public final class RegionCalls implements PdCalls {
         ScanRegionsResponse.Builder response = ScanRegionsResponse.newBuilder();
         for (Region region : found) {
             org.pdtoolkit.wire.pdpb.Region message = RegionMessages.full(region);
-            // Old clients read only region_metas and leaders.
+            // Also fill region_metas and leaders, the only fields that old clients read.
             response.addRegions(message)
                     .addRegionMetas(message.getRegion())
                     .addLeaders(message.getLeader());

@@ -30,26 +30,28 @@ import org.pdtoolkit.wire.pdpb.RegionHeartbeatResponse;
  * only commands and errors back to the store.
  *
  * <p>An invalid region does not close the stream. The stream closes if this member cannot accept
- * heartbeats, except while there is no PD leader: this member is likely to be re-elected, and all
- * stores would have to reconnect.
+ * heartbeats. It stays open while there is no PD leader, because this member is likely to be
+ * re-elected and closing would make all stores reconnect.
  *
  * <p>Heartbeats are read directly from the transport; see {@link WireStream}. If they arrive faster
  * than they are processed, they queue here until flow control blocks the store.
  *
  * <p>Source: {@code RegionHeartbeat} in PD's {@code server/grpc_service.go}.
  *
- * <p>Thread: heartbeats arrive on the connection's event loop; {@link #send} may be called from any
- * thread.
+ * <p>Heartbeats arrive on the connection's event loop; {@link #send} may be called from any thread.
  */
 final class RegionHeartbeatStream implements StreamObserver<byte[]> {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    /** Interval at which the stream is bound again to the store that sends on it. */
+    /**
+     * Interval at which this stream registers itself again with {@link HeartbeatStreams} as the
+     * stream for commands to its store.
+     */
     private static final long BIND_NANOS = 60_000 * NANOS_PER_MILLI;
 
     /**
-     * Heartbeats per event loop turn. TSO requests share the event loops and must not wait for long
-     * batches.
+     * Maximum heartbeats processed in one event loop task. TSO requests share the event loops and
+     * must not wait for long batches.
      */
     private static final int BATCH_SIZE = 32;
 
@@ -62,7 +64,8 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
     private final ServerCallStreamObserver<RegionHeartbeatResponse> client;
 
     /**
-     * Heartbeats that are waiting for an event loop turn or for capacity in the heartbeat queue.
+     * Heartbeats that are waiting for their event loop task to run, or for capacity in the
+     * heartbeat queue.
      */
     private final Queue<byte[]> waiting = new ArrayDeque<>();
 
@@ -72,7 +75,7 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
     private boolean bound;
     private long boundNanos;
 
-    /** Guarded by this. */
+    /** Whether the stream is closed. Guarded by {@code this}. */
     private boolean ended;
 
     RegionHeartbeatStream(
@@ -178,8 +181,8 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
             return;
         }
         Region region = report.region(cluster.regions().get(report.regionId()));
-        // Observe the ids before validation, because the ids in a rejected heartbeat are in use
-        // too.
+        // Report the heartbeat's ids to the id allocator before validation: even the ids in a
+        // rejected heartbeat are in use and must not be allocated again.
         boolean idsAccepted = ids.observe(region);
         long storeId = report.storeId();
         if (!stores.contains(storeId)) {
@@ -207,6 +210,8 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
     }
 
     /**
+     * Submits a region heartbeat for processing, unless it is invalid.
+     *
      * @param problem the reason to reject the region, or null if it is valid
      */
     private void submit(Region region, String problem) {
@@ -238,7 +243,7 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
 
     /**
      * Closes the stream with NOT_BOOTSTRAPPED. Followers respond this way too, because only the
-     * leader runs the cluster.
+     * leader regards the cluster as bootstrapped.
      */
     private synchronized void notBootstrapped() {
         if (!ended) {
@@ -266,7 +271,10 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
         streams.unbind(this);
     }
 
-    /** Closes the stream with the same error as PD. Stores ignore the status. */
+    /**
+     * Called when the store ends its side of the stream. Closes the call with the same error status
+     * as PD; stores ignore that status.
+     */
     @Override
     public void onCompleted() {
         drain(Integer.MAX_VALUE);

@@ -16,7 +16,7 @@ import org.pdtoolkit.wire.pdpb.RequestHeader;
  * <p>Source: {@code server/metrics.go}, {@code pkg/core/metrics.go} and {@code
  * pkg/utils/grpcutil/metrics.go} in PD.
  *
- * <p>Thread: any; recording never blocks.
+ * <p>Thread-safe. Recording never blocks.
  */
 public final class RegionQueryMetrics {
     /** The first bucket bound of PD's histograms, which range from 0.5 ms to 2 s. */
@@ -28,8 +28,8 @@ public final class RegionQueryMetrics {
     private static final int SAMPLE = 100;
 
     /**
-     * Clients choose their caller labels. Callers beyond this limit, or with long names, are
-     * counted as "others".
+     * Maximum number of distinct caller labels, which clients choose freely. Further callers, and
+     * callers with long names, are counted as "others".
      */
     private static final int CALLERS_MAX = 100;
 

@@ -27,7 +27,7 @@ import org.pdtoolkit.wire.pdpb.SyncRegionResponse;
  *
  * <p>Source: PD's {@code pkg/syncer/client.go}.
  *
- * <p>Thread: {@link #tick} must be called from a single thread; other methods from any.
+ * <p>{@link #tick} must always be called from the same thread. The other methods are thread-safe.
  */
 public final class RegionSyncClient implements AutoCloseable {
     /** Interval for checking whether the leader has changed. */
@@ -93,7 +93,7 @@ public final class RegionSyncClient implements AutoCloseable {
         }
     }
 
-    /** Discards the sync position, so that the next stream performs a full sync. Thread: any. */
+    /** Discards the sync position, so that the next stream performs a full sync. Thread-safe. */
     public void restart() {
         history.restart(0);
         Stream current = stream;
@@ -115,7 +115,10 @@ public final class RegionSyncClient implements AutoCloseable {
             implements ClientResponseObserver<SyncRegionRequest, SyncRegionResponse> {
         private ClientCallStreamObserver<SyncRegionRequest> server;
 
-        /** True during a full sync, in which the start index counts regions rather than changes. */
+        /**
+         * True during a full sync. The {@code start_index} of a response then counts the regions
+         * sent so far, instead of being an index in the history of region changes.
+         */
         private boolean everything;
 
         private volatile boolean inSync;
@@ -150,7 +153,7 @@ public final class RegionSyncClient implements AutoCloseable {
             List<Region> regions = SyncMessages.regions(message);
             boolean first = !inSync && !everything && message.getStartIndex() == 0;
             everything = !regions.isEmpty() && (everything || first);
-            // A leader that runs an earlier release may forward malformed regions.
+            // Drop malformed regions, which a leader that runs an earlier release may send.
             List<Region> valid =
                     regions.stream().filter(one -> RegionValidator.problem(one) == null).toList();
             valid.forEach(identity.idPool()::observe);
@@ -163,8 +166,8 @@ public final class RegionSyncClient implements AutoCloseable {
         }
 
         /**
-         * Records applied changes in the history. Runs on the "regions" thread, and only while this
-         * member is a follower.
+         * Appends the applied regions to this member's history of region changes. Runs on the
+         * "regions" thread, and only while this member is a follower.
          */
         private void onApplied(long from, List<Region> regions) {
             if (history.next() != from) {

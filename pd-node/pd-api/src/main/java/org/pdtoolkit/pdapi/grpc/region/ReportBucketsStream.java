@@ -17,7 +17,7 @@ import org.pdtoolkit.wire.pdpb.ReportBucketsResponse;
  *
  * <p>Source: {@code ReportBuckets} in PD's {@code server/grpc_service.go}.
  *
- * <p>Thread: the connection's event loop.
+ * <p>Runs on the connection's event loop.
  */
 final class ReportBucketsStream implements StreamObserver<ReportBucketsRequest> {
     private final PdChecks checks;
@@ -64,7 +64,10 @@ final class ReportBucketsStream implements StreamObserver<ReportBucketsRequest> 
         }
     }
 
-    /** Closes the stream with the same error as PD. Stores ignore the status. */
+    /**
+     * Called when the store ends its side of the stream. Closes the call with the same error status
+     * as PD; stores ignore that status.
+     */
     @Override
     public void onCompleted() {
         end(ClusterErrors.STREAM_HALF_CLOSED.status());

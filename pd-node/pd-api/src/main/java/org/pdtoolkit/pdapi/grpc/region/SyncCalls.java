@@ -81,7 +81,7 @@ public final class SyncCalls implements PdCalls {
         followers.values().remove(stream);
     }
 
-    /** Notifies all streams that regions have changed. Thread: any; never blocks. */
+    /** Notifies all streams that regions have changed. Thread-safe and non-blocking. */
     public void onRegionsChanged() {
         followers.values().forEach(SyncRegionsStream::scheduleSend);
     }

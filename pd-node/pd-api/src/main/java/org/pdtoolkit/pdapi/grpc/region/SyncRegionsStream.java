@@ -22,7 +22,7 @@ import org.pdtoolkit.wire.pdpb.SyncRegionResponse;
  * Serves one {@code SyncRegions} stream. It sends as fast as the follower reads, one batch per
  * task, so that streams share the sender thread fairly.
  *
- * <p>Thread: any; sending is guarded by {@code this}.
+ * <p>Thread-safe; sending is guarded by {@code this}.
  */
 final class SyncRegionsStream implements StreamObserver<SyncRegionRequest> {
     private static final int BATCH = 1_000;
@@ -131,7 +131,8 @@ final class SyncRegionsStream implements StreamObserver<SyncRegionRequest> {
     private boolean sendChanges() {
         List<Region> some = calls.history().since(next, BATCH);
         if (some == null) {
-            // The history no longer has the follower's next change, so it needs a full sync.
+            // The follower's next change is no longer in the history buffer. Close the stream so
+            // that the follower requests a full sync.
             end(
                     Status.UNAVAILABLE.withDescription(
                             "the follower is too far behind the region history;"

@@ -31,9 +31,11 @@ import org.pdtoolkit.wire.resource_manager.TokenBucketsResponse;
 
 /**
  * Implements {@code resource_manager.ResourceManager}: resource groups and their tokens. Every TiDB
- * server opens the token stream at startup. Only the leader serves it; errors are gRPC statuses.
+ * server opens the token stream at startup. Only the leader serves this service; errors are gRPC
+ * statuses.
  *
- * <p>Thread: event loops; responses are sent by the thread that completes the call.
+ * <p>Runs on the network event loops. A response is sent by the thread that completes the
+ * operation.
  */
 public final class ResourceManagerService extends ResourceManagerGrpc.ResourceManagerImplBase {
     private static final String DONE = "Success!";

@@ -19,7 +19,7 @@ import org.pdtoolkit.wire.pdpb.IsBootstrappedResponse;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.replication_modepb.ReplicationStatus;
 
-/** The Bootstrap and IsBootstrapped RPCs. Thread: any; never blocks. */
+/** The Bootstrap and IsBootstrapped RPCs. Thread-safe and non-blocking. */
 public final class BootstrapCalls implements PdCalls {
     private final PdCluster cluster;
     private final IntSupplier maxReplicas;

@@ -110,8 +110,9 @@ public final class StoreCalls implements PdCalls {
             throw new ApiException(ClusterErrors.HEARTBEAT_WITHOUT_STATS, GoText.of(request));
         }
         long id = request.getStats().getStoreId();
-        // Observe the ids before the checks: a restored cluster does not know a store that joined
-        // after the backup, but must not allocate its id again.
+        // Report the ids to the id allocator before any check can reject the heartbeat. A cluster
+        // restored from a backup does not know a store that joined later, but must not allocate
+        // that store's id again.
         identity.idPool().observe(id);
         identity.idPool().observe(request.getDrAutosyncStatus().getStateId());
         if (stores.removed(id)) {

@@ -60,7 +60,10 @@ public final class AllocatorCalls implements PdCalls {
                 .thenApply(passed -> response(passed, request.getSkipCheck()));
     }
 
-    /** Omits the largest local timestamp if the caller asked to skip the check. */
+    /**
+     * Builds the SyncMaxTS response. The largest local timestamp is omitted if the request set
+     * {@code skip_check}.
+     */
     private static SyncMaxTSResponse response(SyncResult passed, boolean skipCheck) {
         SyncMaxTSResponse.Builder response =
                 SyncMaxTSResponse.newBuilder().addAllSyncedDcs(passed.datacentres());

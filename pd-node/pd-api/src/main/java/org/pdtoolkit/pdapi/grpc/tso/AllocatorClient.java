@@ -21,9 +21,15 @@ import org.pdtoolkit.wire.pdpb.ResponseHeader;
 import org.pdtoolkit.wire.pdpb.SyncMaxTSRequest;
 import org.pdtoolkit.wire.pdpb.SyncMaxTSResponse;
 
-/** The client of {@link AllocatorCalls} on other members. Thread: any; never blocks. */
+/**
+ * Calls the Local TSO RPCs of other members, which {@link AllocatorCalls} serves. Thread-safe and
+ * non-blocking.
+ */
 public final class AllocatorClient implements AllocatorPeers, AutoCloseable {
-    /** Short, because clients are waiting and a healthy member responds within one round trip. */
+    /**
+     * RPC timeout. Kept short, because clients are waiting and a healthy member responds within one
+     * round trip.
+     */
     private static final long TIMEOUT_MILLIS = 1_000;
 
     private final MemberChannels channels;

@@ -87,7 +87,10 @@ public final class ClusterTimestampCalls implements PdCalls {
                 .thenApply(done -> SetExternalTimestampResponse.getDefaultInstance());
     }
 
-    /** There is only one timestamp oracle, so the minimum over all oracles is a new timestamp. */
+    /**
+     * Handles GetMinTS, which asks for the minimum timestamp of all TSO services. There is only one
+     * here, so this simply allocates a new timestamp.
+     */
     private CompletionStage<GetMinTSResponse> minimum(GetMinTSRequest request) {
         return oracle.allocateGlobalTimestamps(1)
                 .thenApply(

@@ -17,11 +17,15 @@ import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.TsoRequest;
 import org.pdtoolkit.wire.pdpb.TsoResponse;
 
-/** The {@code Tso} RPC; see {@link TsoStream}. Thread: any; never blocks. */
+/** The {@code Tso} RPC; see {@link TsoStream}. Thread-safe and non-blocking. */
 public final class TsoCalls implements PdCalls {
     /**
-     * @param fastPath whether ordinary requests bypass gRPC
-     * @param throttleHeartbeats whether requests on the fast path slow down region heartbeats
+     * Performance options for TSO streams.
+     *
+     * @param fastPath whether ordinary requests are served directly from the HTTP/2 stream,
+     *     bypassing gRPC
+     * @param throttleHeartbeats whether such requests slow down region heartbeat processing, to
+     *     keep TSO latency low
      */
     public record Tuning(boolean fastPath, boolean throttleHeartbeats) {}
 
@@ -35,7 +39,9 @@ public final class TsoCalls implements PdCalls {
     private final Headers headers = new Headers();
 
     /**
-     * @param timer runs retries, which are short
+     * Creates the handler.
+     *
+     * @param timer schedules the retries of requests that must wait; these tasks are short
      */
     public TsoCalls(
             PdCluster cluster,

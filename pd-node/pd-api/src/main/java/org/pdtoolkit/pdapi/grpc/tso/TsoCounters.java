@@ -4,9 +4,12 @@ import java.util.concurrent.atomic.LongAdder;
 import org.pdtoolkit.net.observe.Histogram;
 import org.pdtoolkit.net.observe.MetricRegistry;
 
-/** The metrics of timestamp requests. Thread: any. */
+/** The metrics of timestamp requests. Thread-safe. */
 public final class TsoCounters {
-    /** PD's histogram buckets, 0.5 ms to 2 s, so that its dashboards work. */
+    /**
+     * The first bucket bound of the latency histogram. The buckets are PD's, 0.5 ms to 2 s, so that
+     * its dashboards work.
+     */
     private static final long FIRST_NANOS = 500_000;
 
     private static final int BOUNDS = 13;
@@ -71,7 +74,10 @@ public final class TsoCounters {
         return failures.sum();
     }
 
-    /** Returns how often a request waited for the next millisecond or the first saved window. */
+    /**
+     * Returns how often a request had to be retried, either until the next millisecond or until a
+     * new leader had persisted its first timestamp upper bound.
+     */
     public long retries() {
         return retries.sum();
     }

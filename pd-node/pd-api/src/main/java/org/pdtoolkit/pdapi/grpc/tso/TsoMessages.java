@@ -7,10 +7,13 @@ import org.pdtoolkit.placement.tso.Timestamps;
  * Decodes {@code TsoRequest} and encodes {@code TsoResponse} without allocating. Handles only the
  * fields that clients send in every request; other messages are left to protobuf.
  *
- * <p>Thread: one at a time.
+ * <p>Not thread-safe.
  */
 final class TsoMessages {
-    /** Upper bound of a response: six varints of at most ten bytes, five tags and two lengths. */
+    /**
+     * Maximum size of an encoded response: six varints of at most ten bytes, five tags and two
+     * lengths.
+     */
     static final int ANSWER_BYTES_MAX = 64;
 
     /** Protobuf tags: the field number and the wire type. */
@@ -45,7 +48,10 @@ final class TsoMessages {
         return count;
     }
 
-    /** Decodes a request. Returns false if it is malformed or has other fields. */
+    /**
+     * Decodes a request. Returns false if it is malformed or has a field that this codec does not
+     * handle.
+     */
     boolean read(ByteBuf data, int from, int until) {
         in = data;
         at = from;

@@ -33,8 +33,8 @@ import org.pdtoolkit.wire.pdpb.TsoResponse;
  * <p>On the fast path, ordinary requests bypass gRPC (see {@link WireStream}). The first request,
  * and any request that must wait, goes through gRPC.
  *
- * <p>Thread: the connection's event loop, and the timer for retries. The monitor is rarely
- * contended and is held only briefly.
+ * <p>Runs on the connection's event loop, and on the timer thread for retries. The monitor is
+ * rarely contended and is held only briefly.
  */
 final class TsoStream implements StreamObserver<TsoRequest> {
     static final int TRIES_MAX = 10;
@@ -206,7 +206,10 @@ final class TsoStream implements StreamObserver<TsoRequest> {
         respond(request, last, PdDatacentres.SUFFIX_BITS);
     }
 
-    /** Synchronizes with the allocators of all dc-locations, without blocking a thread. */
+    /**
+     * Serves a global timestamp request under Local TSO, which requires synchronizing with the
+     * allocators of all dc-locations. Does not block.
+     */
     private void serveGlobal(TsoRequest request, long count) {
         waiting = true;
         var unused =
@@ -270,8 +273,8 @@ final class TsoStream implements StreamObserver<TsoRequest> {
                 }
             }
             case NOT_LEADER, NOT_LEADER_ANYMORE -> {
-                // Retry after the leader change: clients may already have been directed to this
-                // member.
+                // Wait for the leader change to finish and retry once: clients may already have
+                // been directed to this member as the next leader.
                 if (tries++ == 0) {
                     waiting = true;
                     var unused = change.awaitLeader().thenRun(() -> retry(request));

@@ -43,7 +43,10 @@ public final class ServiceMiddlewareEndpoints implements HttpEndpoints {
     private static final String ROOT = "/service-middleware/config";
     private static final String PLAIN = "text/plain; charset=UTF-8";
 
-    /** Labels that cannot be limited, because a limit could prevent its own removal. */
+    /**
+     * Service labels that cannot be rate-limited, because such a limit could block the request that
+     * removes it.
+     */
     private static final Set<String> ALLOW_LIST =
             Set.of("SetRateLimitConfig", "SetGRPCRateLimitConfig");
 
@@ -102,7 +105,8 @@ public final class ServiceMiddlewareEndpoints implements HttpEndpoints {
         if (route == null) {
             return endpoint.get();
         }
-        // Always audit the audit switch itself, so that the log shows both ends of a gap.
+        // Always audit requests that turn auditing on or off, so that the log shows when auditing
+        // was disabled and re-enabled.
         Supplier<CompletionStage<HttpReply>> audited =
                 guard.settings().audit() || path.endsWith(ROOT)
                         ? () -> audit.around(router, call, route, endpoint)
@@ -222,8 +226,8 @@ public final class ServiceMiddlewareEndpoints implements HttpEndpoints {
     }
 
     /**
-     * Returns the service label of a route, or the empty string. PD has one route for all scheduler
-     * configurations.
+     * Returns the service label of a route, or the empty string. All scheduler configuration routes
+     * share one label, because they are a single route in PD.
      */
     private static String nameOf(String method, String path) {
         if (path.equals(PdApi.V1 + "/scheduler-config")) {
@@ -243,7 +247,7 @@ public final class ServiceMiddlewareEndpoints implements HttpEndpoints {
                 : refused("There is no label matched.");
     }
 
-    /** Updates the limit of a label. Only the values present in the body change. */
+    /** Updates the rate limit of a service label. Only the values present in the body change. */
     private CompletionStage<HttpReply> set(
             Section section, String name, Map<String, Object> body, String subject) {
         try {

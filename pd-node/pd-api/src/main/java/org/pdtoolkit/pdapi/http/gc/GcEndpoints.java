@@ -25,9 +25,9 @@ import org.pdtoolkit.pdapi.http.V2Api;
 import org.pdtoolkit.placement.PdCluster;
 
 /**
- * Lists and deletes service GC safe points, the legacy view of GC barriers.
+ * Lists and deletes service GC safe points, which is how the legacy API presents GC barriers.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe and non-blocking.
  */
 public final class GcEndpoints implements HttpEndpoints {
     private static final String SERVICES = PdApi.V1 + "/gc/safepoint";

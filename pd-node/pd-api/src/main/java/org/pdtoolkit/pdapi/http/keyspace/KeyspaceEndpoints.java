@@ -28,7 +28,7 @@ import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
 /**
  * The keyspace endpoints below {@code /pd/api/v2}. Keyspaces cannot be created over gRPC.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe and non-blocking.
  */
 public final class KeyspaceEndpoints implements HttpEndpoints {
     private static final String KEYSPACES = Router.V2_ROOT + "/keyspaces";

@@ -19,7 +19,7 @@ import org.pdtoolkit.wire.GroupErrors;
 /**
  * The meta-service group endpoints. Every successful response lists all groups.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe and non-blocking.
  */
 public final class MetaGroupEndpoints implements HttpEndpoints {
     private static final String GROUPS = Router.V2_ROOT + "/meta-service-groups";
@@ -81,7 +81,8 @@ public final class MetaGroupEndpoints implements HttpEndpoints {
         if (changes.containsKey(id)) {
             throw invalid("duplicate meta-service group ID after trimming");
         }
-        // An existing group with a slash in its id can still be removed.
+        // Reject a slash only when a group is added or updated, so that an existing group with a
+        // slash in its id can still be removed.
         if (addresses.isPresent() && id.indexOf('/') >= 0) {
             throw invalid("group ID cannot contain '/'");
         }

@@ -19,7 +19,7 @@ import org.pdtoolkit.pdapi.http.V2Api;
 /**
  * Endpoints through which tools register maintenance tasks, so that only one runs at a time.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe and non-blocking.
  */
 public final class MaintenanceEndpoints implements HttpEndpoints {
     private static final String ROOT = Router.V2_ROOT + "/maintenance";

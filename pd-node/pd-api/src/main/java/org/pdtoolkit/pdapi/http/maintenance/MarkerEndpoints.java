@@ -11,9 +11,10 @@ import org.pdtoolkit.pdapi.errors.FailureReplies;
 import org.pdtoolkit.pdapi.http.PdApi;
 
 /**
- * Reads, sets and clears the markers of restore tools.
+ * Reads, sets and clears the flags with which restore tools such as BR mark a restore as in
+ * progress.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe and non-blocking.
  */
 public final class MarkerEndpoints implements HttpEndpoints {
     private static final String TEXT = "text/plain; charset=UTF-8";

@@ -19,12 +19,12 @@ import org.pdtoolkit.net.rest.Router;
  * Serves the liveness and readiness probes that rolling restarts use. A member is ready when it
  * could take over as leader.
  *
- * <p>Thread: any; never blocks. Source: {@code server/apiv2/handlers/ready.go} in PD.
+ * <p>Thread-safe and non-blocking. Source: {@code server/apiv2/handlers/ready.go} in PD.
  */
 public final class ReadyEndpoints implements HttpEndpoints {
     private static final String PROMOTION = "leader-promotion";
 
-    /** Sorted by name, which is their order in the response. */
+    /** The checks, sorted by name. The response lists them in this order. */
     private static final List<Probe> CHECKS =
             List.of(
                     new Probe("etcd-data-corruption", HealthChecks.Check.DATA_CORRUPTION),
@@ -51,9 +51,10 @@ public final class ReadyEndpoints implements HttpEndpoints {
     }
 
     /**
-     * This member's view of the cluster.
+     * This member's progress in loading the cluster state.
      *
-     * @param regionsLoaded whether it has loaded the regions, which a leader needs
+     * @param regionsLoaded whether the member has loaded the regions, which it needs to take over
+     *     as leader
      */
     public record LoadState(boolean bootstrapped, boolean regionsLoaded) {
         boolean ready() {
@@ -127,8 +128,8 @@ public final class ReadyEndpoints implements HttpEndpoints {
     }
 
     /**
-     * Responds with 200 if the regions are loaded and a quorum confirms a read. PD does not check
-     * the quorum here, because it serves no request before it has had one.
+     * Responds with 200 if the regions are loaded and a linearizable read succeeds. PD omits the
+     * read here, because it does not serve any request until it has reached a quorum.
      */
     private CompletionStage<HttpReply> ready(HttpCall call, List<String> variables) {
         return knowledge

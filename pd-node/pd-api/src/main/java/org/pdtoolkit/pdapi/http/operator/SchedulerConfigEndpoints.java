@@ -36,7 +36,10 @@ public final class SchedulerConfigEndpoints implements HttpEndpoints {
             ROOT.replace("{scheduler}", SchedulerType.BALANCE_RANGE.text()) + "/job";
     private static final String PLAIN = "text/plain; charset=UTF-8";
 
-    /** Schedulers whose PD handlers decode the body themselves and return 500 for invalid JSON. */
+    /**
+     * Schedulers for which an invalid JSON body returns 500, because their handlers in PD decode
+     * the body themselves.
+     */
     private static final Set<String> OWN_DECODER =
             Set.of(SchedulerType.BALANCE_LEADER.text(), SchedulerType.BALANCE_HOT_REGION.text());
 

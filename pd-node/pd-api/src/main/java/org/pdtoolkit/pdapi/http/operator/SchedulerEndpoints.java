@@ -156,8 +156,9 @@ public final class SchedulerEndpoints implements HttpEndpoints {
     }
 
     /**
-     * Serves the legacy form with the store id appended to the scheduler name. The response has
-     * only a status; its body is null.
+     * Removes a store from a scheduler, for the legacy request that appends the store id to the
+     * scheduler name. The result is conveyed only by the HTTP status; the body is JSON {@code
+     * null}.
      */
     private CompletionStage<HttpReply> removeStore(SchedulerType type, String store) {
         CompletableFuture<String> removed;

@@ -29,6 +29,8 @@ public final class CacheEndpoints implements HttpEndpoints {
     private final Supplier<CompletionStage<Void>> resync;
 
     /**
+     * Creates the endpoints.
+     *
      * @param resync makes a follower request all regions from the leader again
      */
     public CacheEndpoints(

@@ -26,7 +26,9 @@ public final class RegionCheckEndpoints implements HttpEndpoints {
     private final BackgroundPool readers;
 
     /**
-     * @param readers the pool that scans all regions
+     * Creates the endpoints.
+     *
+     * @param readers the thread pool on which full region scans run
      */
     public RegionCheckEndpoints(
             PdCluster bootstrap, RegionStatistics statistics, BackgroundPool readers) {

@@ -50,9 +50,11 @@ public final class RegionEndpoints implements HttpEndpoints {
     private final BackgroundPool readers;
 
     /**
+     * Creates the endpoints.
+     *
      * @param known returns whether this member has all regions: true on the leader and on a
      *     synchronized follower
-     * @param readers the pool for long-running reads
+     * @param readers the thread pool for long-running reads
      */
     public RegionEndpoints(
             BooleanSupplier known,
@@ -133,7 +135,7 @@ public final class RegionEndpoints implements HttpEndpoints {
     private CompletionStage<HttpReply> byId(HttpCall call, List<String> variables) {
         long id = GoNumbers.parseId(variables.get(0));
         if (id == 0) {
-            // PD returns an error object that is rendered as empty JSON.
+            // Respond with {}, because that is how PD serializes its error object here.
             return done(HttpResponses.tree(400, Map.of()));
         }
         return done(
@@ -295,6 +297,8 @@ public final class RegionEndpoints implements HttpEndpoints {
     }
 
     /**
+     * Returns an endpoint that serves a histogram of {@code measure} over all regions.
+     *
      * @param boundMin the minimum width of a histogram bucket
      */
     private HttpEndpoint histogram(long boundMin, ToLongFunction<Region> measure) {

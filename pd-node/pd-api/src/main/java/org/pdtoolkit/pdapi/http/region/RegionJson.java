@@ -20,12 +20,17 @@ import org.pdtoolkit.schedule.region.RegionFlow;
  * <p>Source: {@code RegionInfo} in PD's {@code pkg/response/region.go}.
  */
 public final class RegionJson {
-    /** The placeholder for a sibling that does not exist. */
+    /**
+     * The empty region that is written in place of a missing one, such as a sibling that does not
+     * exist.
+     */
     private static final Region NONE = Region.builder(0).build();
 
     private RegionJson() {}
 
     /**
+     * Writes one region.
+     *
      * @param region the region, or null to write an empty placeholder
      */
     static void write(JsonGenerator json, Region region) throws IOException {

@@ -39,6 +39,8 @@ final class RegionListPublisher implements Flow.Publisher<List<ByteBuffer>> {
     }
 
     /**
+     * Returns a response that streams the given regions.
+     *
      * @param regions the regions; a null element is written as an empty placeholder
      * @param writers the executor that serializes the chunks
      */

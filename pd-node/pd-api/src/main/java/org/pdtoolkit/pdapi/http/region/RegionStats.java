@@ -30,8 +30,8 @@ final class RegionStats {
     private static final String PEER_READS = "store_peer_read_";
 
     /**
-     * The selected stores and their hot peers. If null, all stores are included and loads are
-     * omitted.
+     * The stores to include and the read and write loads of their hot peers. If null, all stores
+     * are included and load statistics are omitted.
      */
     private final HotLoads hot;
 
@@ -57,7 +57,9 @@ final class RegionStats {
     }
 
     /**
-     * @param hot null to leave loads out
+     * Returns the statistics of the given regions.
+     *
+     * @param hot the stores to include and their loads, or null to omit load statistics
      */
     static Map<String, Object> of(Collection<Region> regions, HotLoads hot) {
         RegionStats sums = new RegionStats(hot);
@@ -69,8 +71,8 @@ final class RegionStats {
     }
 
     /**
-     * Adds zero totals for a store. With loads, every selected store is listed, even without
-     * regions.
+     * Adds zero totals for a store. If load statistics are requested, the response also lists
+     * selected stores that have no regions.
      */
     private void initStore(long store) {
         String id = Long.toUnsignedString(store);
@@ -136,7 +138,10 @@ final class RegionStats {
     }
 
     /**
-     * @param withStores false if the regions were only counted
+     * Returns the statistics as a JSON tree.
+     *
+     * @param withStores whether to include the per-store totals; false if only the region count was
+     *     requested
      */
     private Map<String, Object> json(boolean withStores) {
         Map<String, Object> json = new LinkedHashMap<>();

@@ -30,7 +30,9 @@ public final class RegionStatsEndpoints implements HttpEndpoints {
     private final BackgroundPool readers;
 
     /**
-     * @param readers the pool that aggregates the regions
+     * Creates the endpoint.
+     *
+     * @param readers the thread pool on which the statistics are computed
      */
     public RegionStatsEndpoints(
             PdCluster bootstrap,

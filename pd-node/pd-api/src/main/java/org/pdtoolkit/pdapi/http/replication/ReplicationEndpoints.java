@@ -21,7 +21,7 @@ import org.pdtoolkit.wire.ErrorCatalogue;
 /**
  * Reports the replication mode and its status.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe and non-blocking.
  */
 public final class ReplicationEndpoints implements HttpEndpoints {
     private final PdCluster cluster;

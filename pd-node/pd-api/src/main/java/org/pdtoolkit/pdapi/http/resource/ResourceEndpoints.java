@@ -40,7 +40,9 @@ import org.pdtoolkit.wire.resource_manager.TokenLimitSettings;
  * <p>Source: PD's {@code pkg/mcs/resourcemanager/metadataapi/config_service.go}.
  */
 public final class ResourceEndpoints implements HttpEndpoints {
-    /** The leader serves all paths below this one. */
+    /**
+     * The path prefix of the resource manager's endpoints. The leader serves all paths under it.
+     */
     private static final String CONFIG = Router.RESOURCE_ROOT + "api/v1/config";
 
     private static final String SERVICE_LIMIT = CONFIG + "/keyspace/service-limit";
@@ -60,7 +62,8 @@ public final class ResourceEndpoints implements HttpEndpoints {
 
     @Override
     public void addTo(Router router) {
-        // The bare path returns the microservice's own configuration, which does not exist here.
+        // In PD, the prefix itself returns the resource manager microservice's configuration. There
+        // is no such microservice here, so respond with 500.
         router.add("GET", CONFIG, (call, variables) -> V2Api.done(HttpReply.empty(500)))
                 .add("GET", CONFIG + "/controller", endpoint((call, variables) -> controller()))
                 .add("POST", CONFIG + "/controller", endpoint(this::setController))

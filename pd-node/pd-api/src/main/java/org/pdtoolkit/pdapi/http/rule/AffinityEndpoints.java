@@ -30,7 +30,7 @@ import org.pdtoolkit.wire.GroupErrors;
  * Endpoints for affinity groups, whose regions are kept on the same stores. TiDB creates a group
  * for a table with the affinity option.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe and non-blocking.
  */
 public final class AffinityEndpoints implements HttpEndpoints {
     private static final Map<String, String> RANGES =

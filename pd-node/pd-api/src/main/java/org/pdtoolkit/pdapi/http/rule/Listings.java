@@ -8,11 +8,13 @@ import java.util.function.Function;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.HttpResponses;
 
-/** Renders large lists of rules off the scheduling thread, so that heartbeats are not delayed. */
+/**
+ * Renders large lists of rules outside the "regions" thread, so that heartbeats are not delayed.
+ */
 final class Listings {
     private Listings() {}
 
-    /** Renders a view of an immutable snapshot on {@code readers}. */
+    /** Builds a JSON response from an immutable snapshot, on the {@code readers} executor. */
     static <T> CompletionStage<HttpReply> render(
             CompletionStage<T> snapshot, Function<T, Object> view, Executor readers) {
         return snapshot.thenApplyAsync(

@@ -89,6 +89,8 @@ final class RuleBodies {
     }
 
     /**
+     * Parses a bundle: a rule group with its rules.
+     *
      * @param defaultId the group id to use if the body has none
      */
     static RuleRequests.Bundle bundle(Object body, String defaultId) {
@@ -124,7 +126,8 @@ final class RuleBodies {
     static Map<String, Object> typed(
             Object body, String struct, String inside, Map<String, String> types) {
         Map<String, Object> fields = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        // Insert PD's spelling first, so that it remains the key when the client uses another case.
+        // The map is case-insensitive. Insert PD's field names first, so that they remain the keys
+        // even if the client capitalizes them differently.
         types.keySet().forEach(name -> fields.put(name, null));
         fields.putAll(JsonBody.object(body, "Go value of type " + struct));
         String name = struct.substring(struct.indexOf('.') + 1);

@@ -114,7 +114,10 @@ public final class ConfigEndpoints implements HttpEndpoints {
         return shown(document -> ConfigView.section(document, name));
     }
 
-    /** Sets settings of any section by name. As in PD, every failure has status 400. */
+    /**
+     * Updates the settings named in the body, which may belong to any configuration section. As in
+     * PD, every failure has status 400.
+     */
     private CompletionStage<HttpReply> set(HttpCall call, List<String> variables) {
         CompletableFuture<String> answer;
         try {

@@ -46,8 +46,8 @@ public final class MinResolvedTsEndpoints implements HttpEndpoints {
     }
 
     /**
-     * The {@code scope} parameter adds per-store values: it is {@code cluster} or a list of store
-     * ids.
+     * Returns the cluster's min resolved TS. If the {@code scope} parameter is {@code cluster} or a
+     * list of store ids, the response also has per-store values.
      */
     private CompletionStage<HttpReply> all(HttpCall call, List<String> variables) {
         String scope = Query.first(call, "scope");

@@ -37,7 +37,10 @@ public final class RecoveryEndpoints implements HttpEndpoints {
     private static final String ACCEPTED = "Request has been accepted.";
     private static final long TIMEOUT_SECONDS = 600;
 
-    /** Upper bound for timeouts: twice this duration in nanoseconds still fits in a long. */
+    /**
+     * Maximum timeout in seconds, chosen so that twice this duration in nanoseconds still fits in a
+     * long.
+     */
     private static final long SECONDS_MAX = Long.MAX_VALUE / 2 / 1_000_000_000;
 
     private static final DateTimeFormatter TIME =
@@ -51,7 +54,8 @@ public final class RecoveryEndpoints implements HttpEndpoints {
     /**
      * Creates the endpoints.
      *
-     * @param monotonicMillis the scheduling clock, in which event times are given
+     * @param monotonicMillis the monotonic clock with which scheduling timestamps the recovery
+     *     events
      */
     public RecoveryEndpoints(
             PdCluster founded,

@@ -90,7 +90,8 @@ public final class StoreEndpoints implements HttpEndpoints {
     }
 
     /**
-     * Parses a state number. As in PD, this endpoint responds with 500, not 400, to a non-number.
+     * Parses a numeric store state. As in PD, a value that is not a number gets status 500 rather
+     * than 400.
      */
     private static long number(String text) {
         try {

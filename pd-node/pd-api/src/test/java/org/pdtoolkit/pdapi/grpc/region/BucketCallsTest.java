@@ -78,7 +78,10 @@ class BucketCallsTest {
         reports.onReport(buckets.build());
     }
 
-    /** Returns how many of the five lookups return region 2 with its buckets. */
+    /**
+     * Runs five kinds of region lookup and returns how many of them return region 2 with its
+     * buckets.
+     */
     private long lookupsWithBuckets(boolean needed) throws InterruptedException {
         String need = "need_buckets: " + needed;
         return Stream.of(

@@ -130,7 +130,10 @@ class AllocatorCallsTest {
         assertEquals(0, members.getTsoAllocatorLeadersOrThrow("dc-2").getMemberId());
     }
 
-    /** PD's Go client panics if a dc-location that it uses has no member. */
+    /**
+     * GetMembers must always name an allocator, because PD's Go client panics if its dc-location
+     * has none.
+     */
     @Test
     void getMembersReportsThePreviousHolderWhileAnAllocatorMoves() {
         serveDatacentres();

@@ -19,7 +19,10 @@ class TsoMessagesTest {
     private final Random random = new Random(7);
     private final TsoMessages messages = new TsoMessages();
 
-    /** Returns varints of every length, including 0 and the maximum. */
+    /**
+     * Returns a random number. The results cover every varint length, including 0 and the maximum
+     * value.
+     */
     private long number() {
         return random.nextLong() >>> random.nextInt(Long.SIZE);
     }
@@ -68,7 +71,8 @@ class TsoMessagesTest {
                 broken[random.nextInt(broken.length)] = (byte) random.nextInt();
             }
             boolean valid = parses(broken);
-            // The codec may reject more than protobuf does, but never less.
+            // The codec may reject a message that protobuf accepts, but must never accept one that
+            // protobuf rejects.
             assertTrue(!read(broken) || valid);
         }
     }
@@ -78,7 +82,8 @@ class TsoMessagesTest {
             TsoRequest.parseFrom(bytes);
             return true;
         } catch (com.google.protobuf.InvalidProtocolBufferException e) {
-            // Invalid UTF-8 in a string field does not affect a timestamp request.
+            // Count invalid UTF-8 in a string field as valid, because it does not affect a
+            // timestamp request.
             return e.getMessage().contains("UTF-8");
         }
     }

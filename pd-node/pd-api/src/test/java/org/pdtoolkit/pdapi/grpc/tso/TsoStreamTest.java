@@ -378,8 +378,8 @@ class TsoStreamTest {
     }
 
     /**
-     * One event loop serves all streams. A store that sends thousands of heartbeats behaves like
-     * this client.
+     * One event loop serves all streams, so a busy stream must not starve the others. The busy
+     * client here stands for a store that sends thousands of heartbeats.
      */
     @Test
     void aClientWithThousandsOfRequestsDoesNotHoldUpTheOthers() throws Exception {
@@ -436,7 +436,8 @@ class TsoStreamTest {
         assertTrue(third.await(10, TimeUnit.SECONDS));
         sender.onError(Status.CANCELLED.asRuntimeException());
         assertEquals(Status.Code.CANCELLED, client.ended().getCode());
-        // A tenth attempt would end the stream and count a failure.
+        // If retries continued after the cancellation, the tenth attempt would end the stream and
+        // count a failure.
         CompletableFuture<Void> later = new CompletableFuture<>();
         timer.schedule(
                 () -> later.complete(null),

@@ -113,7 +113,10 @@ class TsoWireTest {
         }
     }
 
-    /** gRPC ends the stream, even if the earlier requests took the fast path. */
+    /**
+     * gRPC must end the stream on a compressed request, even if the earlier requests bypassed gRPC
+     * on the fast path.
+     */
     @Test
     void aCompressedRequestIsRefused() throws Exception {
         for (int i = 1; i <= 3; i++) {

@@ -96,7 +96,10 @@ class SchedulerInputTest {
         timer.close();
     }
 
-    /** Starts a new leader with these records, four stores and four hot regions. */
+    /**
+     * Starts a new leader with the given stored key-value records, four stores and four hot
+     * regions.
+     */
     private void lead(Map<String, Bytes> records) {
         cluster = new ScriptedScheduling(new ConfigRecords(), new SchedulerRecords());
         for (long id = 1; id <= 4; id++) {
@@ -219,7 +222,8 @@ class SchedulerInputTest {
                 assertEquals(List.of(), invalidRecords(), input);
                 assertDoesNotThrow(this::schedule, input);
 
-                // Store the same value in a record, as an earlier version could have done.
+                // Also write the same value directly to storage, as an earlier version could have
+                // done.
                 Map<String, Object> edited = new TreeMap<>(config);
                 edited.put(setting, "VALUE");
                 Map<String, Bytes> stored = new TreeMap<>(initial);

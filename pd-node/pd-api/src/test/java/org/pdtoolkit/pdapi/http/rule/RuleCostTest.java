@@ -64,8 +64,8 @@ class RuleCostTest {
                 String path = "v1/config/placement-rule?partial=true";
                 pd.call("POST", path, "[" + join(from, until, this::bundle) + "]");
             } else if (this == AFFINITY_GROUPS) {
-                // Bypass JSON: the ids are field names, so Jackson's name cache would add to the
-                // cost.
+                // Bypass JSON here: the group ids would be JSON field names, and Jackson's cache of
+                // field names would distort the measured allocation.
                 Map<String, List<KeySpan>> groups = new TreeMap<>();
                 for (int i = from; i < until; i++) {
                     groups.put("a" + i, List.of(RuleFixture.span(i, i + 1)));
@@ -96,7 +96,8 @@ class RuleCostTest {
     private static long[] costs(Load load, int count) {
         RuleFixture pd = new RuleFixture();
         long all = allocated(() -> load.add(pd, 0, count));
-        // The JVM allocates on this thread now and then, for example when it links a call site.
+        // Take the minimum of three runs, because the JVM occasionally allocates on this thread,
+        // for example when it links a call site.
         long oneMore = Long.MAX_VALUE;
         for (int i = 0; i < 3; i++) {
             int next = count + i;
@@ -117,7 +118,7 @@ class RuleCostTest {
     @ParameterizedTest
     @EnumSource
     void tenTimesTheItemsCostLittleMoreForEach(Load load) {
-        // The first run loads classes.
+        // Warm up, so that class loading is not measured.
         costs(load, FEW);
         long[] few = costs(load, FEW);
         long[] many = costs(load, MANY);

@@ -28,8 +28,8 @@ import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.region.KeySpan;
 
 /**
- * Runs the endpoints and record readers for rules, label rules and affinity groups on the calling
- * thread. Tests write JSON with single quotes.
+ * Test fixture for placement rules, label rules and affinity groups. Runs their endpoints, and the
+ * code that loads them from storage, on the calling thread. Tests write JSON with single quotes.
  */
 final class RuleFixture {
     static final long NOW = 1_700_000_000_000L;
@@ -93,6 +93,8 @@ final class RuleFixture {
     }
 
     /**
+     * Returns the JSON of a placement rule.
+     *
      * @param more additional JSON fields, each preceded by a comma
      */
     static String rule(String id, String range, String more) {

@@ -60,7 +60,10 @@ class RuleRecordsTest {
                 .toList();
     }
 
-    /** A path, its unreadable value, and the request that corrects it. */
+    /**
+     * Test cases: a storage key, an unparsable value stored under it, and the request that corrects
+     * the value.
+     */
     static Stream<Arguments> unreadableRecords() {
         String label = "v1/config/region-label/rule";
         String bundles = "v1/config/placement-rule";
@@ -126,7 +129,7 @@ class RuleRecordsTest {
         assertEquals(2, pd.cluster.rules().of(span(1, 2)).size());
     }
 
-    /** Fields that put a rule above a limit, and the expected error. */
+    /** Test cases: JSON fields that make a rule exceed a limit, and the expected error. */
     static Stream<Arguments> rulesAboveALimit() {
         String values = ",'label_constraints':[{'key':'k','op':'notIn','values':[%s]}]";
         return Stream.of(

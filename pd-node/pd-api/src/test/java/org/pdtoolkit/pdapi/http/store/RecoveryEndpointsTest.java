@@ -156,7 +156,7 @@ class RecoveryEndpointsTest {
                 answer("POST", "/abort", "null"));
     }
 
-    /** Returns a report of one region that has a peer on each store. */
+    /** Returns a store's unsafe recovery report with one region, which has a peer on each store. */
     private static StoreReport report(long step) {
         Region.Builder region =
                 Region.newBuilder()
