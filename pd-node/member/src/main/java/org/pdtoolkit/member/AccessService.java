@@ -13,7 +13,7 @@ import org.pdtoolkit.kv.machine.KvMachine;
 import org.pdtoolkit.kv.machine.Outcome;
 import org.pdtoolkit.member.loop.KvService;
 
-/** Manages the cluster's users, roles and alarms. Changes go through the Raft log. Thread: any. */
+/** Manages the cluster's users, roles and alarms. Changes go through the Raft log. Thread-safe. */
 final class AccessService {
     private AccessService() {}
 

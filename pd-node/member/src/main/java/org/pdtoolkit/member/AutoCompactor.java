@@ -7,14 +7,14 @@ import java.util.concurrent.TimeUnit;
 import org.pdtoolkit.member.start.CompactionPolicy;
 
 /**
- * Decides when the leader compacts the history, like etcd's auto compaction.
+ * Decides when the leader compacts the key-value history, like etcd's auto compaction.
  *
  * <p>Periodic mode compacts to the revision that was current {@code retention} ago. The first
  * compaction happens after the retention time, later ones once per retention or per hour, whichever
  * is shorter. Revision mode runs every five minutes and keeps the last {@code retention} revisions.
  * Every member samples revisions, so that a new leader can continue the schedule.
  *
- * <p>Thread: timer.
+ * <p>Not thread-safe; use only on the timer thread.
  */
 final class AutoCompactor {
     private static final long HOUR_NANOS = TimeUnit.HOURS.toNanos(1);

@@ -8,7 +8,10 @@ import org.pdtoolkit.member.group.GroupState;
 import org.pdtoolkit.member.group.Membership;
 import org.pdtoolkit.member.loop.ConsensusLoop;
 
-/** Exposes the state of the Raft group to the upper layers. */
+/**
+ * Implements {@link Consensus}, which gives the layers above this module access to the state of the
+ * Raft group.
+ */
 final class GroupView implements Consensus {
     private final long memberId;
     private final GroupState state;

@@ -6,7 +6,10 @@ import org.pdtoolkit.storage.Batch;
 import org.pdtoolkit.storage.OrderedStore;
 import org.pdtoolkit.storage.support.ForwardingOrderedStore;
 
-/** An ordered store that records the latency of its commits. Same thread rules as the delegate. */
+/**
+ * Wraps an {@link OrderedStore} and records the latency of its commits. Has the same thread safety
+ * as the wrapped store.
+ */
 final class MeasuredStore extends ForwardingOrderedStore {
     private final NodeContext context;
 

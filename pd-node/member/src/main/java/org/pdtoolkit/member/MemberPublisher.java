@@ -19,10 +19,10 @@ import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.member.start.StartDecision;
 
 /**
- * Publishes this member's name and client URLs to the cluster, and detects a wiped data dir: a
- * member that starts with an empty data dir must not have published before.
+ * Publishes this member's name and client URLs to the cluster. Also detects a wiped data dir: if
+ * the data dir is empty but a peer says that this member has published before, the data was lost.
  *
- * <p>Thread: the main thread calls {@link #refuseIfWiped} and the timer calls {@link #publish};
+ * <p>The main thread calls {@link #refuseIfWiped}, and the timer thread calls {@link #publish}. The
  * other methods are thread-safe.
  */
 final class MemberPublisher {
@@ -40,14 +40,18 @@ final class MemberPublisher {
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
 
     /**
-     * Whether this process has proposed its attributes, so that peers may know them from this run.
+     * Whether this process has proposed its name and client URLs. If so, a peer that knows them is
+     * no longer evidence of a wiped data dir.
      */
     private volatile boolean published;
 
     /** Whether the startup check for a wiped data dir has finished. */
     private volatile boolean serving;
 
-    /** Whether a peer knows attributes from an earlier run, although the data dir was empty. */
+    /**
+     * Whether a peer knows this member's name and client URLs from an earlier run although the data
+     * dir was empty, which means that the data was lost.
+     */
     private final AtomicBoolean knownBefore = new AtomicBoolean();
 
     MemberPublisher(
@@ -67,9 +71,10 @@ final class MemberPublisher {
     }
 
     /**
-     * Asks each peer once whether it knows this member. Call if the data dir was empty.
+     * Detects a wiped data dir by asking each peer once whether this member has published its name
+     * and client URLs before. Call if the data dir was empty.
      *
-     * @throws NodeStartException if a peer does
+     * @throws NodeStartException if a peer says that it has
      */
     void refuseIfWiped(PeerNetwork peers) {
         for (Member peer : decision.members()) {
@@ -98,7 +103,9 @@ final class MemberPublisher {
         }
     }
 
-    /** Called when a peer reports that this member has already published its attributes. */
+    /**
+     * Called when a peer reports that this member has already published its name and client URLs.
+     */
     void onAlreadyPublished() {
         if (decision.fresh() && !published && knownBefore.compareAndSet(false, true) && serving) {
             context.onFatal().accept(wiped());
@@ -158,7 +165,10 @@ final class MemberPublisher {
                         });
     }
 
-    /** Completes when this member has published its attributes and caught up with the cluster. */
+    /**
+     * Completes when this member has published its name and client URLs and caught up with the
+     * cluster.
+     */
     CompletableFuture<Void> ready() {
         return ready;
     }

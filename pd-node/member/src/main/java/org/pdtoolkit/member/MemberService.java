@@ -107,7 +107,7 @@ final class MemberService implements MemberChanges {
         return promote(id, context.now() + patience);
     }
 
-    /** Promotes through the leader, and retries after a leader change until the deadline. */
+    /** Promotes a learner on the leader, and retries after a leader change until the deadline. */
     private CompletableFuture<Changed> promote(long id, long deadlineNanos) {
         return promoteLocally(id)
                 .exceptionallyCompose(failure -> forwardPromotion(id, failure))
@@ -120,8 +120,8 @@ final class MemberService implements MemberChanges {
         if (!isNotLeader(failure) || leader == 0 || leader == self) {
             return CompletableFuture.failedFuture(KvException.unwrapped(failure));
         }
-        // The response means that the change is committed. The read barrier waits until it is
-        // applied here.
+        // The leader's response means that the promotion is committed. Then use a read barrier to
+        // wait until this member has applied it too.
         return network.promote(leader, id)
                 .thenCompose(done -> kv.barrier())
                 .thenApply(done -> new Changed(membership.find(id), membership.members()));
@@ -132,7 +132,7 @@ final class MemberService implements MemberChanges {
         if (!isNotLeader(failure) || context.now() - deadlineNanos >= 0) {
             return CompletableFuture.failedFuture(KvException.unwrapped(failure));
         }
-        // The barrier waits for a leader.
+        // Before retrying, use a read barrier to wait until there is a leader again.
         return kv.barrier()
                 .exceptionallyCompose(
                         none ->

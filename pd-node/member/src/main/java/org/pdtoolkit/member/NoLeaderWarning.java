@@ -14,7 +14,7 @@ import org.pdtoolkit.member.peer.PeerNetwork;
  * Logs a periodic warning with the unreachable members while there is no leader. Without the
  * warning, the log would look like that of a healthy member.
  *
- * <p>Thread: timer.
+ * <p>Not thread-safe; use only on the timer thread.
  */
 final class NoLeaderWarning {
     private static final Logger LOG = LogManager.getLogger(NoLeaderWarning.class);

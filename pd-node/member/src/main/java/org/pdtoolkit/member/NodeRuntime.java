@@ -70,8 +70,7 @@ import org.pdtoolkit.storage.Storage;
  * One member of the Raft group with its replicated store. Opens the storage, connects to the peers
  * and runs the threads.
  *
- * <p>Thread: the main thread calls {@link #start} and {@link #close}; other methods are
- * thread-safe.
+ * <p>The main thread calls {@link #start} and {@link #close}. The other methods are thread-safe.
  */
 public final class NodeRuntime implements AutoCloseable {
     private static final Logger LOG = LogManager.getLogger(NodeRuntime.class);
@@ -194,8 +193,9 @@ public final class NodeRuntime implements AutoCloseable {
     }
 
     /**
-     * Creates the voter promise. After a restart it begins active, because the previous process may
-     * have acknowledged a heartbeat just before it exited.
+     * Creates the {@link VoterPromise}, which keeps this member from voting shortly after a
+     * leader's heartbeat. After a restart the promise is active at once, because the previous
+     * process may have acknowledged a heartbeat just before it exited.
      */
     private VoterPromise promise() {
         RuntimeOptions numbers = options.runtime();
@@ -329,7 +329,8 @@ public final class NodeRuntime implements AutoCloseable {
     }
 
     /**
-     * Starts the timer. Periodic tasks run with the Raft tick unless the tick interval is too long.
+     * Starts the timer. Periodic tasks share the wake-up of the Raft tick, unless the tick interval
+     * is too long for them and they need their own schedule.
      */
     private void startTimer() {
         NoLeaderWarning notice =
@@ -360,8 +361,8 @@ public final class NodeRuntime implements AutoCloseable {
     }
 
     /**
-     * Stops serving after the queued entries are applied, so that the removal request gets a
-     * response.
+     * Stops serving requests after this member was removed. The queued entries are applied first,
+     * so that the request that removed the member still gets a response.
      */
     private void stopServing() {
         apply.offer(kv::stop);
@@ -391,7 +392,7 @@ public final class NodeRuntime implements AutoCloseable {
         return consensus.isAlive(TimeUnit.MILLISECONDS.toNanos(withinMillis));
     }
 
-    /** Returns the hooks for disk and peer latencies. */
+    /** Returns the object on which listeners for disk and peer latencies are registered. */
     public Timings timings() {
         return context.timings();
     }
@@ -463,7 +464,10 @@ public final class NodeRuntime implements AutoCloseable {
         return identity.clusterId();
     }
 
-    /** Completes when this member has published its attributes and caught up with the cluster. */
+    /**
+     * Completes when this member has published its name and client URLs and caught up with the
+     * cluster.
+     */
     public CompletableFuture<Void> ready() {
         return publication.ready();
     }
@@ -478,7 +482,8 @@ public final class NodeRuntime implements AutoCloseable {
     }
 
     /**
-     * Sets the source of the PD cluster id, which distinguishes clusters with identical members.
+     * Sets the supplier of the PD cluster id. Peers compare this id when they connect, to tell
+     * apart two clusters with identical member lists.
      */
     public void incarnation(LongSupplier source) {
         incarnation = source;
@@ -612,7 +617,8 @@ public final class NodeRuntime implements AutoCloseable {
 
         @Override
         public boolean shouldRejectAsRemoved(long id) {
-            // A learner never rejects a removed member, whose vote it cannot replace.
+            // A learner keeps accepting connections from a removed member. The learner cannot vote,
+            // so the cluster may still need the removed member's vote.
             Member self = membership.find(identity.memberId());
             return membership.isRemoved(id)
                     && !directory.isLeaving(id)

@@ -10,19 +10,22 @@ import org.pdtoolkit.member.loop.NodeContext;
 import org.pdtoolkit.member.peer.PeerNetwork;
 
 /**
- * Maintains the transport's peer list. A removed member stays on the list for one more election
- * timeout, because a removed leader must transfer leadership and return the proposals that were
- * forwarded to it. The grace period applies to every removed member, since the leader is not
- * reliably known when the removal is applied.
+ * Maintains the transport's peer list. A removed member stays on the list for a grace period of one
+ * election timeout, because a removed leader must transfer leadership and send back the proposals
+ * that were forwarded to it. The grace period applies to every removed member, since the leader is
+ * not reliably known when the removal is applied.
  *
- * <p>Thread: apply, unless noted otherwise.
+ * <p>Use only on the apply thread, unless a method says otherwise.
  */
 final class PeerDirectory {
     private final NodeContext context;
     private final PeerNetwork transport;
     private Map<Long, List<URI>> peers = Map.of();
 
-    /** The end of each removed member's grace period, by member id. Writer: apply. */
+    /**
+     * The time until which each removed member stays on the peer list, by member id. Written only
+     * by the apply thread.
+     */
     private final Map<Long, Long> leaving = new ConcurrentHashMap<>();
 
     PeerDirectory(NodeContext context, PeerNetwork transport) {
@@ -34,7 +37,10 @@ final class PeerDirectory {
         return member.peerUrls().stream().map(URI::create).toList();
     }
 
-    /** Updates the transport after a membership change or the end of a grace period. */
+    /**
+     * Updates the transport's peer list after a membership change, or when a removed member's grace
+     * period has ended.
+     */
     void update(List<Member> members) {
         Map<Long, List<URI>> now = new HashMap<>();
         members.forEach(member -> now.put(member.id(), urls(member)));
@@ -52,12 +58,18 @@ final class PeerDirectory {
         return context.now() - until > 0;
     }
 
-    /** Returns whether the member was removed and is still in its grace period. Thread: any. */
+    /**
+     * Returns whether the member was removed but is still kept on the peer list for a grace period.
+     * Thread-safe.
+     */
     boolean isLeaving(long id) {
         return leaving.containsKey(id);
     }
 
-    /** Returns whether a grace period has ended, so that {@link #update} must be called. */
+    /**
+     * Returns whether a removed member's grace period has ended, in which case {@link #update} must
+     * be called to drop it from the peer list.
+     */
     boolean hasExpiredPeer() {
         return !leaving.isEmpty() && leaving.values().stream().anyMatch(this::isExpired);
     }

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
  * Short periodic tasks that tolerate a small delay. They share one timer wake-up, because wake-ups
  * dominate the CPU cost of an idle node.
  *
- * <p>Thread: one at a time.
+ * <p>Not thread-safe.
  */
 final class PeriodicTasks implements Runnable {
     private final LongSupplier clock;
@@ -28,7 +28,7 @@ final class PeriodicTasks implements Runnable {
     }
 
     /**
-     * @param clock monotonic, in nanoseconds
+     * @param clock returns monotonic time in nanoseconds
      */
     PeriodicTasks(LongSupplier clock) {
         this.clock = clock;

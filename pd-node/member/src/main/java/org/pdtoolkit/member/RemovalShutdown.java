@@ -18,19 +18,21 @@ import org.pdtoolkit.member.start.ClusterIdentity;
  * elect a leader. It exits when a majority of the remaining voters have confirmed the removal,
  * whether or not it has applied the removal itself.
  *
- * <p>Thread: the timer calls {@link #poll}; other methods are thread-safe.
+ * <p>The timer thread calls {@link #poll}. The other methods are thread-safe.
  */
 final class RemovalShutdown {
     private static final Logger LOG = LogManager.getLogger(RemovalShutdown.class);
 
     /**
-     * Time until exit without any confirmation, in case all other members were replaced meanwhile.
+     * How long a removed member waits before it exits if no peer confirms the removal. This can
+     * happen when all the peers that it knows have been replaced.
      */
     private static final long UNTOLD_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     /**
-     * Election timeouts until exit after the first confirmation. Only voters confirm, and by then
-     * that voter has either become leader or informed the others.
+     * How many election timeouts a removed member waits, at most, after the first peer confirms the
+     * removal. That peer is a voter, and within this time it has either become leader or informed
+     * the others.
      */
     private static final int TOLD_ELECTIONS = 10;
 
@@ -48,7 +50,10 @@ final class RemovalShutdown {
 
     private final Set<Long> told = ConcurrentHashMap.newKeySet();
 
-    /** Only the timer accesses this field and the next. */
+    /**
+     * Whether the wait for confirmations has been logged. Only the timer thread accesses this field
+     * and the next.
+     */
     private boolean lingering;
 
     private boolean ended;
@@ -114,11 +119,13 @@ final class RemovalShutdown {
     }
 
     private boolean mostKnow() {
-        // This member is still on its own list if it has not applied the removal yet.
+        // Exclude this member, which is still in the local member list if it has not applied its
+        // removal yet.
         List<Member> voters =
                 membership.members().stream().filter(m -> !m.learner() && m.id() != self).toList();
         long know = voters.stream().filter(m -> told.contains(m.id())).count();
-        // A confirmation from an unknown member shows that the cluster has a newer configuration.
+        // A confirmation from an unknown member is enough on its own, because it shows that the
+        // cluster already uses a newer configuration.
         boolean later = told.stream().anyMatch(id -> membership.find(id) == null);
         return later || know > voters.size() / 2;
     }

@@ -17,7 +17,7 @@ import org.pdtoolkit.storage.OrderedStore;
 
 /**
  * Reads a member's persisted Raft state, for tools that inspect the data dir of a stopped node.
- * Thread: the owner of the storage.
+ * Call only on the thread that owns the storage.
  */
 public final class StoredGroup {
     private static final EntryType[] TYPES = EntryType.values();

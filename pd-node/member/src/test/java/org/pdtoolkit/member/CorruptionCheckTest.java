@@ -24,8 +24,8 @@ class CorruptionCheckTest {
     @TempDir Path directory;
 
     /**
-     * Changes the last byte of the last value through the storage API, so that its checksums stay
-     * valid.
+     * Corrupts the last byte of the last value. Writes through the storage API, so that the
+     * storage's own checksums stay valid.
      */
     private static void plantDifference(Path dataDir) {
         try (Storage storage = StorageChoice.of("file").open(dataDir)) {
@@ -72,7 +72,8 @@ class CorruptionCheckTest {
             put(cluster.leader(), "meanwhile", "v");
             long before = cluster.leader().appliedIndex();
             NodeRuntime back = cluster.start(name);
-            // Wait for one HASH_ASK entry and three HASH_TELL entries.
+            // Wait until the check is applied: one entry that requests checksums (HASH_ASK) and one
+            // checksum entry (HASH_TELL) from each of the three members.
             cluster.await(() -> back.appliedIndex() >= before + 4);
             cluster.settle();
             cluster.nodes().forEach(node -> assertEquals(List.of(), alarms(node)));

@@ -19,7 +19,7 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.OpResult;
 
-/** Tests that a planned leader change fails no write sent through a remaining member. */
+/** Tests that writes sent to the other members all succeed during a planned leader change. */
 @Timeout(120)
 @Tag("slow")
 class HandoverTest {

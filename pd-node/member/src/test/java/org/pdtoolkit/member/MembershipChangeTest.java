@@ -211,7 +211,10 @@ class MembershipChangeTest {
         }
     }
 
-    /** The core accepts one change at a time. The others must wait, even if they were forwarded. */
+    /**
+     * Raft accepts one membership change at a time. Concurrent changes must wait instead of
+     * failing, even if a follower forwarded them.
+     */
     @Test
     void changesAtTheSameTimeAllTakePlace() throws Exception {
         try (TestCluster cluster = TestCluster.started(directory)) {
@@ -345,8 +348,8 @@ class MembershipChangeTest {
         for (NodeRuntime node : cluster.nodes()) {
             cluster.stop(cluster.nameOf(node));
         }
-        // The timeout exceeds the test's wait, so the only voter must campaign without waiting for
-        // it.
+        // Make the election timeout longer than the test waits. The test then passes only if the
+        // sole voter campaigns immediately.
         cluster.electionTicks(name, 2_000);
         NodeRuntime alone = cluster.force(name);
         cluster.await(() -> TestCluster.leads(alone));

@@ -265,7 +265,8 @@ class NodeRestartTest {
         CompletableFuture<?> read = last.kv().range(Op.Range.of(Bytes.utf8("k")));
         long self = last.consensus().memberId();
         cluster.close();
-        // The put may already have failed if the leader noticed the lost quorum.
+        // Accept NO_LEADER too: the put may have failed before the shutdown, if the leader noticed
+        // the lost quorum.
         Set<KvError> ends = Set.of(KvError.STOPPED, KvError.NO_LEADER);
         assertTrue(ends.contains(error(put)));
         assertEquals(KvError.STOPPED, error(read));

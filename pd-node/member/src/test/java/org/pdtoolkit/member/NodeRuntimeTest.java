@@ -70,7 +70,8 @@ class NodeRuntimeTest {
     }
 
     /**
-     * The fence depends on the shortest promise among the voters, not on the leader's own timeout.
+     * The time for which a leader may serve after a heartbeat depends on the voter with the
+     * shortest no-vote period ({@code VoterPromise}), not on the leader's own election timeout.
      */
     @Test
     void theFenceEndsWithTheShortestPromise() throws Exception {
@@ -89,7 +90,10 @@ class NodeRuntimeTest {
         }
     }
 
-    /** A slow entry, such as a large range delete, delays lease renewals until it is applied. */
+    /**
+     * A slow entry, such as a large range delete, delays lease renewals until it is applied. The
+     * lease must not expire because of that delay.
+     */
     @Test
     void aLeaseOutlivesAnEntryThatTakesLonger() throws Exception {
         try (TestCluster cluster = new TestCluster(directory, 1, 10_000)) {
@@ -111,7 +115,8 @@ class NodeRuntimeTest {
             CompletableFuture<Boolean> held = new CompletableFuture<>();
             Runnable rest =
                     () -> {
-                        // If the put has already completed, this callback runs on the test thread.
+                        // If the put has already completed, this callback runs on the test thread
+                        // instead of the apply thread. Do not block then; the loop tries again.
                         held.complete(Thread.currentThread() != test);
                         if (held.join()) {
                             LockSupport.parkNanos(4_000_000_000L);
@@ -209,7 +214,8 @@ class NodeRuntimeTest {
             long term = leader.consensus().term();
             assertEquals(KvError.TIMEOUT, error(leader.consensus().transferLeader(goneId)));
             cluster.settle();
-            // The term must advance, because a TimeoutNow message may still be in a socket buffer.
+            // The failed transfer must advance the term, to invalidate a TimeoutNow message that
+            // may still be in a socket buffer.
             assertTrue(cluster.leader().consensus().term() > term);
         }
     }
@@ -251,7 +257,8 @@ class NodeRuntimeTest {
             long renewed = System.nanoTime();
             long gone = get(recorder.deleted);
             long millis = TimeUnit.NANOSECONDS.toMillis(gone - renewed);
-            // The renewal took effect slightly before its response arrived.
+            // Allow 500 ms of slack, because the renewal took effect slightly before its response
+            // arrived.
             assertTrue(millis > ttl * 1_000 - 500, "gone after " + millis + " ms of " + ttl + " s");
             assertNull(read(leader, "leased"));
             assertEquals("stays", read(follower, "other"));

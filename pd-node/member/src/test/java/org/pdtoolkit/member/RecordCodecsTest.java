@@ -126,7 +126,10 @@ class RecordCodecsTest {
         assertTrue(refused > 1_000, "too few refusals to mean anything: " + refused);
     }
 
-    /** A record that is written but cannot be read would stop every member that applies it. */
+    /**
+     * Encoding must reject any member that decoding would reject. Such a record would stop every
+     * member that applies it.
+     */
     @ParameterizedTest
     @ValueSource(ints = {64, 65, 256, 257})
     void aMemberIsWrittenOnlyIfItCanBeRead(int urls) {

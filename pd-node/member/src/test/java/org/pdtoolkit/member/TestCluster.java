@@ -46,7 +46,10 @@ final class TestCluster implements AutoCloseable {
     static final String TOKEN = "test-cluster";
     static final int REQUEST_BYTES_MAX = 64 << 10;
 
-    /** Longer than any test, so that only the corruption check after a restart runs. */
+    /**
+     * The interval between periodic corruption checks. It is longer than any test, so that only the
+     * check after a restart runs.
+     */
     private static final long CORRUPT_CHECK_MILLIS = 600_000;
 
     private static final int PATIENCE_SECONDS = 20;
@@ -241,7 +244,7 @@ final class TestCluster implements AutoCloseable {
                 .getKey();
     }
 
-    /** Waits until every running member has written through the leader. */
+    /** Waits until a write sent to each running member has been committed by the leader. */
     void settle() throws Exception {
         await(() -> nodes().stream().allMatch(n -> n.peersUp() == nodes.size() - 1));
         for (NodeRuntime node : nodes()) {
@@ -281,7 +284,10 @@ final class TestCluster implements AutoCloseable {
         return System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
     }
 
-    /** Waits for a condition, rechecking it after each response from the group. */
+    /**
+     * Polls until a condition holds. Between polls, sends a read to each member instead of
+     * sleeping.
+     */
     void await(BooleanSupplier condition) throws Exception {
         long deadline = deadline();
         while (!condition.getAsBoolean()) {

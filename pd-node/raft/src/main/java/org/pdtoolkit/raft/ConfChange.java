@@ -17,7 +17,7 @@ import org.pdtoolkit.raft.confchange.ConfigurationDraft;
  * @param context opaque application data; not copied
  */
 public record ConfChange(Transition transition, List<Change> changes, byte[] context) {
-    /** Leaves a joint configuration. */
+    /** The empty change that makes the group leave a joint configuration. */
     public static final ConfChange LEAVE_JOINT =
             new ConfChange(Transition.AUTO, List.of(), new byte[0]);
 
@@ -146,7 +146,10 @@ public record ConfChange(Transition transition, List<Change> changes, byte[] con
         return values[(int) number];
     }
 
-    /** Returns a function that applies the operations to a configuration draft. */
+    /**
+     * Returns a function that applies this change's operations to a mutable {@link
+     * ConfigurationDraft}.
+     */
     Consumer<ConfigurationDraft> operations() {
         return draft -> {
             for (Change change : changes) {
@@ -155,7 +158,8 @@ public record ConfChange(Transition transition, List<Change> changes, byte[] con
                     case ADD_LEARNER_NODE -> draft.addLearner(change.nodeId());
                     case REMOVE_NODE -> draft.remove(change.nodeId());
                     case UPDATE_NODE -> {
-                        // An update affects only the application.
+                        // UPDATE_NODE carries data for the application and does not change the Raft
+                        // configuration.
                     }
                 }
             }

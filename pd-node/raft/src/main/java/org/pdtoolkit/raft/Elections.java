@@ -52,7 +52,8 @@ final class Elections {
                     new RaftEvent.CampaignRefused(
                             raft.id(), "is unpromotable and can not campaign"));
         } else if (hasUnappliedConfChange()) {
-            // Campaigning now could win an election in an obsolete configuration.
+            // Refuse to campaign until the committed membership change is applied. Otherwise this
+            // node could win an election under an obsolete configuration.
             raft.emit(
                     new RaftEvent.CampaignRefused(
                             raft.id(),
@@ -72,7 +73,8 @@ final class Elections {
         while (next <= log.committed()) {
             List<Entry> page = log.slice(next, log.committed() + 1, log.applyingBytesMax());
             if (page == null) {
-                // Compacted entries have been applied, even if that was not reported yet.
+                // Skip the compacted entries. They have been applied, even if the application has
+                // not reported that yet.
                 next = Math.max(next + 1, log.firstIndex());
                 continue;
             }
@@ -216,8 +218,9 @@ final class Elections {
     }
 
     /**
-     * Advances the commit index from a vote rejection and becomes a follower. The committed entries
-     * may change the configuration, so the node campaigns again only after it has applied them.
+     * Advances the commit index to the one carried by a vote rejection, and becomes a follower. The
+     * newly committed entries may change the configuration, so the node campaigns again only after
+     * it has applied them.
      */
     private void learnCommit(Message answer) {
         if (raft.config().commitByVote()

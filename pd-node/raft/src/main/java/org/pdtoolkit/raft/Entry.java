@@ -8,8 +8,8 @@ import java.util.Objects;
  * One entry of the replicated log.
  *
  * @param term the term in which a leader appended the entry; 0 in a proposal
- * @param index starts at 1; 0 in a proposal
- * @param data not copied and never modified
+ * @param index the position in the log, starting at 1; 0 in a proposal
+ * @param data the payload; not copied and never modified
  */
 public record Entry(long term, long index, EntryType type, byte[] data) {
     private static final byte[] NO_DATA = {};

@@ -6,7 +6,10 @@ import java.util.List;
 final class FollowerRole {
     private final Raft raft;
 
-    /** A snapshot that is deferred until the entries being applied are done, or null. */
+    /**
+     * A received snapshot that must wait until the application has finished applying the current
+     * entries, or null.
+     */
     private Message deferredSnapshot;
 
     FollowerRole(Raft raft) {
@@ -73,7 +76,8 @@ final class FollowerRole {
         if (raft.leader() == Raft.NONE) {
             noLeader("dropping leader transfer msg");
         } else if (message.term() != 0) {
-            // The request was already forwarded once, so two nodes disagree about the leader.
+            // Drop a transfer request that was already forwarded once. The two nodes disagree about
+            // who the leader is.
             raft.note(
                     RaftEvent.Level.WARN,
                     "%x ignored a leader transfer forwarded by another node",
@@ -122,8 +126,8 @@ final class FollowerRole {
                 message.logTerm(),
                 message.index(),
                 message.from());
-        // The logs can only match at an entry whose term is at most the requested term. Returning
-        // that index as a hint saves one round trip per skipped entry.
+        // The logs can only match at an entry whose term is at most the logTerm of the rejected
+        // append. Send the last such index as a hint, which saves one round trip per skipped entry.
         long hint =
                 log.findConflictByTerm(
                         Math.min(message.index(), log.lastIndex()), message.logTerm());
@@ -148,8 +152,8 @@ final class FollowerRole {
         Snapshot snapshot = message.snapshot();
         RaftLog log = raft.log();
         if (snapshot.index() > log.committed() && log.applying() > log.applied()) {
-            // The entries being applied may include membership changes. If the snapshot were
-            // restored now, they would be applied to its newer configuration.
+            // Defer the snapshot. The entries being applied may include membership changes, which
+            // would otherwise be applied on top of the snapshot's newer configuration.
             deferredSnapshot = message;
             return;
         }

@@ -56,8 +56,8 @@ final class LeaderRole {
                 }
             }
             default -> {
-                // No other leader can exist in this term, and the remaining types are for other
-                // roles.
+                // Ignore the message. No other leader can exist in this term, and the remaining
+                // types are for other roles.
             }
         }
     }
@@ -122,8 +122,9 @@ final class LeaderRole {
             entries.add(proposals.get(i).at(raft.term(), ++index));
         }
         raft.log().append(entries);
-        // The leader replicates in parallel with its own disk write (thesis 10.2.1). Its copy
-        // counts only when this message is delivered after the write.
+        // The leader replicates in parallel with its own disk write (thesis 10.2.1). It
+        // acknowledges its own entries with this message to itself, which is delivered only after
+        // the write.
         raft.send(Message.builder(MessageType.APP_RESP).to(raft.id()).index(index));
         return true;
     }
@@ -263,8 +264,8 @@ final class LeaderRole {
 
     private void appendAccepted(long from, long index, Progress progress) {
         if (index > raft.log().lastIndex()) {
-            // One of the two nodes lost its log. Counting the response could commit a missing
-            // entry.
+            // Ignore an acknowledgement beyond the end of this log, which means that one of the two
+            // nodes lost its log. Counting it could commit a missing entry.
             raft.note(
                     RaftEvent.Level.ERROR,
                     "%x ignored MsgAppResp from %x for index %d beyond last index %d",
@@ -282,7 +283,8 @@ final class LeaderRole {
             case PROBE -> progress.becomeReplicate();
             case REPLICATE -> progress.inflights().freeUpTo(index);
             case SNAPSHOT -> {
-                // The follower can catch up from the log, even if it restored a different snapshot.
+                // Resume replication if the log still has the entries that the follower needs next,
+                // even if the follower restored another snapshot than the pending one.
                 if (progress.match() + 1 >= raft.log().firstIndex()) {
                     raft.note(
                             RaftEvent.Level.DEBUG,
@@ -387,7 +389,8 @@ final class LeaderRole {
                 message.reject() ? "failed" : "succeeded",
                 message.from(),
                 progress);
-        // After a success, wait for the snapshot's MsgAppResp. After a failure, wait one heartbeat.
+        // Pause appends. If the snapshot was delivered, wait for the follower's MsgAppResp. If it
+        // failed, wait one heartbeat before retrying.
         progress.pauseAppends();
     }
 

@@ -17,8 +17,9 @@ final class Membership {
     private final Raft raft;
 
     /**
-     * At most one change may be unapplied, so the next is accepted only once {@code applied}
-     * reaches this index. May be higher than the index of the pending change, but never lower.
+     * The log index of the pending membership change. At most one change may be unapplied, so the
+     * next is accepted only once the applied index reaches this value. May overestimate the index,
+     * but never underestimates it.
      */
     private long pendingIndex;
 
@@ -97,8 +98,8 @@ final class Membership {
             }
         }
         if (noChanges && change.isEnterJoint()) {
-            // This resembles leaving a joint configuration, but would crash every node that applies
-            // it.
+            // Reject this change. It is empty, like a request to leave a joint configuration, but
+            // asks to enter one and would crash every node that applies it.
             return "an empty conf change cannot enter a joint config";
         }
         return raft.config().disableConfChangeValidation() ? null : dryRun(change);
@@ -198,7 +199,8 @@ final class Membership {
             raft.step(Message.builder(MessageType.PROP).entries(List.of(leave)).build());
             raft.emit(new RaftEvent.AutoLeaveStarted(configuration.toString()));
         } catch (RaftException e) {
-            // A leader transfer is in progress. Retry after the next applied entry.
+            // The proposal was dropped because a leader transfer is in progress. Retry after the
+            // next applied entry.
             raft.note(
                     RaftEvent.Level.DEBUG,
                     "not initiating automatic transition out of joint configuration %s: %s",

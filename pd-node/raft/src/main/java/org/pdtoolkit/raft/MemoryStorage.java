@@ -18,7 +18,10 @@ public final class MemoryStorage implements RaftStorage {
 
     private long baseTerm;
 
-    /** {@code entries.get(i).index() == baseIndex + 1 + i}. */
+    /**
+     * The entries after the compacted index. Invariant: {@code entries.get(i).index() == baseIndex
+     * + 1 + i}.
+     */
     private List<Entry> entries = new ArrayList<>();
 
     @Override

@@ -18,14 +18,17 @@ public enum MessageType {
     /** Leader to peer: a snapshot. */
     SNAP("MsgSnap", Kind.REQUEST),
     /**
-     * Leader to peer: the commit index, capped at the peer's match index, and the latest read
-     * position.
+     * Leader to peer: a heartbeat. Carries the commit index, capped at the peer's match index, and
+     * the sequence number of the latest read-index request.
      */
     HEARTBEAT("MsgHeartbeat", Kind.REQUEST),
     HEARTBEAT_RESP("MsgHeartbeatResp", Kind.RESPONSE),
-    /** Transport: the last message to {@code from} was not delivered. */
+    /** Reported by the transport: the last message to node {@code from} was not delivered. */
     UNREACHABLE("MsgUnreachable", Kind.LOCAL_RESPONSE),
-    /** Transport: the snapshot to {@code from} arrived, or failed (reject). */
+    /**
+     * Reported by the transport: the snapshot sent to node {@code from} arrived, or failed if
+     * {@code reject} is set.
+     */
     SNAP_STATUS("MsgSnapStatus", Kind.LOCAL),
     /** Tells the leader to check its quorum, once per election timeout. */
     CHECK_QUORUM("MsgCheckQuorum", Kind.LOCAL),
@@ -38,9 +41,12 @@ public enum MessageType {
     READ_INDEX_RESP("MsgReadIndexResp", Kind.RESPONSE),
     PRE_VOTE("MsgPreVote", Kind.REQUEST),
     PRE_VOTE_RESP("MsgPreVoteResp", Kind.RESPONSE),
-    /** Core to append thread: write this, then send the responses. */
+    /**
+     * Core to append thread: persist the entries, hard state and snapshot in this message, then
+     * send its attached responses.
+     */
     STORAGE_APPEND("MsgStorageAppend", Kind.LOCAL),
-    /** Append thread to core: durable up to (index, logTerm). */
+    /** Append thread to core: the log is durable up to (index, logTerm). */
     STORAGE_APPEND_RESP("MsgStorageAppendResp", Kind.LOCAL_RESPONSE),
     /** Core to apply thread: apply these entries, then send the response. */
     STORAGE_APPLY("MsgStorageApply", Kind.LOCAL),

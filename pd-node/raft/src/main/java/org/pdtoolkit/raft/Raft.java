@@ -124,7 +124,10 @@ final class Raft {
         return (int) Math.min(turn, 2L * config.electionTicks() - 1);
     }
 
-    /** Returns how many voters campaign before this node if the current leader fails. */
+    /**
+     * Returns this node's position in the order in which voters campaign if the current leader
+     * fails; 0 is first.
+     */
     int campaignRank() {
         IdSet voters = tracker.configuration().voters().all();
         int before = 0;
@@ -197,7 +200,10 @@ final class Raft {
         }
     }
 
-    /** Handles a higher term. Returns false to drop a vote request during the leader lease. */
+    /**
+     * Handles a message with a higher term. Returns false if it is a vote request that must be
+     * dropped because the leader lease has not expired.
+     */
     private boolean acceptHigherTerm(Message message) {
         MessageType type = message.type();
         if (type == MessageType.VOTE || type == MessageType.PRE_VOTE) {
@@ -234,12 +240,12 @@ final class Raft {
             // during the leader lease, so send a response that tells the leader the higher term.
             send(Message.builder(MessageType.APP_RESP).to(message.from()));
         } else if (type == MessageType.PRE_VOTE) {
-            // Reject instead of ignoring: the sender must learn this term, or it may never win a
-            // pre-vote.
+            // Reject a lower-term pre-vote instead of ignoring it. The sender must learn the
+            // current term, or it may never win a pre-vote.
             elections.reject(message);
         } else if (type == MessageType.STORAGE_APPEND_RESP) {
-            // A newer leader may have overwritten these entries, and that write may still be
-            // queued.
+            // Do not mark the entries of this stale disk write as durable. A newer leader may have
+            // replaced them, and the replacing write may still be queued.
             if (message.index() != 0) {
                 note(
                         RaftEvent.Level.INFO,
@@ -329,7 +335,8 @@ final class Raft {
         Progress own = tracker.get(id());
         own.becomeReplicate();
         own.setRecentActive(true);
-        // Assume that the unapplied entries include a membership change.
+        // Conservatively assume that the unapplied entries include a membership change, so that no
+        // new change is accepted until they are applied.
         membership.assumePendingUpTo(log.lastIndex());
         if (!leaderRole.append(List.of(Entry.emptyProposal()))) {
             throw new InvariantViolation("the empty entry of a new leader was refused");
@@ -342,7 +349,10 @@ final class Raft {
         emit(new RaftEvent.RoleTaken(id(), role, term));
     }
 
-    /** See {@link RaftNode#proposeIfElected}. */
+    /**
+     * Sets the entries to append if this candidate wins the current term. See {@link
+     * RaftNode#proposeIfElected}.
+     */
     void electedProposals(List<Entry> entries) {
         Invariant.check(role == Role.CANDIDATE, "proposeIfElected requires the candidate role");
         electedProposals = entries;
@@ -499,7 +509,8 @@ final class Raft {
         Progress own = newTracker.get(id());
         learner = own != null && own.isLearner();
         if (role == Role.LEADER && own != null && own.state() == ProgressState.PROBE) {
-            // This leader was removed and added again while leading. A leader never probes itself.
+            // This leader was removed and added again while leading, so its own progress restarted
+            // in the probe state. Switch it to replicate, because a leader never probes itself.
             own.becomeReplicate();
         }
     }

@@ -108,7 +108,8 @@ public record RaftConfig(
     long committedBytesMax() {
         long bytes =
                 maxCommittedBytesPerReady == 0 ? maxBytesPerMessage : maxCommittedBytesPerReady;
-        // A limit of 0 would block all entries. A limit of 1 returns one entry at a time.
+        // Treat a limit of 0 as 1 byte, which lets one entry through at a time. A real limit of 0
+        // would block all entries.
         return Math.max(bytes, 1);
     }
 

@@ -24,7 +24,10 @@ public sealed interface RaftEvent {
         return Level.INFO;
     }
 
-    /** The last entry and the vote of a node that handles a vote request. */
+    /**
+     * For log messages: the last log entry and the current vote of the node that received a vote
+     * request.
+     */
     record Ballot(long node, long lastTerm, long lastIndex, long vote) {
         @Override
         public String toString() {
@@ -163,7 +166,7 @@ public sealed interface RaftEvent {
         }
     }
 
-    /** A message of a later term makes this node a follower of that term. */
+    /** This node received a message with a higher term and became a follower in that term. */
     record HigherTermReceived(long node, long term, MessageType type, long from, long messageTerm)
             implements RaftEvent {
         @Override
@@ -198,7 +201,7 @@ public sealed interface RaftEvent {
         }
     }
 
-    /** The leader lost contact to a quorum. */
+    /** The leader lost contact with a quorum. */
     record QuorumLost(long node) implements RaftEvent {
         @Override
         public String text() {

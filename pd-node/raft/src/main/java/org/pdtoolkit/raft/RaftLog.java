@@ -30,7 +30,10 @@ final class RaftLog {
     private long applied;
     private long applyingBytes;
 
-    /** Whether the size limit was reached or truncated the last batch of committed entries. */
+    /**
+     * Whether handing out committed entries is paused, because the entries being applied have
+     * reached the size limit or the limit truncated the last batch.
+     */
     private boolean applyingPaused;
 
     RaftLog(RaftStorage storage, long applyingBytesMax, Consumer<RaftEvent> events) {
@@ -273,7 +276,10 @@ final class RaftLog {
         return unstable.hasSnapshot() ? unstable.snapshot() : storage.snapshot();
     }
 
-    /** Returns up to {@code bytesMax} of entries starting at {@code from}, or null if compacted. */
+    /**
+     * Returns entries starting at {@code from}, up to a total size of {@code bytesMax}, or null if
+     * they were compacted.
+     */
     List<Entry> entries(long from, long bytesMax) {
         return from > lastIndex() ? List.of() : slice(from, lastIndex() + 1, bytesMax);
     }
@@ -303,9 +309,12 @@ final class RaftLog {
         return joined(stable, until, bytesMax);
     }
 
-    /** Adds the unstable entries that still fit. */
+    /**
+     * Returns the entries read from storage, followed by as many unstable entries as fit within
+     * {@code bytesMax}.
+     */
     private List<Entry> joined(List<Entry> stable, long until, long bytesMax) {
-        // A storage may return more than the limit.
+        // The entries from storage may already exceed the limit, so check their size first.
         long used = Entry.encodedSize(stable);
         if (used >= bytesMax) {
             return stable;

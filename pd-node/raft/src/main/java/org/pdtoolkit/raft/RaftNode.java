@@ -18,12 +18,18 @@ public final class RaftNode {
     private final boolean async;
     private final boolean verify;
 
-    /** The states as of the last Ready. A Ready contains a state only if it has changed. */
+    /**
+     * The soft state and hard state as of the last Ready. They are kept because a Ready includes a
+     * state only if it has changed.
+     */
     private SoftState lastSoftState;
 
     private HardState lastHardState;
 
-    /** Between {@code ready} and {@code advance}, synchronous mode only. */
+    /**
+     * True between a call to {@code ready} and the matching {@code advance}. Not used with
+     * asynchronous storage writes.
+     */
     private boolean readyAccepted;
 
     /**
@@ -185,8 +191,8 @@ public final class RaftNode {
     }
 
     /**
-     * Returns whether this node is the leader and would ignore a change because another may be
-     * pending.
+     * Returns whether this node is the leader and would ignore a new membership change because
+     * another may still be pending.
      */
     public boolean changePending() {
         return raft.role() == Role.LEADER
@@ -222,7 +228,8 @@ public final class RaftNode {
     }
 
     /**
-     * Returns how many voters campaign before this node if the current leader fails.
+     * Returns this node's position in the order in which voters campaign if the current leader
+     * fails; 0 is first.
      *
      * @see RaftConfig#turnTicks
      */
@@ -438,7 +445,7 @@ public final class RaftNode {
         return raft.transferee();
     }
 
-    /** For tests and checks. */
+    /** Returns the internal Raft state, for tests and invariant checks. */
     Raft raft() {
         return raft;
     }

@@ -10,8 +10,8 @@ import org.pdtoolkit.raft.tracker.Progress;
  * confirms its leadership with a quorum, and responds with that index.
  *
  * <p>Each request has a position, which is its sequence number within this leader's term.
- * Heartbeats carry the latest position and responses echo it. One round therefore confirms all
- * earlier requests, and a retried request cannot be confused with the original.
+ * Heartbeats carry the latest position and responses echo it. One round of heartbeats therefore
+ * confirms all earlier requests, and a retried request cannot be confused with the original.
  */
 final class ReadIndexes {
     /** Maximum number of pending requests. Further ones are dropped, and callers retry. */
@@ -26,7 +26,10 @@ final class ReadIndexes {
     /** The number of reads confirmed in this leader's term. */
     private long confirmed;
 
-    /** Unconfirmed requests. The first has position {@code confirmed + 1}. */
+    /**
+     * Read requests that a quorum has not confirmed yet. The first has sequence number {@code
+     * confirmed + 1}.
+     */
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
 
     /** Requests that arrived before this leader committed an entry in its term. */
@@ -39,8 +42,9 @@ final class ReadIndexes {
     }
 
     /**
-     * Drops the unconfirmed requests when the term or role changes. Parked requests are kept: if
-     * this node leads again, it can safely serve them with its commit index at that time.
+     * Drops the unconfirmed requests when the term or role changes. Requests that still wait for
+     * the first commit of a term are kept: if this node leads again, it can safely serve them with
+     * its commit index at that time.
      */
     void reset() {
         confirmed = 0;
@@ -54,7 +58,8 @@ final class ReadIndexes {
             return;
         }
         if (!hasCommittedInTerm()) {
-            // The commit index may still be lower than one that an earlier leader acknowledged.
+            // Defer the read until this leader commits an entry in its own term. Until then its
+            // commit index may be lower than one that an earlier leader acknowledged.
             parked.add(request);
         } else {
             serve(request);
@@ -80,7 +85,10 @@ final class ReadIndexes {
         raft.leaderRole().broadcastHeartbeat();
     }
 
-    /** Serves the parked requests once the first entry of the term is committed. */
+    /**
+     * Serves the read requests that were deferred until this leader committed the first entry of
+     * its term.
+     */
     void releaseParked() {
         if (parked.isEmpty() || !hasCommittedInTerm()) {
             return;
@@ -96,7 +104,10 @@ final class ReadIndexes {
         return confirmed + waiting.size();
     }
 
-    /** Returns the context for the next heartbeat, which encodes the latest position. */
+    /**
+     * Returns the context for the next heartbeat, which encodes the sequence number of the latest
+     * read request.
+     */
     byte[] heartbeatContext() {
         if (waiting.isEmpty()) {
             return NO_CONTEXT;
@@ -109,7 +120,7 @@ final class ReadIndexes {
         return context;
     }
 
-    /** Records the read position in a heartbeat response. */
+    /** Records the read request sequence number that a peer echoed in its heartbeat response. */
     void acknowledged(Message answer, Progress from) {
         byte[] context = answer.context();
         if (context.length != Long.BYTES || waiting.isEmpty()) {

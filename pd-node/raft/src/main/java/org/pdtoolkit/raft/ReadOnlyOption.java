@@ -2,7 +2,7 @@ package org.pdtoolkit.raft;
 
 /** How a leader confirms its leadership before it serves a read. */
 public enum ReadOnlyOption {
-    /** One round of heartbeats. */
+    /** Confirms leadership with one round of heartbeats to a quorum. */
     SAFE,
     /**
      * Relies on the leader lease maintained by check-quorum. Unsafe with unbounded clock drift, and

@@ -28,8 +28,8 @@ final class StateCheck {
                 "applied %d is beyond applying %d",
                 log.applied(),
                 log.applying());
-        // A snapshot advances committed immediately, but applying only once the snapshot is
-        // durable.
+        // The applying index may lag behind the commit index: a snapshot advances the commit index
+        // at once, but the applying index only when the snapshot is durable.
         Invariant.check(
                 log.applying() <= log.committed() && log.committed() <= log.lastIndex(),
                 "applying %d, committed %d, last index %d are out of order",

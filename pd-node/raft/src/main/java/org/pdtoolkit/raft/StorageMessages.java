@@ -30,8 +30,9 @@ final class StorageMessages {
             Raft raft, HardState hardState, List<Entry> entries, Snapshot snapshot) {
         List<Message> responses = new ArrayList<>(raft.messagesAfterAppend());
         if (needsAppendResponse(raft, snapshot)) {
-            // Add this response last, so that the leader's own acknowledgement is processed while
-            // the entries' terms are still in the unstable log.
+            // Add the MsgStorageAppendResp last, because it removes the entries from the unstable
+            // log. The leader's own MsgAppResp is then processed while it can still look up their
+            // terms there.
             responses.add(appendResponse(raft, snapshot));
         }
         return Message.builder(MessageType.STORAGE_APPEND)

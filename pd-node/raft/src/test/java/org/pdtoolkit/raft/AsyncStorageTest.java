@@ -32,7 +32,8 @@ class AsyncStorageTest {
 
     @Test
     void aWriteOfAnEarlierTermDoesNotConfirmTheSameEntryWrittenAgain() {
-        // Leader 2 writes 1/1, leader 3 replaces it by 2/1, leader 4 brings 1/1 back.
+        // Index 1 is written three times: the leader of term 2 sends an entry of term 1, the leader
+        // of term 3 replaces it, and the leader of term 4 restores the original.
         solo.node.step(append(2, 0, 0, Solo.entries(1, 1)));
         Message first = next(MessageType.STORAGE_APPEND);
         solo.node.step(append(3, 0, 0, Solo.entries(1, 2)));
@@ -40,8 +41,8 @@ class AsyncStorageTest {
         solo.node.step(append(4, 0, 0, Solo.entries(1, 1)));
         Message third = next(MessageType.STORAGE_APPEND);
         Unstable unstable = solo.node.raft().log().unstable();
-        // The second write is still queued, so 1/1 will be overwritten on disk before it is written
-        // again.
+        // The response to the first write must not mark the entry as durable. The second write is
+        // still queued and will overwrite it on disk before the third restores it.
         solo.node.step(answer(first));
         assertEquals(1, unstable.count());
         solo.storage.append(third.entries());
@@ -105,8 +106,8 @@ class AsyncStorageTest {
         Snapshot snapshot = new Snapshot(9, 2, later, new byte[0]);
         solo.node.step(
                 Message.builder(MessageType.SNAP).from(2).to(1).term(2).snapshot(snapshot).build());
-        // The application applies the entry only now, and must see the configuration before the
-        // snapshot.
+        // The application applies the entry only after the snapshot has arrived. It must still get
+        // the configuration from before the snapshot.
         ConfState then = solo.node.applyConfChange(change);
         assertEquals(List.of(1L, 2L, 3L), then.voters());
         assertEquals(List.of(4L), then.learners());

@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests check-quorum: leader leases, stepping down, and freeing stuck nodes. */
+/**
+ * Tests check-quorum: leader leases, stepping down, and the recovery of nodes whose term is ahead
+ * of the leader's.
+ */
 class CheckQuorumTest {
     private final Group group = new Group(3, options -> options.preVote(false));
 
@@ -90,8 +93,8 @@ class CheckQuorumTest {
 
     @Test
     void aRestartedGroupWithPreVoteElectsThoughOneNodeRanAhead() {
-        // The third stuck-node scenario: one node has a higher term and a shorter log than the
-        // others.
+        // One node has a higher term but a shorter log than the others (the third scenario in
+        // StuckNodes).
         Group mixed = new Group(3, options -> options.preVote(false).checkQuorum(false));
         mixed.elect(1);
         mixed.isolate(3);

@@ -33,7 +33,11 @@ final class ClusterCheck {
         }
     }
 
-    /** Checks I1, I2, I4 and I9 after every call to a node. */
+    /**
+     * Checks a leader after every call to a node: one leader per term (I1), it never removes its
+     * own entries (I2), it has all committed entries (I4), and at most one membership change is
+     * pending (I9).
+     */
     void onState(RaftNode node) {
         if (node.role() != Role.LEADER) {
             return;
@@ -54,7 +58,7 @@ final class ClusterCheck {
         }
     }
 
-    /** Checks I9: at most one membership change is pending. */
+    /** Checks that at most one membership change is pending (invariant I9). */
     private static void onGrown(RaftNode node) {
         RaftLog log = node.raft().log();
         long from = Math.max(log.applied() + 1, log.firstIndex());
@@ -81,12 +85,20 @@ final class ClusterCheck {
                 node.id());
     }
 
-    /** Records for I11 that the proposal with this unique data was reported as dropped. */
+    /**
+     * Records that the proposal with this unique data was reported as dropped. It must never appear
+     * in a log (invariant I11).
+     */
     void onDropped(byte[] data) {
         dropped.add(ByteBuffer.wrap(data));
     }
 
-    /** Checks I3 and I11 for written entries, given the term of the preceding entry. */
+    /**
+     * Checks written entries: equal index and term imply equal logs (invariant I3), and no dropped
+     * proposal is appended (I11).
+     *
+     * @param termBefore the term of the entry that precedes them
+     */
     void onWrite(long termBefore, List<Entry> entries) {
         long previous = termBefore;
         for (Entry entry : entries) {
@@ -105,7 +117,7 @@ final class ClusterCheck {
         }
     }
 
-    /** Checks I6 for a persisted vote. */
+    /** Checks a persisted hard state: a node votes at most once per term (invariant I6). */
     void onHardState(long node, HardState state) {
         if (state.vote() != 0) {
             onVote(node, state.term(), state.vote());
@@ -113,9 +125,10 @@ final class ClusterCheck {
     }
 
     /**
-     * Checks I6 and I7 for a sent message. Acknowledgements of an earlier term are exempt, because
-     * a later leader may have replaced their entries in the same Ready. The earlier leader cannot
-     * commit those entries, or the later leader would have had them.
+     * Checks a sent message: a node votes at most once per term (invariant I6), and acknowledges
+     * only durable entries (I7). Acknowledgements of an earlier term are exempt, because a later
+     * leader may have replaced their entries in the same Ready. The earlier leader cannot commit
+     * those entries, or the later leader would have had them.
      */
     void onSend(Message message, MemoryStorage storage) {
         if (message.type() == MessageType.VOTE_RESP && !message.reject()) {
@@ -137,7 +150,10 @@ final class ClusterCheck {
         require(before == null || before == vote, "I6 two votes in one term", node, term, vote);
     }
 
-    /** Checks I5 for an applied entry, and returns the hash of the log up to that entry. */
+    /**
+     * Checks that all nodes apply the same entry at each index (invariant I5). Returns the hash of
+     * the log up to this entry.
+     */
     long onApply(Entry entry, long hashBefore) {
         Entry before = applied.putIfAbsent(entry.index(), entry);
         require(
@@ -150,7 +166,7 @@ final class ClusterCheck {
         return hash;
     }
 
-    /** Checks I5 for a snapshot, which must match an applied prefix of the log. */
+    /** Checks that a snapshot matches an applied prefix of the log (invariant I5). */
     void onSnapshot(Snapshot snapshot, long hash) {
         Long known = hashes.get(snapshot.index());
         require(known != null && known == hash, "I5 a snapshot is no applied prefix", snapshot);
@@ -162,8 +178,10 @@ final class ClusterCheck {
     }
 
     /**
-     * Checks I5 and I9 for the configuration after the change at {@code index}. Skips changes up to
-     * the first recorded one, for which joining nodes legitimately differ from the initial nodes.
+     * Checks the configuration after the change at {@code index}: it is the same on all nodes
+     * (invariant I5), and its quorums intersect those of the previous configuration (I9). Skips
+     * changes up to the first recorded one, for which joining nodes legitimately differ from the
+     * initial nodes.
      */
     void onConfiguration(long index, ConfState confState) {
         if (!configurations.isEmpty() && index <= configurations.firstKey()) {
@@ -218,7 +236,8 @@ final class ClusterCheck {
     }
 
     /**
-     * Checks I8: a read must include every entry that any node had applied when it was requested.
+     * Checks that a read includes every entry that any node had applied when the read was requested
+     * (invariant I8).
      */
     void onRead(long index, long appliedAtRequest) {
         require(index >= appliedAtRequest, "I8 stale read", index, appliedAtRequest);

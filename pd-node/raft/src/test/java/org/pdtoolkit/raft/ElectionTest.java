@@ -56,7 +56,10 @@ class ElectionTest {
         }
     }
 
-    /** With random timeouts (thesis 9.4), two voters can time out together and split the vote. */
+    /**
+     * Voters that lose their leader campaign one after another in id order. With random timeouts
+     * (thesis 9.4), two of them could time out together and split the vote.
+     */
     @ParameterizedTest
     @CsvSource(
             useHeadersInDisplayName = true,
@@ -267,7 +270,8 @@ class ElectionTest {
                             .build());
         }
         assertEquals(Role.FOLLOWER, solo.node.role());
-        // A rejection with a higher term carries the voter's real term.
+        // The node adopts term 1 from the rejections, because a rejection carries the voter's real
+        // term, not the proposed one.
         assertEquals(1, solo.node.term());
         assertEquals(0, hardState(solo).vote());
     }
@@ -437,7 +441,10 @@ class ElectionTest {
                 .start(1, options -> options.commitByVote(commitByVote));
     }
 
-    /** The voter has entry 4 from the previous term. The candidate's log ends with entry 3. */
+    /**
+     * A rejected candidate adopts the voter's commit index only if its own log, which ends at index
+     * 3, has the same entry at that index.
+     */
     @ParameterizedTest
     @CsvSource({
         "true , 2, 1, 2", // committed on the voter, and in the candidate's log

@@ -186,7 +186,8 @@ class LeaderTest {
         // The message that crosses the limit is still sent.
         assertEquals(9, sent.size());
         solo.acknowledge(2, 4);
-        // Acknowledging three frees 3,000 bytes, plus room for the message that crosses the limit.
+        // Acknowledging three messages frees 3,000 bytes of the inflight window. Two more are sent,
+        // because the message that crosses the limit is still allowed.
         sent = Solo.only(MessageType.APP, solo.drain());
         assertEquals(2, sent.size());
         for (Message message : sent) {

@@ -16,7 +16,9 @@ import org.pdtoolkit.raft.invariant.InvariantViolation;
 class MemoryStorageTest {
     private final MemoryStorage storage = new MemoryStorage();
 
-    /** Base 3, entries 4 and 5 with terms 4 and 5. */
+    /**
+     * Creates a log that is compacted up to index 3 and holds entries 4 and 5, with terms 4 and 5.
+     */
     @BeforeEach
     void fill() {
         storage.append(Solo.entries(1, 1, 2, 3, 4, 5));

@@ -13,7 +13,10 @@ import org.pdtoolkit.mutation.PatchedClasses.Patch;
 
 /** A bug to inject, read from {@code mutants/core.txt}. That file documents its own format. */
 record Mutant(String name, Patch patch, String witness, String symptom) {
-    /** The witness name for bugs that the fault simulation must detect. */
+    /**
+     * The value of {@code witness} for a bug that the fault simulation, rather than a test class,
+     * must detect.
+     */
     static final String SIMULATION = "Simulation";
 
     private static final Path SOURCES = Path.of("src/main/java/org/pdtoolkit/raft");

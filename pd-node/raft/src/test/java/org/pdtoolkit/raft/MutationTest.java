@@ -35,7 +35,10 @@ import org.pdtoolkit.mutation.PatchedClasses;
 class MutationTest {
     private static final int SEEDS = 1000;
 
-    /** A test that hangs does not count as having caught the bug. */
+    /**
+     * Time limit for a test run with an injected bug. A test that hangs does not count as having
+     * caught the bug.
+     */
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     @TestFactory

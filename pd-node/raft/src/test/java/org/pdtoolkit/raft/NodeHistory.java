@@ -53,7 +53,11 @@ final class NodeHistory {
         answersBefore = node.raft().messagesAfterAppend().size();
     }
 
-    /** Checks I10 after the node has stepped a message, before its responses are taken. */
+    /**
+     * Checks that the node ignored a vote request that arrived during the leader lease (invariant
+     * I10). Call after the node has stepped the message and before its outgoing messages are
+     * collected.
+     */
     void after(Message message, RaftNode node) {
         if (mustIgnore) {
             require(
@@ -74,8 +78,9 @@ final class NodeHistory {
     }
 
     /**
-     * Checks N2 and N10 after every call. No single proposal in the simulation exceeds the size
-     * limit.
+     * Checks after every call that the term, commit index and applied index never decrease
+     * (invariant N2), and that the uncommitted entries stay within their size limit (N10). The
+     * second check holds because no single proposal in the simulation exceeds that limit.
      */
     void onState(RaftNode node) {
         Raft raft = node.raft();

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Linearizable reads. */
+/** Tests linearizable reads through read-index requests. */
 @Tag("thesis-6.4")
 class ReadIndexTest {
     private static byte[] context(int number) {

@@ -280,8 +280,8 @@ final class Simulation {
     }
 
     /**
-     * Delivers a message, usually an old one. Returns its receiver, or {@code otherwise} if there
-     * is none.
+     * Delivers one in-flight message, chosen at random from among the oldest. Returns its receiver,
+     * or {@code otherwise} if no message is in flight.
      */
     private long deliverOne(long otherwise) {
         if (network.isEmpty()) {
@@ -372,7 +372,8 @@ final class Simulation {
                 members.get(id).node.propose(data);
             }
         } catch (RaftException e) {
-            // There is no leader, or the uncommitted size limit is reached.
+            // The proposal was dropped: there is no leader, or the uncommitted size limit is
+            // reached.
             check.onDropped(data);
         }
     }
@@ -386,8 +387,8 @@ final class Simulation {
     private void compact(Member member) {
         MemoryStorage storage = member.storage;
         long index = Math.min(member.applied, storage.lastIndex());
-        // The index must be after the last snapshot and within the log, and no snapshot may be
-        // pending.
+        // Take a snapshot only if its index is after the last snapshot and within the log, and no
+        // received snapshot is pending.
         if (index == member.applied
                 && index > storage.snapshot().index()
                 && !member.node.raft().log().unstable().hasSnapshot()
@@ -429,7 +430,7 @@ final class Simulation {
                     .node
                     .proposeConfChange(new ConfChange(transition, changes, new byte[0]));
         } catch (RaftException e) {
-            // There is no leader.
+            // The proposal was dropped because there is no leader.
         }
     }
 
@@ -495,10 +496,10 @@ final class Simulation {
     }
 
     /**
-     * Detects the one known way, shared with etcd, in which a membership change can block a group
-     * permanently. A removed leader exits before the others learn that its removal is committed.
-     * They still need its vote, and its longer log would reject them. Servers therefore transfer
-     * leadership before they remove a leader.
+     * Detects the one known way in which a membership change can block a group permanently; etcd
+     * has it too. A removed leader exits before the others learn that its removal is committed.
+     * They still need its vote, which it would refuse anyway because its log is longer. Servers
+     * therefore transfer leadership before they remove a leader.
      */
     boolean waitsForARemovedLeader() {
         for (Member member : members.values()) {

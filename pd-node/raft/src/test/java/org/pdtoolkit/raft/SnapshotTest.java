@@ -92,7 +92,8 @@ class SnapshotTest {
         solo.lead();
         solo.drain();
         solo.storage.compact(13);
-        // The peer's probe is at index 13, which has just been compacted.
+        // The leader's next append to the peer needs entries that have just been compacted. Unpause
+        // the peer, so that the leader considers sending a snapshot.
         solo.node.raft().tracker().get(2).resumeAppends();
         solo.node.propose(new byte[1]);
         assertTrue(Solo.only(MessageType.SNAP, solo.drain()).isEmpty());

@@ -10,7 +10,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.mutation.PatchedClasses;
 
 /**
- * Tests that no member stays locked out, and that this depends on two responses to stale messages.
+ * Tests that no member stays locked out of the group. Also shows that this depends on responding to
+ * two kinds of lower-term message: those from a leader, and pre-votes.
  */
 class StuckNodeTest {
     private static void assertWithinTimeouts(int timeouts, int ticks) {
@@ -43,8 +44,8 @@ class StuckNodeTest {
     }
 
     /**
-     * Without this response, a leader never learns the higher term of a node that ignores its
-     * messages.
+     * Removes the response to a lower-term leader's messages. That leader then never learns the
+     * higher term of the node that ignores it.
      */
     @Nested
     class WithoutTheReplyToALeaderOfALowerTerm {
@@ -67,8 +68,8 @@ class StuckNodeTest {
     }
 
     /**
-     * Without this response, a candidate never learns the higher term of a node that ignores its
-     * pre-vote.
+     * Removes the response to a lower-term pre-vote. The candidate then never learns the higher
+     * term of the node that ignores it.
      */
     @Nested
     class WithoutTheReplyToAPreVoteOfALowerTerm {

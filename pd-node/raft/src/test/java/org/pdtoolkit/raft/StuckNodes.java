@@ -89,7 +89,10 @@ final class StuckNodes {
         return ticksUntilLed(group, 1);
     }
 
-    /** Runs the previous scenario after random faults. The leader fails after the last restart. */
+    /**
+     * Runs the scenario of {@link #preVoteSwitchedOnWithOneTermAhead} after random faults. The
+     * leader fails after the last restart.
+     */
     static int preVoteSwitchedOnAfterRandomFaults(int seed, int size) {
         RandomSource random = RandomSource.seeded(seed);
         boolean checkQuorum = random.nextInt(2) == 0;

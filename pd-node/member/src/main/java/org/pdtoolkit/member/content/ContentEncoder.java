@@ -23,7 +23,8 @@ public final class ContentEncoder implements ContentSink {
     private String sha256;
 
     /**
-     * @param out flushed at the end, closed by the caller
+     * @param out the destination stream; this encoder flushes it at the end, and the caller closes
+     *     it
      */
     public ContentEncoder(OutputStream out) {
         this.out = new DataOutputStream(out);
@@ -34,7 +35,7 @@ public final class ContentEncoder implements ContentSink {
         this(OutputStream.nullOutputStream());
     }
 
-    /** Returns the content digest in hex. Available after {@link #end}. */
+    /** Returns the SHA-256 digest of the encoded stream in hex. Available after {@link #end}. */
     public String sha256() {
         return sha256;
     }
@@ -112,7 +113,10 @@ public final class ContentEncoder implements ContentSink {
         out.flush();
     }
 
-    /** Makes room for a record, in a new block if the present one is full or of another type. */
+    /**
+     * Makes room for a record. Starts a new block if the current block is full or holds records of
+     * another type.
+     */
     private void record(int recordType, int size) throws IOException {
         if (begun && (recordType != type || block.position() >= ContentFormat.BLOCK_BYTES)) {
             flush();

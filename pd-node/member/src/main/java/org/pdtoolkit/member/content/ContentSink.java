@@ -11,16 +11,17 @@ import org.pdtoolkit.storage.OrderedStore.Pair;
 import org.pdtoolkit.storage.Space;
 
 /**
- * Receives the content of a storage in this order: {@link #log} once, each {@link #entry}, {@link
- * #state} once, each {@link #pair} by space and key, an optional {@link #snapshot} with its {@link
- * #snapshotBytes}, each {@link #region} by id, and {@link #end}. Not thread-safe.
+ * Receives all data of a storage, for example during an export. The calls come in this order:
+ * {@link #log} once, each {@link #entry}, {@link #state} once, each {@link #pair} by space and key,
+ * an optional {@link #snapshot} with its {@link #snapshotBytes}, each {@link #region} by id, and
+ * {@link #end}. Not thread-safe.
  */
 public interface ContentSink {
     /**
-     * The state of a log apart from its entries.
+     * The state of a Raft log apart from its entries.
      *
      * @param metadata the member identity, empty in a new log
-     * @param regions whether the content has regions
+     * @param regions whether region records follow later in the stream
      */
     record LogHead(
             Optional<Bytes> metadata,
@@ -28,7 +29,7 @@ public interface ContentSink {
             long baseIndex,
             long baseTerm,
             boolean regions) {
-        /** Creates the head of content without regions. */
+        /** Creates the log state for a stream that contains no region records. */
         public LogHead(Optional<Bytes> metadata, HardState hard, long baseIndex, long baseTerm) {
             this(metadata, hard, baseIndex, baseTerm, false);
         }
@@ -36,16 +37,16 @@ public interface ContentSink {
 
     void log(LogHead head) throws IOException;
 
-    /** Receives the next entry. The first entry follows the base index. */
+    /**
+     * Receives the next log entry. The first entry has the index after {@link LogHead#baseIndex}.
+     */
     void entry(LogRecord entry) throws IOException;
 
     void state(AppliedState applied) throws IOException;
 
     void pair(Space space, Pair pair) throws IOException;
 
-    /**
-     * Receives the position of the latest snapshot. Older snapshots are not part of the content.
-     */
+    /** Receives the index and term of the latest snapshot. Older snapshots are left out. */
     void snapshot(long index, long term) throws IOException;
 
     /** Receives the next {@code length} bytes of the snapshot. The caller reuses {@code piece}. */

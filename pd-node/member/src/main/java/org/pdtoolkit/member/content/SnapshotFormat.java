@@ -27,12 +27,17 @@ public final class SnapshotFormat {
     public static final int UNIT_BYTES = 512;
     public static final int DIGEST_BYTES = 32;
 
-    /** Spaces that are replicated. */
+    /**
+     * The partitions of the store that are replicated through Raft, and so belong in a snapshot.
+     */
     public static final List<Space> SPACES = List.of(Space.HISTORY, Space.META);
 
     private SnapshotFormat() {}
 
-    /** Writes content and padding, in bounded memory; equal views give equal bytes. */
+    /**
+     * Writes the store's data and the padding, using bounded memory. The same data always produces
+     * the same bytes.
+     */
     public static void write(OrderedStore.View view, OutputStream target) throws IOException {
         CountingStream out = new CountingStream(target);
         ContentEncoder encoder = new ContentEncoder(out);
@@ -49,7 +54,7 @@ public final class SnapshotFormat {
         out.flush();
     }
 
-    /** Returns the number of bytes that {@link #write} writes. Scans the whole view. */
+    /** Returns the number of bytes that {@link #write} writes. Scans all the data to compute it. */
     public static long size(OrderedStore.View view) throws IOException {
         CountingStream out = new CountingStream(OutputStream.nullOutputStream());
         write(view, out);

@@ -5,7 +5,8 @@ import org.pdtoolkit.storage.OrderedStore.Pair;
 import org.pdtoolkit.storage.Space;
 
 /**
- * CRC-32C over the replicated pairs in order, with each space prefixed by its id. Not thread-safe.
+ * Computes a CRC-32C over the replicated key-value pairs in order. The pairs of each {@code Space}
+ * are preceded by the id of that space. Not thread-safe.
  */
 public final class StateChecksum {
     private final CRC32C crc = new CRC32C();

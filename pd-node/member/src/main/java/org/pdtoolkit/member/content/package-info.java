@@ -1,5 +1,5 @@
 /**
- * The backend-independent stream format for the content of a storage, and its encoder. The running
+ * The backend-independent stream format for all data of a storage, and its encoder. The running
  * node uses it to stream snapshots, and the offline tools use it to export and import.
  *
  * <p>Start with {@link org.pdtoolkit.member.content.ContentFormat}.

@@ -17,7 +17,8 @@ import org.pdtoolkit.storage.LogStore;
 /**
  * Adapts the durable log to {@link RaftStorage}.
  *
- * <p>Thread: consensus, except {@link #applied(AppliedState)}, which the apply thread calls.
+ * <p>Use only on the consensus thread, except {@link #applied(AppliedState)}, which the apply
+ * thread calls.
  */
 public final class RaftLog implements RaftStorage {
     private static final EntryType[] TYPES = EntryType.values();
@@ -33,7 +34,8 @@ public final class RaftLog implements RaftStorage {
         this.store = store;
         this.applied = applied;
         org.pdtoolkit.storage.HardState stored = store.hardState();
-        // A change of only the commit index is not synced, so the applied index may be higher.
+        // Raise the stored commit index to the applied index. The stored value may be stale,
+        // because a change of only the commit index is not synced to disk.
         long commit = Math.max(stored.commit(), Math.min(applied.index(), store.lastIndex()));
         this.written = new HardState(stored.term(), stored.vote(), commit);
     }
@@ -56,8 +58,8 @@ public final class RaftLog implements RaftStorage {
         long size = 0;
         for (LogRecord r : records) {
             Entry entry = new Entry(r.term(), r.index(), TYPES[r.kind()], r.data().toArray());
-            // The store counts only data bytes and may exceed the limit. Raft counts the encoded
-            // size and must stay within it.
+            // Apply the size limit again. The store counts only data bytes and may exceed the
+            // limit, but Raft counts the encoded size and must stay within it.
             size += entry.encodedSize();
             if (size > bytesMax && !entries.isEmpty()) {
                 break;
@@ -89,8 +91,8 @@ public final class RaftLog implements RaftStorage {
     }
 
     /**
-     * Returns the metadata of a snapshot taken now. The content is read from the ordered store when
-     * the snapshot is sent, so it may be newer than this metadata but never older.
+     * Returns the metadata of a snapshot taken now. The snapshot's data is read from the key-value
+     * store later, when it is sent, so the data may be newer than this metadata but never older.
      */
     @Override
     public Snapshot snapshot() {
@@ -141,7 +143,10 @@ public final class RaftLog implements RaftStorage {
         }
     }
 
-    /** Records the ordered store's applied state. Thread: apply. */
+    /**
+     * Records the index, term and configuration that the key-value store has applied. Called on the
+     * apply thread.
+     */
     public void applied(AppliedState state) {
         this.applied = state;
     }

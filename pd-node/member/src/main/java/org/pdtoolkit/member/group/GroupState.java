@@ -10,10 +10,13 @@ import org.pdtoolkit.raft.Role;
  * several fields must be safe for any mix of old and new values.
  */
 public final class GroupState {
-    /** The leader, role and term as of the last Ready. Writer: consensus. */
+    /** The leader, role and term as of the last Ready. Written only by the consensus thread. */
     public record SoftState(long leader, Role role, long term) {}
 
-    /** Only the consensus thread accesses this field. */
+    /**
+     * The most recent known leader, used to count leader changes. Only the consensus thread
+     * accesses this field.
+     */
     private long lastLeader;
 
     private volatile SoftState softState = new SoftState(0, Role.FOLLOWER, 0);
@@ -32,10 +35,11 @@ public final class GroupState {
         return softState;
     }
 
-    /** Writer: consensus. */
+    /** Publishes the current leader, role and term. Called only on the consensus thread. */
     public void softState(SoftState now, long nowNanos) {
         if (now.role() != Role.LEADER || now.term() != softState.term()) {
-            // A quorum deadline is only valid in the term in which the quorum responded.
+            // The role or term has changed, so clear the time until which a quorum has confirmed
+            // this leader. A confirmation is only valid in the term in which it was given.
             quorumDeadlineNanos = Long.MIN_VALUE;
         }
         if (now.leader() != 0 && now.leader() != lastLeader) {
@@ -79,7 +83,10 @@ public final class GroupState {
         return now.role() == Role.LEADER && appliedTerm == now.term() ? now.term() : 0;
     }
 
-    /** See {@link org.pdtoolkit.kv.group.Consensus#candidacy}. */
+    /**
+     * Returns the term in which this member is a candidate, or has won but is not {@link #leading}
+     * yet; otherwise 0. See {@link org.pdtoolkit.kv.group.Consensus#candidacy}.
+     */
     public long candidacy() {
         SoftState now = softState;
         boolean elected = now.role() == Role.LEADER && appliedTerm != now.term();
@@ -91,7 +98,7 @@ public final class GroupState {
         return committedIndex;
     }
 
-    /** Writer: consensus. */
+    /** Publishes the commit index. Called only on the consensus thread. */
     public void committed(long index) {
         committedIndex = index;
     }
@@ -128,7 +135,7 @@ public final class GroupState {
         return appliedIndex;
     }
 
-    /** Writer: apply. */
+    /** Publishes the index and term of the last applied entry. Called only on the apply thread. */
     public void applied(long index, long term) {
         appliedTerm = term;
         appliedIndex = index;

@@ -31,7 +31,7 @@ public final class MemberCodec {
             writeList(out, member.clientUrls());
             return Bytes.wrap(bytes.toByteArray());
         } catch (IOException e) {
-            // Only a string longer than 64 KiB causes this.
+            // Encoding fails only if a string is longer than 64 KiB.
             throw new IllegalArgumentException("cannot encode the member record", e);
         }
     }

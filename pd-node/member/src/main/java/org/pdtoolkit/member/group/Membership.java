@@ -22,8 +22,8 @@ import org.pdtoolkit.storage.Space;
  * The replicated list of members.
  *
  * <p>Each member is stored in {@link Space#META} under {@code member/} plus its eight-byte id. The
- * ids of removed members are stored under {@code removed/}. Thread: apply writes; any thread may
- * read {@link #members()}.
+ * ids of removed members are stored under {@code removed/}. Only the apply thread modifies the
+ * list; any thread may read {@link #members()}.
  */
 public final class Membership {
     private static final Bytes PREFIX = Bytes.utf8("member/");
@@ -38,7 +38,7 @@ public final class Membership {
         this.onChange = onChange;
     }
 
-    /** Returns the members in id order. Thread: any. */
+    /** Returns the members in id order. Thread-safe. */
     public List<Member> members() {
         return members;
     }
@@ -53,8 +53,8 @@ public final class Membership {
     }
 
     /**
-     * Returns a member's name for log messages, or its id if it has not published a name. Thread:
-     * any.
+     * Returns a member's name for log messages, or its id if it has not published a name.
+     * Thread-safe.
      */
     public String nameOf(long id) {
         if (id == 0) {
@@ -65,13 +65,13 @@ public final class Membership {
     }
 
     /**
-     * Returns whether the id belongs to a removed member. Such ids are never reused. Thread: any.
+     * Returns whether the id belongs to a removed member. Such ids are never reused. Thread-safe.
      */
     public boolean isRemoved(long id) {
         return removed.contains(id);
     }
 
-    /** Returns the ids of all removed members. Thread: any. */
+    /** Returns the ids of all removed members. Thread-safe. */
     public Set<Long> removed() {
         return Set.copyOf(removed);
     }
@@ -119,7 +119,10 @@ public final class Membership {
         publish();
     }
 
-    /** Keeps the client URLs of an initial member that has already published them. */
+    /**
+     * Returns the record to store for an added member. Keeps the client URLs of an initial member
+     * that has already published them.
+     */
     private static Member added(Member added, Member known) {
         List<String> clients = known == null ? List.of() : known.clientUrls();
         return new Member(added.id(), added.name(), added.peerUrls(), clients, added.learner());

@@ -16,7 +16,7 @@ import org.pdtoolkit.raft.ConfChange;
  * reach the same decision because it depends only on the preceding changes.
  *
  * <p>Keeps its own copy of the {@link Membership} list because the Raft core needs the decision
- * before the apply thread reaches the entry. Thread: consensus.
+ * before the apply thread reaches the entry. Not thread-safe; use only on the consensus thread.
  */
 public final class MembershipRules {
     private record MemberInfo(List<String> peerUrls, boolean learner) {}
@@ -104,7 +104,7 @@ public final class MembershipRules {
         return taken ? KvError.PEER_URL_EXISTS : null;
     }
 
-    /** Records a valid change. */
+    /** Updates this object's copy of the member list with a change that has passed validation. */
     public void apply(ConfChange change) {
         Member member = MemberChange.of(change).member();
         for (Change one : change.changes()) {

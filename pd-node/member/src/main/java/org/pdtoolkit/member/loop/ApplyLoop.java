@@ -41,11 +41,11 @@ import org.pdtoolkit.storage.OrderedStore;
 import org.pdtoolkit.storage.StorageException;
 
 /**
- * The apply thread, which is the only writer of the ordered store, the key-value machine, the
- * leases and the member list.
+ * The apply thread, which is the only writer of the {@link OrderedStore}, the key-value state
+ * machine, the leases and the member list.
  *
- * <p>Applies committed entries in order. Each entry becomes one atomic batch of data and applied
- * index.
+ * <p>Applies committed entries in order. The writes of each entry and the new applied index are
+ * stored in one atomic batch.
  */
 public final class ApplyLoop implements Worker {
     private static final Logger LOG = LogManager.getLogger(ApplyLoop.class);
@@ -55,7 +55,9 @@ public final class ApplyLoop implements Worker {
     /** An entry that takes longer is counted as slow, as in etcd. */
     private static final long SLOW_NANOS = 100_000_000;
 
-    /** The outcome of internal entries and membership changes. Callers ignore its value. */
+    /**
+     * A placeholder result for internal entries and membership changes. Callers ignore its value.
+     */
     private static final Outcome DONE = new Outcome.Compacted(0);
 
     /** Bytes to defragment in one step. Writes are applied between the steps. */
@@ -94,10 +96,16 @@ public final class ApplyLoop implements Worker {
     private AppliedState applied;
     private long cutAtIndex;
 
-    /** The leader term in which the lease timers were started, or 0 while they are stopped. */
+    /**
+     * The Raft term in which this member became leader and started the lease timers, or 0 while
+     * they are stopped.
+     */
     private long leasesTerm;
 
-    /** The deletion that {@link #continueCompaction} started last. */
+    /**
+     * Completes when the deletion of compacted revisions most recently started by {@link
+     * #continueCompaction} is done.
+     */
     private CompletableFuture<Void> compaction = CompletableFuture.completedFuture(null);
 
     /**
@@ -158,7 +166,8 @@ public final class ApplyLoop implements Worker {
                         () -> {
                             compactStep();
                             if (machine.compactionDue() && !deleted.isDone()) {
-                                // Requeue at the tail, so that writes can run between the steps.
+                                // More revisions remain. Queue the next deletion step at the tail,
+                                // so that writes can run between the steps.
                                 awaitCompaction(deleted);
                             } else {
                                 deleted.complete(null);
@@ -208,7 +217,10 @@ public final class ApplyLoop implements Worker {
         return slow.sum();
     }
 
-    /** Resets {@code rules} to the members of the snapshot installed by {@link #install}. */
+    /**
+     * Replaces the member list in {@code rules} with the one from the snapshot that {@link
+     * #install} installed.
+     */
     void resetRules(MembershipRules rules) {
         rules.reset(membership.members(), membership.removed());
     }
@@ -274,7 +286,8 @@ public final class ApplyLoop implements Worker {
                 long taken = context.now() - begin;
                 if (taken > SLOW_NANOS) {
                     slow.increment();
-                    // Keep-alives queue behind a slow entry, so extend the leases by the delay.
+                    // Extend all leases by the time that this slow entry took, because their
+                    // keep-alive requests had to wait behind it.
                     machine.leases().extendAll(taken);
                 }
             }
@@ -329,7 +342,7 @@ public final class ApplyLoop implements Worker {
                 .collect(Collectors.joining(", "));
     }
 
-    /** Returns a member's name for log messages. Thread: any. */
+    /** Returns a member's name for log messages. Thread-safe. */
     String nameOf(long member) {
         return membership.nameOf(member);
     }
@@ -369,7 +382,7 @@ public final class ApplyLoop implements Worker {
         }
     }
 
-    /** Returns whether {@link #apply} can decode the entry. Thread: any. */
+    /** Returns whether {@link #apply} can decode the entry. Thread-safe. */
     public static boolean isReadable(Entry entry) {
         try {
             if (entry.type() != EntryType.NORMAL) {
@@ -381,7 +394,7 @@ public final class ApplyLoop implements Worker {
                 case KV -> Command.decode(envelope.payload());
                 case PUBLISH -> MemberCodec.decode(envelope.payload());
                 case HASH_ASK -> {
-                    // This kind has no payload.
+                    // This kind of entry has no payload to validate.
                 }
                 case HASH_TELL -> CorruptionCheck.Report.decode(envelope.payload());
             }
@@ -450,7 +463,10 @@ public final class ApplyLoop implements Worker {
                 : List.of();
     }
 
-    /** Returns the leader term for which {@link #expiredLeases} is valid. */
+    /**
+     * Returns the Raft term in which this member, as leader, started the lease timers. The result
+     * of {@link #expiredLeases} is valid only in that term.
+     */
     public long leasesTerm() {
         return leasesTerm;
     }
@@ -478,7 +494,7 @@ public final class ApplyLoop implements Worker {
 
     /**
      * Defragments the store in small steps, interleaved with other queued tasks. Fails with
-     * TOO_MANY_REQUESTS, STOPPED, or the storage's disk-full error. Thread: any.
+     * TOO_MANY_REQUESTS, STOPPED, or the storage's disk-full error. Thread-safe.
      */
     CompletableFuture<Void> reclaim() {
         CompletableFuture<Void> done = new CompletableFuture<>();
@@ -527,7 +543,8 @@ public final class ApplyLoop implements Worker {
         authListener.onReplaced();
         setApplied(at);
         releaseBarriers();
-        // The snapshot may cover the entries of pending requests, so their outcome is unknown.
+        // Fail the pending requests with a timeout. The snapshot may include their entries, so
+        // their outcome is unknown.
         overtaken.forEach(f -> f.completeExceptionally(new KvException(KvError.TIMEOUT)));
         LOG.info("snapshot installed: index={} term={}", at.index(), at.term());
     }

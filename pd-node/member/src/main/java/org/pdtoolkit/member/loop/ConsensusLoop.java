@@ -107,7 +107,8 @@ public final class ConsensusLoop implements Worker {
     private record Transfer(CompletableFuture<Void> done, int[] ticksLeft) {}
 
     /**
-     * @param promise must already be active if this member is restarting
+     * @param promise keeps this member from voting shortly after a leader's heartbeat; must already
+     *     be active if this member is restarting
      */
     public ConsensusLoop(
             NodeContext context,
@@ -202,7 +203,7 @@ public final class ConsensusLoop implements Worker {
         return mailbox.offer(task);
     }
 
-    /** Records the duration of a peer's {@link VoterPromise}, which may differ by member. */
+    /** Records how long a peer refuses to vote after a heartbeat; members may differ. */
     public void setPeerPromise(long peer, int millis) {
         promises.put(peer, millis);
     }
@@ -220,7 +221,7 @@ public final class ConsensusLoop implements Worker {
     }
 
     public void reportSnapshot(long peer, boolean success) {
-        // Never drop a report: replication to the peer would stay paused.
+        // Bypass the lossy mailbox: without this result, replication to the peer would stay paused.
         snapshotReports.add(new SnapshotReport(peer, success));
         mailbox.offer(WAKE);
     }
@@ -301,7 +302,8 @@ public final class ConsensusLoop implements Worker {
         pollFailover();
         reads.dropStale();
         if (raft.role() == Role.LEADER) {
-            // The responses to this read-index round extend the leader's quorum deadline.
+            // Send a read-index request on every tick, so that a quorum keeps confirming this
+            // leader.
             reads.confirmLeadership();
             publishActivity();
             long now = context.now();
@@ -332,7 +334,8 @@ public final class ConsensusLoop implements Worker {
      */
     private void endTerm() {
         if (raft.role() == Role.LEADER) {
-            // Use a voter as the sender: this member may have been removed from the core.
+            // Fake a higher-term message from a current voter, as this member may have been
+            // removed.
             long voter = raft.status().confState().voters().get(0);
             stepNow(
                     Message.builder(MessageType.APP_RESP)
@@ -352,7 +355,8 @@ public final class ConsensusLoop implements Worker {
             return;
         }
         if (removed && message.type() == MessageType.PROP) {
-            // Return the proposal: only its sender will learn the next leader.
+            // Send the proposal back: its sender will learn the next leader; this removed node
+            // won't.
             transport.send(List.of(message.toBuilder().to(message.from()).build()));
             transport.flush();
             return;
@@ -373,7 +377,8 @@ public final class ConsensusLoop implements Worker {
 
     /**
      * Filters out messages that only a faulty or newer member sends. An undecodable entry would
-     * stop every member that applies it, and a forwarded leader transfer would bypass the fence.
+     * stop every member that applies it. A forwarded leader transfer would let another member be
+     * elected while this one is still serving as leader.
      */
     private boolean isAcceptable(Message message) {
         if (message.type() == MessageType.TRANSFER_LEADER) {
@@ -398,7 +403,10 @@ public final class ConsensusLoop implements Worker {
         noteLostLeadership(led);
     }
 
-    /** Starts the voter promise on stepping down, since a leader is part of its own quorum. */
+    /**
+     * Refuses votes for a while after stepping down, as a follower does after a heartbeat ({@link
+     * VoterPromise}), because the leader counted itself in the quorum that confirmed it.
+     */
     private void noteLostLeadership(boolean led) {
         if (led && raft.role() != Role.LEADER) {
             promise.renew(context.now());
@@ -421,8 +429,7 @@ public final class ConsensusLoop implements Worker {
                 transfer.done().completeExceptionally(new KvException(KvError.LEADER_CHANGED));
             }
             transfer = new Transfer(done, new int[] {options.electionTicks() + 1});
-            // TimeoutNow is sent with the next Ready. From then on another member may be the
-            // leader.
+            // Stop serving now: once the next Ready sends TimeoutNow, another member may be leader.
             closeFence();
         }
     }
@@ -461,7 +468,7 @@ public final class ConsensusLoop implements Worker {
         }
         boolean leader = raft.role() == Role.LEADER;
         if (leader && MemberChange.removes(raft.id(), ready.committedEntries())) {
-            // Another member may become leader as soon as the messages below announce the removal.
+            // Stop serving now: once the removal is announced below, another member may be leader.
             leaving = true;
             closeFence();
         }
@@ -503,8 +510,8 @@ public final class ConsensusLoop implements Worker {
         }
         leaving = false;
         if (alone && raft.leader() == 0) {
-            // The only voter can campaign without waiting for a timeout. The voter promise does not
-            // apply, because a removed leader closes its fence before it announces its removal.
+            // The only voter can campaign at once. It need not wait for its VoterPromise to expire,
+            // because a removed leader stops serving before it announces its removal.
             raft.campaign();
         }
         alone = false;
@@ -537,8 +544,8 @@ public final class ConsensusLoop implements Worker {
     }
 
     /**
-     * Publishes the peers that were active within the last election timeout. The core's own flags
-     * are not enough, because every quorum check resets them.
+     * Publishes the peers that were active within the last election timeout. Keeps its own
+     * timestamps, because the Raft core resets its recentActive flags at every quorum check.
      */
     private void publishActivity() {
         long now = context.now();
@@ -609,7 +616,8 @@ public final class ConsensusLoop implements Worker {
             return;
         }
         if (mayLead() && raft.term() == round.ledTerm()) {
-            // A quorum acknowledged heartbeats that were sent at or after this time.
+            // A quorum acknowledged heartbeats sent at or after sentNanos. No other leader can be
+            // elected within fenceNanos() of that time, so this leader may serve until then.
             state.quorumDeadlineNanos(round.sentNanos() + fenceNanos());
         }
         if (!round.waiting().isEmpty()) {
@@ -617,7 +625,11 @@ public final class ConsensusLoop implements Worker {
         }
     }
 
-    /** Returns the group's shortest promise, since any member may be part of the quorum. */
+    /**
+     * Returns how long after sending a quorum-acknowledged heartbeat this leader may keep serving.
+     * This is the shortest {@link VoterPromise} of all members, since any of them may be part of
+     * the quorum.
+     */
     private long fenceNanos() {
         int millis = options.promiseMillis();
         for (int promised : promises.values()) {
@@ -653,7 +665,9 @@ public final class ConsensusLoop implements Worker {
     private void onChanged(ConfChange change, ConfState members) {
         for (Change one : change.changes()) {
             if (one.type() == ChangeType.REMOVE_NODE) {
-                // Drop a promise only on removal, because it can arrive before its member is added.
+                // Forget a peer's VoterPromise duration only when that peer is removed. Do not
+                // prune by the member list, because a peer can report its duration before it is
+                // added.
                 promises.remove(one.nodeId());
             }
         }

@@ -25,15 +25,15 @@ import org.pdtoolkit.storage.StorageException;
 /**
  * Detects a member whose key space differs from that of the others.
  *
- * <p>A HASH_ASK log entry starts a round. Every member applies it at the same revision, computes a
+ * <p>A HASH_ASK log entry starts a check. Every member applies it at the same revision, computes a
  * checksum off the apply thread, and proposes the result as a HASH_TELL entry. The leader compares
  * the checksums. If a majority agrees, the other members are corrupt. If all have reported and no
  * majority agrees, the alarm is raised for member 0. Only checksums with equal compact revisions
- * are compared, so a concurrent compaction makes a round inconclusive instead of raising a false
+ * are compared, so a concurrent compaction makes a check inconclusive instead of raising a false
  * alarm. Based on etcd's corruption check, which trusts the leader instead of the majority.
  *
- * <p>Thread: the timer calls {@link #poll}, the apply thread delivers the entries, and this worker
- * computes the checksum for the latest round only.
+ * <p>The timer thread calls {@link #poll}, the apply thread delivers the entries, and the
+ * "corrupt-check" thread computes the checksum, for the latest check only.
  */
 public final class CorruptionCheck implements Worker {
     private static final Logger LOG = LogManager.getLogger(CorruptionCheck.class);
@@ -41,7 +41,7 @@ public final class CorruptionCheck implements Worker {
     /**
      * One member's checksum.
      *
-     * @param round index of the HASH_ASK entry
+     * @param round log index of the HASH_ASK entry that requested the checksum
      */
     public record Report(long round, long member, long revision, long compactRevision, int crc) {
         private static final int BYTES = 4 * Long.BYTES + Integer.BYTES;
@@ -93,12 +93,15 @@ public final class CorruptionCheck implements Worker {
     private volatile KvService kv;
     private volatile boolean running = true;
 
-    /** Only the timer accesses this field and the next. */
+    /** Only the timer thread accesses this field and the next. */
     private long lookedNanos;
 
     private boolean asksFirst;
 
-    /** Only the apply thread accesses this field and the next. */
+    /**
+     * The checksums received for the current check, by member id. Only the apply thread accesses
+     * this field and the next.
+     */
     private final Map<Long, Report> told = new TreeMap<>();
 
     private long round;
@@ -123,11 +126,11 @@ public final class CorruptionCheck implements Worker {
         kv = proposals;
     }
 
-    // ---- the timer ----------------------------------------------------------------------------
+    // ---- called on the timer thread
 
     /**
-     * Starts a round if one is due. A restarted member starts one round, and the leader starts one
-     * per period.
+     * Starts a corruption check if one is due. Every member starts one check after a restart, and
+     * the leader also starts them periodically.
      */
     public void poll() {
         long now = context.now();
@@ -140,9 +143,12 @@ public final class CorruptionCheck implements Worker {
         }
     }
 
-    // ---- apply --------------------------------------------------------------------------------
+    // ---- called on the apply thread
 
-    /** Handles a HASH_ASK or HASH_TELL entry. */
+    /**
+     * Handles a log entry that requests a checksum (HASH_ASK) or carries a member's checksum
+     * (HASH_TELL).
+     */
     void onEntry(Envelope envelope, long index) {
         if (envelope.kind() == Envelope.Kind.HASH_ASK) {
             round = index;
@@ -200,7 +206,7 @@ public final class CorruptionCheck implements Worker {
         }
     }
 
-    // ---- the worker ---------------------------------------------------------------------------
+    // ---- called on the "corrupt-check" thread
 
     private void computeAndReport() {
         HashRequest question = asked.getAndSet(null);
@@ -222,7 +228,8 @@ public final class CorruptionCheck implements Worker {
                     "checksum skipped, the revision was compacted: revision={}",
                     question.revision());
         } catch (StorageException e) {
-            // Not fatal here. A request that reads the same data will stop the node.
+            // Only log the read error. A client request that reads the same data will stop the
+            // node.
             LOG.error("checksum failed, cannot read the store: {}", e.getMessage());
         }
     }

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
 
-/** Times out pending requests. Thread: any. */
+/** Times out pending requests. Thread-safe. */
 final class Deadlines {
     private final NodeContext context;
 
@@ -51,7 +51,7 @@ final class Deadlines {
         }
     }
 
-    /** Fails the requests whose deadline has passed. Thread: timer. */
+    /** Fails the requests whose deadline has passed. Called on the timer thread. */
     void expire() {
         long now = context.now();
         for (Deadline deadline : deadlines.values()) {

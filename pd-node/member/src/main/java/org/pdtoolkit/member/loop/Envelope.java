@@ -20,7 +20,7 @@ public record Envelope(Kind kind, long request, Bytes payload) {
     private static final byte VERSION = 1;
 
     public enum Kind {
-        /** A command of the key-value machine. */
+        /** A command for the key-value state machine. */
         KV,
         /** A member publishes its name and client URLs. */
         PUBLISH,

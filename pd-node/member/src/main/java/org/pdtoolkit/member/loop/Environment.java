@@ -11,7 +11,7 @@ import org.pdtoolkit.storage.Storage;
  * The node's access to clocks, randomness, disk, network and threads. A simulation runs the same
  * node with its own implementation.
  *
- * <p>Each run of a node has its own instance. Thread: any.
+ * <p>Each run of a node has its own instance. Thread-safe.
  */
 public interface Environment {
     /** Returns monotonic time in nanoseconds, like {@link System#nanoTime}. */

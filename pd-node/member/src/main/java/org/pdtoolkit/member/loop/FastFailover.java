@@ -10,19 +10,23 @@ import org.pdtoolkit.raft.RaftNode;
 import org.pdtoolkit.raft.Role;
 
 /**
- * Fast failover: when the leader's process has exited, this voter campaigns as soon as its {@link
- * VoterPromise} expires instead of waiting for a full election timeout (ADR 0002).
+ * Fast failover: when the leader's process has exited, this voter campaigns before the full
+ * election timeout. It waits only until its {@link VoterPromise}, the period after a heartbeat in
+ * which it must not vote, has expired (ADR 0002).
  *
  * <p>The signal is that the connection to the leader is closed and cannot be reopened. A firewall
  * can cause the same with a healthy leader, so the signal only shortens this voter's own timeout.
  * No member votes before its promise expires, so a leader that reaches a quorum stays in place.
  *
- * <p>Thread: consensus.
+ * <p>Not thread-safe; use only on the consensus thread.
  */
 public final class FastFailover {
     private static final Logger LOG = LogManager.getLogger(FastFailover.class);
 
-    /** Ticks between the campaigns of successive voters, long enough for one election to finish. */
+    /**
+     * Voters that lose their leader campaign one after another, this many ticks apart. The gap is
+     * long enough for one election to finish.
+     */
     public static final int TURN_TICKS = 3;
 
     private static final long NONE = -1;
@@ -58,7 +62,8 @@ public final class FastFailover {
     }
 
     /**
-     * Makes the core forget its leader before a vote request, so that the request is not ignored.
+     * Makes the Raft core forget its leader before it processes a vote request. Otherwise the core
+     * would ignore the request because of its leader lease.
      */
     void prepare(Message message) {
         boolean asksForVote =
@@ -67,9 +72,9 @@ public final class FastFailover {
                 && !message.isTransferCampaign()
                 && raft.role() == Role.FOLLOWER
                 && raft.leader() != 0) {
-            // The promise has expired, so override the core's longer leader lease. Also schedule
-            // this voter's own campaign, in case the candidate cannot win, for example with a stale
-            // log.
+            // This voter's no-vote period (VoterPromise) has expired, so override the Raft core's
+            // longer leader lease. Also schedule this voter's own campaign in case the candidate
+            // cannot win, for example because its log is stale.
             scheduleCampaign();
             raft.forgetLeader();
         }
@@ -81,8 +86,8 @@ public final class FastFailover {
     }
 
     /**
-     * Campaigns if it is this voter's turn. Called on every tick, and between ticks when a deadline
-     * falls there.
+     * Starts this voter's campaign if its scheduled time has come. Called on every tick, and also
+     * between ticks if a deadline expires before the next one.
      *
      * @return the deferred vote requests that may be processed now
      */

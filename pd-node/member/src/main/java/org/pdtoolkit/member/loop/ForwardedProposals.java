@@ -13,7 +13,7 @@ import org.pdtoolkit.raft.RaftNode;
  * wait for a pending one. The core would drop these proposals silently and their senders would time
  * out. They are passed to the current leader as soon as it accepts proposals.
  *
- * <p>Thread: consensus.
+ * <p>Not thread-safe; use only on the consensus thread.
  */
 final class ForwardedProposals {
     private record Kept(Message message, long sinceNanos) {}

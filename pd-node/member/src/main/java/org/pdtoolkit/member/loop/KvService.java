@@ -52,15 +52,18 @@ public final class KvService implements EtcdKv {
     private final GroupState state;
 
     /**
-     * Starts at a random value, so that a replayed entry from an earlier run cannot match a new
-     * request.
+     * The next request id. Starts at a random value, so that a replayed entry from before a restart
+     * cannot match a new request.
      */
     private final AtomicLong nextRequest;
 
     private final LeaseIds leaseIds;
     private final Deadlines deadlines;
 
-    /** Whether writes wait for a leader. */
+    /**
+     * Whether a write waits for a leader to be elected, instead of failing at once when there is
+     * none.
+     */
     private final boolean waitsForLeader;
 
     /** The client on whose behalf requests are made, or {@code null} for internal requests. */
@@ -68,7 +71,10 @@ public final class KvService implements EtcdKv {
 
     private final AtomicReference<StoreQuota> quota;
 
-    /** The term that this member must lead for writes to succeed, or {@link Proposal#ANY_TERM}. */
+    /**
+     * Writes succeed only while this member is the leader of this Raft term. {@link
+     * Proposal#ANY_TERM} disables the check.
+     */
     private final long term;
 
     private final int requestBytesMax;
@@ -201,7 +207,8 @@ public final class KvService implements EtcdKv {
     }
 
     /**
-     * Runs {@code look} on the apply thread, or fails with NOT_LEADER without a confirmed quorum.
+     * Runs {@code look} on the apply thread. Fails with NOT_LEADER unless a quorum has recently
+     * confirmed this member as leader.
      */
     private <T> CompletableFuture<T> asLeader(Supplier<T> look) {
         CompletableFuture<T> answer = new CompletableFuture<>();
@@ -305,8 +312,8 @@ public final class KvService implements EtcdKv {
     }
 
     /**
-     * Revokes a lease that expired while this member led {@code leaderTerm}. Does nothing after
-     * that term, because a later leader may have renewed the lease.
+     * Revokes a lease that expired while this member was the leader of Raft term {@code
+     * leaderTerm}. Does nothing after that term, because a later leader may have renewed the lease.
      */
     public void revokeExpired(long id, long leaderTerm) {
         propose(Envelope.Kind.KV, new Command.LeaseRevoke(id).encode(), leaderTerm);
@@ -359,7 +366,7 @@ public final class KvService implements EtcdKv {
         return send(request, proposal).thenApply(KvService::accepted);
     }
 
-    /** Fails the requests whose deadline has passed. Thread: timer. */
+    /** Fails the requests whose deadline has passed. Called on the timer thread. */
     public void expire() {
         deadlines.expire();
     }
@@ -416,7 +423,10 @@ public final class KvService implements EtcdKv {
         }
     }
 
-    /** Checks requests of etcd clients. PD calls {@link #requireSpace(Op)} before it writes. */
+    /**
+     * Rejects an etcd client's request that would exceed the storage quota. PD's own writes are not
+     * checked here, because PD calls {@link #requireSpace(Op)} before it writes.
+     */
     private void requireSpace(long cost) {
         StoreQuota limit = quota.get();
         if (client != null && limit != null) {
@@ -451,7 +461,11 @@ public final class KvService implements EtcdKv {
         return propose(Envelope.Kind.KV, payload).thenApply(KvService::accepted);
     }
 
-    /** Checked here and not on apply, so that entries of older versions replay unchanged. */
+    /**
+     * Returns whether the command adds a user, role or grant, and so must be rejected when the
+     * store is full. The quota is checked before proposing and not on apply, so that entries
+     * written by older versions replay unchanged.
+     */
     private static boolean addsAuthRecord(Command command) {
         return command instanceof Command.Auth auth
                 && switch (auth.change().kind()) {
@@ -461,8 +475,9 @@ public final class KvService implements EtcdKv {
     }
 
     /**
-     * Returns the caller, and rejects an unauthenticated one early to keep its commands out of the
-     * log. Permissions are checked on apply, because this member's auth state may be stale.
+     * Returns the user who issues the command. Rejects an unauthenticated client here, to keep its
+     * commands out of the log. Permissions are checked later, on apply, because this member's auth
+     * state may be stale.
      */
     private Caller callerOf(Command command) {
         boolean login =

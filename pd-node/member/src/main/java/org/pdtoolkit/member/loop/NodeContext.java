@@ -7,7 +7,8 @@ import org.pdtoolkit.member.start.RuntimeOptions;
 /**
  * Dependencies shared by the components of one node.
  *
- * @param random used only during construction, on one thread
+ * @param random a random generator that may be used only while the node is constructed, on one
+ *     thread
  * @param onFatal called once on a fatal error
  * @param timings receives the latencies of the log and the store
  * @param peers measures round-trip times to the peers

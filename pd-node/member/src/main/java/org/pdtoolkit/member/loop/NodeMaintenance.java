@@ -14,7 +14,10 @@ import org.pdtoolkit.member.group.GroupState;
 import org.pdtoolkit.storage.OrderedStore;
 import org.pdtoolkit.storage.Space;
 
-/** Maintenance operations on this member's store. Reads use views and do not block clients. */
+/**
+ * Maintenance operations on this member's store. They read from point-in-time views of the store
+ * and do not block clients.
+ */
 public final class NodeMaintenance implements Maintenance {
     private final OrderedStore store;
     private final KvMachine machine;
@@ -32,7 +35,7 @@ public final class NodeMaintenance implements Maintenance {
     @Override
     public Progress progress() {
         OrderedStore.Usage usage = store.usage();
-        long applied = state.appliedIndex(); // read first: it never exceeds the commit index
+        long applied = state.appliedIndex(); // read first, so it stays <= the commit index
         return new Progress(
                 usage.totalBytes(),
                 usage.liveBytes(),

@@ -8,7 +8,7 @@ import org.pdtoolkit.raft.Role;
 
 /** A proposed log entry and the future of its outcome. */
 final class Proposal extends CompletableFuture<Outcome> {
-    /** Marks a proposal that any leader may append. */
+    /** The term value of a proposal that may be appended by any leader, in any term. */
     static final long ANY_TERM = 0;
 
     private final byte[] data;
@@ -19,7 +19,8 @@ final class Proposal extends CompletableFuture<Outcome> {
     private volatile boolean proposed;
 
     /**
-     * @param term the term that this member must lead to append the entry, or {@link #ANY_TERM}
+     * @param term the Raft term in which this member must be the leader for the entry to be
+     *     appended, or {@link #ANY_TERM}
      * @param waitsForLeader whether to wait for a leader instead of failing at once
      */
     Proposal(byte[] data, long term, boolean waitsForLeader, long startNanos) {
@@ -69,7 +70,10 @@ final class Proposal extends CompletableFuture<Outcome> {
         return term != ANY_TERM && raft.role() == Role.CANDIDATE && raft.term() == term;
     }
 
-    /** Records that the proposal was passed to Raft and may be committed. Thread: consensus. */
+    /**
+     * Records that the proposal was passed to Raft and may be committed. Called on the consensus
+     * thread.
+     */
     void markProposed() {
         proposed = true;
     }

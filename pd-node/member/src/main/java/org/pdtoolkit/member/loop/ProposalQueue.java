@@ -12,7 +12,7 @@ import org.pdtoolkit.raft.RaftNode;
  * Queues local proposals for the Raft core. All proposals of one loop iteration become one append
  * (group commit). Proposals that wait for a leader stay queued until a leader accepts them.
  *
- * <p>Thread: consensus.
+ * <p>Not thread-safe; use only on the consensus thread.
  */
 final class ProposalQueue {
     private static final int BATCH_BYTES_MAX = 4 << 20;
@@ -59,8 +59,9 @@ final class ProposalQueue {
         for (Proposal proposal : ifElected) {
             proposal.markProposed();
             if (!proposal.matchesTerm(raft)) {
-                // This member may have won and lost leadership since the last check, so the outcome
-                // is unknown.
+                // Fail the request with LEADER_CHANGED. This member may have won the election and
+                // lost leadership again since the last check, so the entry may or may not be
+                // committed.
                 proposal.completeExceptionally(new KvException(KvError.LEADER_CHANGED));
             }
         }
@@ -104,7 +105,8 @@ final class ProposalQueue {
             from.forEach(waiting -> park(waiting, KvError.NO_LEADER));
             return;
         }
-        // Mark them first: once proposed, an entry may be committed even if its request fails.
+        // Mark the requests as proposed before calling Raft. From then on an entry may be committed
+        // even if its request fails.
         from.forEach(Proposal::markProposed);
         try {
             proposing.run();

@@ -13,7 +13,7 @@ import org.pdtoolkit.raft.Role;
 /**
  * Batches linearizable reads: all reads of one loop iteration share one read-index request.
  *
- * <p>Thread: consensus.
+ * <p>Not thread-safe; use only on the consensus thread.
  */
 final class ReadRounds {
     /**
@@ -29,7 +29,8 @@ final class ReadRounds {
     private final Map<Long, Round> rounds = new LinkedHashMap<>();
 
     /**
-     * Starts at a random value, so that a late response to an earlier run cannot match a new round.
+     * The id of the next read-index request. Starts at a random value, so that a late response from
+     * before a restart cannot match a new request.
      */
     private long nextRound;
 
@@ -43,7 +44,7 @@ final class ReadRounds {
         reads.add(read);
     }
 
-    /** Starts a round for the reads added since the last call. */
+    /** Sends one read-index request for all reads added since the last call. */
     void flush() {
         if (!reads.isEmpty()) {
             start(new ArrayList<>(reads));
@@ -51,7 +52,10 @@ final class ReadRounds {
         }
     }
 
-    /** Starts a round without reads, whose response confirms leadership. */
+    /**
+     * Sends a read-index request that no read waits for, only to have a quorum confirm this
+     * member's leadership.
+     */
     void confirmLeadership() {
         start(List.of());
     }
@@ -64,7 +68,8 @@ final class ReadRounds {
     }
 
     /**
-     * Drops rounds older than half an election timeout, which may be lost, and retries their reads.
+     * Drops read-index requests that are older than half an election timeout and may have been
+     * lost, and retries their reads.
      */
     void dropStale() {
         long now = context.now();
@@ -83,8 +88,8 @@ final class ReadRounds {
     }
 
     /**
-     * Removes and returns the round for a response, or {@code null} if it is unknown or was
-     * dropped.
+     * Removes and returns the pending read-index request that {@code read} responds to, or {@code
+     * null} if it is unknown or was dropped.
      */
     Round takeRound(ReadState read) {
         return read.context().length == Long.BYTES

@@ -8,7 +8,7 @@ import org.pdtoolkit.raft.MessageType;
 /**
  * Measures the heartbeat round-trip time to each peer, from the oldest unacknowledged heartbeat.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class RoundTrips {
     private final Map<Long, Long> asked = new ConcurrentHashMap<>();

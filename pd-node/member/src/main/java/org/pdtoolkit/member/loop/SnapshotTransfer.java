@@ -59,7 +59,7 @@ public final class SnapshotTransfer {
         return new Sink(message, complete);
     }
 
-    /** Installs the received snapshot at {@code at.index()}. Thread: apply. */
+    /** Installs the received snapshot at {@code at.index()}. Called on the apply thread. */
     void installInto(KvMachine target, AppliedState at) {
         SnapshotStore.SnapshotId id = received.remove(at.index());
         if (id == null) {

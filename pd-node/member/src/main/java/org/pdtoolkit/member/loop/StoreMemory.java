@@ -6,11 +6,12 @@ import org.pdtoolkit.storage.OrderedStore;
 
 /**
  * Estimates the heap usage of the replicated store: the key index and, with some backends, the
- * pairs. The JVM's own figure is only accurate after a garbage collection, which may be too late.
+ * key-value pairs. The heap usage that the JVM reports is only accurate after a garbage collection,
+ * which may be too late.
  *
  * <p>The estimate reserves room for deleting each key, so that a full store can still be emptied.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class StoreMemory {
     /**
@@ -21,7 +22,7 @@ final class StoreMemory {
     /** Heap size of one version of a key. */
     private static final int VERSION_BYTES = 72;
 
-    /** Heap overhead of a pair, in addition to its size on disk. */
+    /** Heap overhead of a key-value pair, in addition to its size on disk. */
     private static final int PAIR_BYTES = 96;
 
     /** Heap size of a deletion, including temporary objects when one request deletes all keys. */
@@ -30,7 +31,10 @@ final class StoreMemory {
     /** Heap size of a lease. */
     private static final int LEASE_BYTES = 400;
 
-    /** Key size of the typical pair that is used to convert between disk size and heap size. */
+    /**
+     * Key size of the typical key-value pair that is assumed when converting between disk size and
+     * heap size.
+     */
     private static final int TYPICAL_KEY_BYTES = 32;
 
     private static final int TYPICAL_PAIR_BYTES = 2_048;
@@ -51,13 +55,17 @@ final class StoreMemory {
     }
 
     /**
-     * Returns the size on disk at which pairs of {@link #TYPICAL_PAIR_BYTES} fill the given heap.
+     * Returns the disk size of a store that fills {@code heapBytes} of heap, assuming key-value
+     * pairs of {@link #TYPICAL_PAIR_BYTES} each.
      */
     long diskBytes(long heapBytes) {
         return heapBytes / typicalPairBytes() * TYPICAL_PAIR_BYTES;
     }
 
-    /** Returns the heap usage of a store of typical pairs with the given size on disk. */
+    /**
+     * Returns the heap usage of a store with the given size on disk, assuming key-value pairs of
+     * typical size.
+     */
     long heapBytes(long diskBytes) {
         return diskBytes / TYPICAL_PAIR_BYTES * typicalPairBytes();
     }

@@ -23,14 +23,14 @@ import org.pdtoolkit.storage.OrderedStore;
  * <p>Only live data counts. The backend reclaims compacted data and keeps its size bounded relative
  * to the live data.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class StoreQuota {
     private static final Logger LOG = LogManager.getLogger(StoreQuota.class);
     private static final String LARGER_HEAP =
             "delete and compact, or restart with a larger heap: PD_NODE_JAVA_OPTS='-Xmx...'";
 
-    /** A default quota below this size causes a warning at startup. */
+    /** A warning is logged at startup if a small heap lowers the default quota below this size. */
     private static final long SMALL_STORE_BYTES = 16L << 20;
 
     /** The alarm is cleared below this percentage of the quota. The margin prevents flapping. */
@@ -39,7 +39,10 @@ public final class StoreQuota {
     /** Percentage of the quota up to which PD may still update existing records. */
     private static final int RESERVE_PERCENT = 125;
 
-    /** Largest growth of existing records that still counts as an update. */
+    /**
+     * When the store is full, a write by PD counts as an update, and may exceed the quota, only if
+     * it grows existing records by at most this many bytes.
+     */
     private static final long UPDATE_GROWTH_BYTES_MAX = 1_024;
 
     private final long memberId;
@@ -51,7 +54,7 @@ public final class StoreQuota {
     private final long quotaBytes;
     private final long heapBytes;
 
-    /** The compact revision after which the store was last defragmented. */
+    /** The compact revision at the time of the last defragmentation. */
     private final AtomicLong reclaimed = new AtomicLong();
 
     /** Whether a proposal to raise or clear the alarm is in flight. */
@@ -117,9 +120,9 @@ public final class StoreQuota {
     }
 
     /**
-     * Rejects a write of PD that does not fit. Store states, safe points and settings must remain
-     * changeable while the store is full, so updates of existing keys may use a reserve. The
-     * reserve is bounded because every update adds a revision to the history.
+     * Rejects one of PD's own writes if the store is full. TiKV store states, safe points and
+     * settings must remain changeable even then, so updates of existing keys may exceed the quota
+     * by a reserve. The reserve is bounded because every update adds a revision to the history.
      *
      * @throws KvException NO_SPACE
      */
@@ -138,7 +141,10 @@ public final class StoreQuota {
         }
     }
 
-    /** Returns whether the cost does not fit here, or any member has the NOSPACE alarm. */
+    /**
+     * Returns whether writing {@code cost} bytes would exceed this member's limits, or any member
+     * has raised the NOSPACE alarm.
+     */
     boolean isFull(long cost) {
         if (isAbove(100, cost)) {
             raise();
@@ -160,8 +166,8 @@ public final class StoreQuota {
     }
 
     /**
-     * Defragments after a compaction. Backends reclaim space gradually as writes arrive, so they
-     * make no progress while writes are rejected.
+     * Defragments the store once after each compaction. Backends normally reclaim space as writes
+     * arrive, so without this step a full store that rejects writes would never shrink.
      */
     private void reclaim() {
         long before = reclaimed.get();

@@ -5,8 +5,8 @@ import java.util.function.LongConsumer;
 /**
  * Disk and peer latencies. The member only reports them to listeners and keeps no metrics itself.
  *
- * @param logWrites log appends, including the fsync
- * @param commits commits of the ordered store, which are not synced
+ * @param logWrites duration of Raft log appends, including the fsync
+ * @param commits duration of commits to the key-value store, which are not synced
  * @param roundTrips the time from a heartbeat to its response
  */
 public record Timings(Timing logWrites, Timing commits, Timing roundTrips) {
@@ -14,7 +14,7 @@ public record Timings(Timing logWrites, Timing commits, Timing roundTrips) {
         this(new Timing(), new Timing(), new Timing());
     }
 
-    /** Reports the durations of one kind of operation. Thread: any. */
+    /** Reports the durations of one kind of operation. Thread-safe. */
     public static final class Timing {
         private volatile LongConsumer listener = nanos -> {};
 

@@ -8,15 +8,16 @@ import org.pdtoolkit.raft.MessageType;
 
 /**
  * A voter's promise not to vote for another member for a fixed time after it last heard from its
- * leader. The PD leader's fence relies on this promise (ADR 0002).
+ * leader. The PD leader relies on this promise to know how long it can safely keep serving (ADR
+ * 0002).
  *
- * <p>The core's own leader lease is not enough: it counts ticks instead of time, and it ends after
- * a restart or any message with a higher term.
+ * <p>The Raft core's own leader lease is not enough: it counts ticks instead of time, and it ends
+ * after a restart or any message with a higher term.
  *
  * <p>A vote request that arrives early is deferred until the promise expires. If it were dropped, a
  * slightly early candidate would have to wait for another election timeout.
  *
- * <p>Thread: consensus.
+ * <p>Not thread-safe; use only on the consensus thread.
  */
 public final class VoterPromise {
     private final long timeoutNanos;
@@ -30,9 +31,9 @@ public final class VoterPromise {
     private boolean renew;
 
     /**
-     * @param timeoutNanos how long the promise lasts
-     * @param timeoutTicks ticks that must also pass, because a stalled voter could not have
-     *     received heartbeats during the stall
+     * @param timeoutNanos how long the voter refuses to vote after hearing from its leader
+     * @param timeoutTicks the number of ticks that must also pass. Time alone is not enough,
+     *     because a stalled voter could not have received heartbeats during the stall
      */
     public VoterPromise(long timeoutNanos, int timeoutTicks) {
         this.timeoutNanos = timeoutNanos;
@@ -40,8 +41,8 @@ public final class VoterPromise {
     }
 
     /**
-     * Starts or renews the promise. Also called after a restart, because the previous process may
-     * have acknowledged a heartbeat just before it exited.
+     * Starts or renews the period in which this voter refuses to vote. Also called after a restart,
+     * because the previous process may have acknowledged a heartbeat just before it exited.
      */
     public void renew(long nowNanos) {
         renew = true;
@@ -51,16 +52,16 @@ public final class VoterPromise {
     }
 
     /**
-     * Counts a tick. Call after ticking the core.
+     * Counts a tick. Call after ticking the Raft core.
      *
-     * @return the same as {@link #due}
+     * @return the deferred vote requests that may be processed now, as from {@link #due}
      */
     List<Message> tick(long nowNanos) {
         ticks++;
         return due(nowNanos);
     }
 
-    /** Removes and returns the deferred requests if the promise has expired. */
+    /** Removes and returns the deferred vote requests if this voter is allowed to vote again. */
     List<Message> due(long nowNanos) {
         if (withheld.isEmpty() || !isExpired(nowNanos)) {
             return List.of();
@@ -74,7 +75,10 @@ public final class VoterPromise {
         return !withheld.isEmpty();
     }
 
-    /** Returns when the promise expires, ignoring the tick count. */
+    /**
+     * Returns the earliest time at which this voter may vote again. Ignores the additional
+     * condition on the number of ticks.
+     */
     long endNanos() {
         return heardNanos + timeoutNanos;
     }

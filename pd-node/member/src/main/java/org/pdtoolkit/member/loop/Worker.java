@@ -9,9 +9,9 @@ public interface Worker extends Runnable {
     @Override
     void run();
 
-    /** Returns whether {@link #runOnce} has work to do. Thread: any. */
+    /** Returns whether {@link #runOnce} has work to do. Thread-safe. */
     boolean hasWork();
 
-    /** Runs one iteration without waiting for more work. Thread: this worker's. */
+    /** Runs one iteration without waiting for more work. Call only on this worker's thread. */
     void runOnce();
 }

@@ -17,9 +17,9 @@ public interface Workers {
     /** Runs {@code task} once after the given delay. */
     void after(int millis, Runnable task);
 
-    /** Stops starting timer tasks. */
+    /** Stops the timer, so that no further timer task is started. */
     void stopTimer();
 
-    /** Waits for a future that another worker completes. Thread: a worker. */
+    /** Waits for a future that another worker completes. Call only on a worker's thread. */
     void await(CompletableFuture<?> done);
 }

@@ -6,7 +6,10 @@ import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.machine.KvMachine;
 import org.pdtoolkit.kv.txn.OpCost;
 
-/** The existing pairs that a write would replace or delete, measured as {@link OpCost} does. */
+/**
+ * Measures the existing key-value pairs that a write would replace or delete. Sizes are computed as
+ * in {@link OpCost}.
+ */
 final class WriteFootprint {
     private final KvMachine machine;
     private long replacedBytes;

@@ -8,8 +8,9 @@ import java.util.List;
 /**
  * The first frame of a connection, which identifies both members and the stream type.
  *
- * @param promiseMillis see {@link PeerHandler#promiseMillis}
- * @param urls the caller's peer URLs, in case the receiver does not know the caller yet
+ * @param promiseMillis how long the connecting member refuses to vote after hearing from a leader;
+ *     see {@link PeerHandler#promiseMillis}
+ * @param urls the connecting member's peer URLs, in case the receiver does not know that member yet
  */
 record Hello(
         PeerFrame.Stream stream,

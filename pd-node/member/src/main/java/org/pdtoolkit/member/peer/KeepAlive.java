@@ -15,11 +15,12 @@ import java.util.concurrent.TimeUnit;
  * <p>Watches bytes instead of frames, so that a large frame on a slow link does not time out. Must
  * be first in the pipeline, because closing through TLS would wait for the peer.
  *
- * <p>Thread: the connection's event loop.
+ * <p>Runs only on the connection's event loop.
  */
 final class KeepAlive extends IdleStateHandler {
     /**
-     * Keep-alive frames per read timeout, so that a few late frames do not close the connection.
+     * The number of keep-alive frames sent per read timeout. Several are sent, so that a few late
+     * frames do not close the connection.
      */
     private static final int FRAMES_PER_SILENCE = 4;
 

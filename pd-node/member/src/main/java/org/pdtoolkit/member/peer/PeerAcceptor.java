@@ -15,9 +15,15 @@ import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.MessageType;
 
-/** The server side of a peer connection. Validates the caller, then forwards its messages. */
+/**
+ * The server side of a peer connection. Validates the connecting member, then passes its messages
+ * to the {@link PeerHandler}.
+ */
 final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
-    /** Event fired after a membership change, to check whether the caller has been removed. */
+    /**
+     * Netty user event fired after a membership change, to check whether the member at the other
+     * end has been removed.
+     */
     static final Object MEMBERS_CHANGED = new Object();
 
     private static final Logger LOG = LogManager.getLogger(PeerAcceptor.class);
@@ -33,14 +39,18 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
     private final Consumer<Hello> strangers;
     private Hello hello;
 
-    /** Whether the caller sends and expects keep-alive frames. Earlier versions do not. */
+    /**
+     * Whether the connecting member sends and expects keep-alive frames. Earlier pd-node versions
+     * do not.
+     */
     private boolean keptAlive;
 
     /** Whether the connection is closing. Frames that were already read are then ignored. */
     private boolean ended;
 
     /**
-     * @param strangers called for a caller from this cluster that is not in the local member list
+     * @param strangers called when a connecting member belongs to this cluster but is not in the
+     *     local member list
      */
     PeerAcceptor(
             PeerIdentity self,
@@ -60,8 +70,8 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-        // The timeout starts at accept and is not reset by reads, so a slow sender cannot extend
-        // it.
+        // The handshake timeout starts when the connection is accepted and is not reset by reads,
+        // so a slow sender cannot extend it.
         var deadline =
                 context.executor()
                         .schedule(
@@ -73,7 +83,8 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
 
     @Override
     public void handlerRemoved(ChannelHandlerContext context) {
-        // The HTTP handler has taken over and has its own timeout.
+        // Disable the handshake timeout. The HTTP handler has taken over the connection and has its
+        // own timeout.
         ended = true;
     }
 
@@ -129,8 +140,8 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
         }
         hello = caller;
         if (!handler.isMember(caller.from()) && caller.stream() != PeerFrame.Stream.PROBE) {
-            // The membership may have changed while this member was down. The caller may even be
-            // the leader.
+            // Accept this unknown member as a peer. The membership may have changed while this
+            // member was down, and the unknown member may even be the leader.
             strangers.accept(caller);
         }
         handler.onPromise(caller.from(), caller.promiseMillis());
@@ -207,8 +218,8 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
             throw new IllegalArgumentException("SNAP message outside a snapshot stream");
         }
         if (message.to() != self.memberId() || message.from() != hello.from()) {
-            // Forwarded reads, transfers and proposals keep their original sender. All other
-            // messages must come from the caller.
+            // Forwarded reads, leader transfers and proposals keep their original sender. In all
+            // other messages the sender must be the member that opened this connection.
             boolean forwarded =
                     message.to() == self.memberId()
                             && handler.isMember(message.from())

@@ -43,7 +43,12 @@ final class PeerCall implements AutoCloseable {
                 new BufferedOutputStream(new DataOutputStream(socket.getOutputStream()), 1 << 16);
     }
 
-    /** The response to a HELLO. */
+    /**
+     * The peer's response to a HELLO frame.
+     *
+     * @param published whether the peer knows that this member has already published its name and
+     *     client URLs
+     */
     record Welcome(boolean published) {}
 
     /** Connects within {@code timeoutMillis}, which is also the timeout of every later read. */
@@ -88,9 +93,10 @@ final class PeerCall implements AutoCloseable {
     }
 
     /**
-     * Runs the TLS handshake, and drops the connection if it times out. Left to the first write or
-     * to {@link #close}, the JDK would send an unencrypted alert, which a TLS 1.3 peer that has
-     * responded meanwhile reports as a corrupt record.
+     * Runs the TLS handshake explicitly, and drops the connection if it times out. If the handshake
+     * were left to the first write or to {@link #close}, the JDK would send an unencrypted alert on
+     * a timeout. A TLS 1.3 peer that has responded in the meantime would report that alert as a
+     * corrupt record.
      */
     private void handshake(SSLSocket secure) throws IOException {
         try {
@@ -121,7 +127,7 @@ final class PeerCall implements AutoCloseable {
         }
     }
 
-    /** Returns whether a write has been blocked for longer than {@code nanosMax}. Thread: any. */
+    /** Returns whether a write has been blocked for longer than {@code nanosMax}. Thread-safe. */
     boolean isStalled(long nowNanos, long nanosMax) {
         long since = writingSinceNanos;
         return since != 0 && nowNanos - since > nanosMax;

@@ -61,7 +61,10 @@ record PeerFrame(Type type, ByteBuf payload) {
         CONTROL,
         BULK,
         SNAPSHOT,
-        /** Only asks whether the peer knows the dialler. See the WELCOME flags. */
+        /**
+         * A connection that only asks whether the connecting member has published its name and
+         * client URLs before. The result is a flag in the WELCOME frame.
+         */
         PROBE;
 
         private static final Stream[] ALL = values();

@@ -24,11 +24,14 @@ final class PeerFrameDecoder extends ByteToMessageDecoder {
     private boolean prefaceSeen;
 
     /**
-     * Limited to the size of a HELLO until the first frame, to bound memory for unknown callers.
+     * The maximum payload size. Until the first frame arrives it is the size of a HELLO, so that an
+     * unidentified client cannot make this member buffer much data.
      */
     private int payloadBytesMax;
 
-    /** Takes over the connection if the caller sends HTTP. */
+    /**
+     * Takes over the connection if the client sends an HTTP request instead of the peer protocol.
+     */
     private final PeerHttp http;
 
     /** Creates a decoder for the client side. */
@@ -80,8 +83,8 @@ final class PeerFrameDecoder extends ByteToMessageDecoder {
     }
 
     /**
-     * Compares the bytes received so far, so that invalid input is rejected at the first wrong
-     * byte.
+     * Compares the bytes received so far with the protocol preface, so that invalid input is
+     * rejected at the first wrong byte.
      */
     private boolean readPreface(ChannelHandlerContext context, ByteBuf in) {
         int have = Math.min(in.readableBytes(), PeerFrame.PREFACE.length);

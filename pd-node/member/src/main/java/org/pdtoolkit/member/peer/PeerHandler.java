@@ -27,7 +27,10 @@ public interface PeerHandler {
     /** Reports whether a snapshot was delivered to {@code peer}. */
     void onSnapshotSent(long peer, boolean success);
 
-    /** Reports that {@code peer} knows attributes that this member has published. */
+    /**
+     * Reports that, according to {@code peer}, this member has already published its name and
+     * client URLs.
+     */
     void onAlreadyPublished(long peer);
 
     /**
@@ -36,19 +39,25 @@ public interface PeerHandler {
      */
     int promiseMillis();
 
-    /** Reports the {@link #promiseMillis} of {@code peer}, before any of its messages. */
+    /**
+     * Reports how long {@code peer} refuses to vote after hearing from a leader (its {@link
+     * #promiseMillis}). Called before any of that peer's messages are delivered.
+     */
     void onPromise(long peer, int millis);
 
     boolean isMember(long id);
 
     /**
-     * Returns whether the member was removed and its connections should be rejected. Always false
-     * on a learner. On a voter it becomes true after a grace period, in which the removed member
-     * may still be needed.
+     * Returns whether connections from member {@code id} should be rejected because it was removed.
+     * Always false if this member is a learner. On a voter it becomes true only after a grace
+     * period, during which the removed member may still be needed.
      */
     boolean shouldRejectAsRemoved(long id);
 
-    /** Reports that {@code peer} has rejected this member as removed. */
+    /**
+     * Reports that {@code peer} has rejected a connection because this member was removed from the
+     * cluster.
+     */
     void onRemoved(long peer);
 
     /** Returns this member's peer URLs, for peers that do not know it yet. */
@@ -72,7 +81,9 @@ public interface PeerHandler {
      */
     long incarnation();
 
-    /** Receives the content of an incoming snapshot. Thread: snapshot; may block. */
+    /**
+     * Receives the data of an incoming snapshot. Called on the "snapshot-in" thread, and may block.
+     */
     interface SnapshotSink extends AutoCloseable {
         OutputStream stream();
 
@@ -86,7 +97,9 @@ public interface PeerHandler {
 
     SnapshotSink receiveSnapshot(Message message);
 
-    /** Content of a snapshot to send. Thread: snapshot; may block. */
+    /**
+     * Supplies the data of a snapshot to send. Called on the "snapshot-out" thread, and may block.
+     */
     interface SnapshotSource extends AutoCloseable {
         /**
          * Returns the snapshot's metadata, which is at least as new as the snapshot that Raft

@@ -34,7 +34,7 @@ import org.pdtoolkit.kv.group.Member;
  * {@code GET /version} and {@code POST /members/promote/ID}. Serves one request per connection.
  * Modelled on etcd's peer port.
  *
- * <p>Thread: the peer event loop.
+ * <p>Runs only on the peer event loop.
  */
 final class PeerHttp {
     static final String CLUSTER_ID = "X-Etcd-Cluster-ID";
@@ -123,7 +123,7 @@ final class PeerHttp {
                 return;
             }
             Throwable cause = KvException.unwrapped(failure);
-            // The caller is another pd-node, which parses the error name.
+            // Send the error's enum name, because the client is another pd-node that parses it.
             String text = cause instanceof KvException e ? e.error().name() : cause.toString();
             respond(context, HttpResponseStatus.PRECONDITION_FAILED, TEXT, text);
         }

@@ -16,7 +16,7 @@ import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.group.Member;
 
-/** A blocking client for the {@link PeerHttp} endpoints of another member. Thread: any. */
+/** A blocking client for the {@link PeerHttp} endpoints of another member. Thread-safe. */
 public final class PeerHttpClient {
     private static final int ANSWER_BYTES_MAX = 1 << 20;
     private static final int PROMOTE_TIMEOUT_MILLIS = 10_000;
@@ -28,7 +28,9 @@ public final class PeerHttpClient {
     private PeerHttpClient() {}
 
     /**
-     * @param tls {@code null} for plaintext
+     * Fetches the cluster id and the member list from a peer.
+     *
+     * @param tls the TLS socket factory, or {@code null} for plaintext
      * @throws IOException if the request fails or the response is not a member list
      */
     public static Listing members(URI peer, SSLSocketFactory tls, int timeoutMillis)

@@ -27,15 +27,18 @@ import org.pdtoolkit.raft.Message;
  * The client side of one stream to a peer. Reconnects until it is closed. A message that cannot be
  * sent immediately is dropped and reported, and Raft retransmits it.
  *
- * <p>Thread: consensus calls {@link #send} and {@link #flush}; the rest runs on the link's event
- * loop.
+ * <p>The consensus thread calls {@link #send} and {@link #flush}. Everything else runs on the
+ * link's event loop.
  */
 final class PeerLink {
     private static final Logger LOG = LogManager.getLogger(PeerLink.class);
     private static final String CLOSED = "connection closed by the peer";
     private static final long BACKOFF_MIN_MILLIS = 20;
 
-    /** Together with the connect timeout, bounds the time to reconnect to a recovered peer. */
+    /**
+     * Maximum delay between connection attempts. Together with the connect timeout, it bounds the
+     * time to reconnect to a recovered peer.
+     */
     private static final long BACKOFF_MAX_MILLIS = 300;
 
     private static final long REFUSED_MILLIS = 1_000;
@@ -69,7 +72,9 @@ final class PeerLink {
      */
     private boolean logNextConnect = true;
 
-    /** Frames queued by {@link #send} until {@link #flush}. Thread: consensus. */
+    /**
+     * Frames queued by {@link #send} until {@link #flush}. Accessed only by the consensus thread.
+     */
     private final List<ByteBuf> unsent = new ArrayList<>();
 
     private long unsentBytes;

@@ -12,8 +12,8 @@ import org.pdtoolkit.raft.Message;
 /**
  * The network between members: {@link PeerTransport} or a simulation.
  *
- * <p>Thread: consensus calls {@link #send} and {@link #flush}, apply calls {@link #setPeers}, and
- * the node's owner calls the rest.
+ * <p>The consensus thread calls {@link #send} and {@link #flush}, and the apply thread calls {@link
+ * #setPeers}. The code that starts and stops the node calls the other methods.
  */
 public interface PeerNetwork extends AutoCloseable {
     /**
@@ -33,8 +33,8 @@ public interface PeerNetwork extends AutoCloseable {
     void addPeer(long id, List<URI> urls);
 
     /**
-     * Returns how long the control stream to the peer has been up, or a negative value if it is
-     * down.
+     * Returns how long the connection that carries heartbeats to the peer (the control stream) has
+     * been up, or a negative value if it is down.
      */
     long connectedMillis(long peer);
 
@@ -44,7 +44,7 @@ public interface PeerNetwork extends AutoCloseable {
      */
     CompletableFuture<Void> promote(long leader, long learner);
 
-    /** Returns the number of peers whose control stream is up. */
+    /** Returns the number of peers whose heartbeat connection (the control stream) is up. */
     int peersUp();
 
     /** Returns the traffic counters. */
@@ -53,16 +53,16 @@ public interface PeerNetwork extends AutoCloseable {
     }
 
     /**
-     * Queues messages for {@link #flush}. For a snapshot message, reads the content from the
-     * handler and reports the result to it.
+     * Queues messages for {@link #flush}. For a snapshot message, reads the snapshot's data from
+     * the {@link PeerHandler} and later reports to that handler whether it was delivered.
      */
     void send(List<Message> messages);
 
     void flush();
 
     /**
-     * Asks the peer at {@code url} whether this member has already published its attributes. Blocks
-     * for at most {@code timeoutMillis} per step.
+     * Asks the peer at {@code url} whether this member has already published its name and client
+     * URLs. Each network operation blocks for at most {@code timeoutMillis}.
      *
      * @throws IOException if the peer does not respond
      */

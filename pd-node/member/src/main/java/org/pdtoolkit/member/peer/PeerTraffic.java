@@ -7,7 +7,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts the bytes exchanged with peers and the failed sends. Thread: any. */
+/** Counts the bytes exchanged with peers and the failed sends. Thread-safe. */
 @ChannelHandler.Sharable
 public final class PeerTraffic extends ChannelDuplexHandler {
     private final LongAdder sentBytes = new LongAdder();

@@ -56,19 +56,19 @@ public final class PeerTransport implements PeerNetwork {
     /**
      * TLS settings of the peer port.
      *
-     * @param server requires a client certificate
-     * @param client for outgoing Netty connections
-     * @param sockets for outgoing blocking connections
+     * @param server the context for incoming connections, which requires a client certificate
+     * @param client the context for outgoing Netty connections
+     * @param sockets the factory for outgoing blocking connections
      */
     public record PeerTls(SslContext server, SslContext client, SSLSocketFactory sockets) {}
 
     /**
      * Timeouts of peer connections.
      *
-     * @param handshakeMillis from accepting a connection to receiving its HELLO
-     * @param snapshotMillis for each step of sending a snapshot
-     * @param silenceMillis read timeout after which a connection is considered dead. Above 5 s,
-     *     TCP's retransmission backoff would determine how soon a recovered peer is reachable
+     * @param handshakeMillis time allowed from accepting a connection to receiving its HELLO
+     * @param snapshotMillis time allowed for each step of sending a snapshot
+     * @param silenceMillis read timeout after which a connection is considered dead. If it were
+     *     above 5 s, reaching a recovered peer would be delayed by TCP's retransmission backoff
      */
     record Timeouts(int handshakeMillis, int snapshotMillis, int silenceMillis) {
         static final Timeouts DEFAULT = new Timeouts(3_000, 10_000, 4_000);
@@ -98,13 +98,16 @@ public final class PeerTransport implements PeerNetwork {
     private final ExecutorService requests =
             Executors.newSingleThreadExecutor(new DefaultThreadFactory("peer-request", true));
 
-    /** Accepted connections. Shutting down the event loop does not reliably close them. */
+    /**
+     * The accepted connections, tracked so that they can be closed explicitly. Shutting down the
+     * event loop does not reliably close them.
+     */
     private final ChannelGroup callers = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
 
     private volatile boolean closed;
 
     /**
-     * @param tls {@code null} for plaintext
+     * @param tls the TLS settings, or {@code null} for plaintext
      */
     public PeerTransport(PeerIdentity self, PeerHandler handler, PeerTls tls) {
         this(self, handler, tls, Timeouts.DEFAULT, InetAddress::getByName);
@@ -257,7 +260,8 @@ public final class PeerTransport implements PeerNetwork {
                         peers.put(id, new Peer(urls, known.control(), known.bulk()));
                     }
                 });
-        // Notify connected peers that have been removed.
+        // Have each incoming connection check whether its peer was removed, and notify the peer if
+        // so.
         callers.forEach(
                 caller -> caller.pipeline().fireUserEventTriggered(PeerAcceptor.MEMBERS_CHANGED));
     }
@@ -380,12 +384,13 @@ public final class PeerTransport implements PeerNetwork {
         names.close();
         requests.shutdownNow();
         ExecutorService snapshotSenders = snapshots.close();
-        // This runs after the close tasks above, because the single event loop runs tasks in order.
+        // Waiting here also waits for the outgoing links closed above, because the single event
+        // loop runs tasks in order.
         callers.close().awaitUninterruptibly(STOP_SECONDS, TimeUnit.SECONDS);
         group.shutdownGracefully(0, STOP_SECONDS, TimeUnit.SECONDS)
                 .awaitUninterruptibly(STOP_SECONDS + 1L, TimeUnit.SECONDS);
-        // Shut down after the connections, because closing one queues a task to discard its partial
-        // snapshot.
+        // Shut down this executor only after the connections are closed, because closing a
+        // connection queues a task that discards its partial snapshot.
         snapshotReceivers.shutdown();
         awaitEnd(snapshotSenders);
         awaitEnd(snapshotReceivers);

@@ -23,7 +23,7 @@ final class SnapshotReceiver extends SimpleChannelInboundHandler<PeerFrame> {
     private final Hello hello;
     private final Executor executor;
 
-    /** Only accessed on the executor. */
+    /** Stores the incoming snapshot. Accessed only on the executor's thread. */
     private PeerHandler.SnapshotSink sink;
 
     /** Whether the transfer has completed or failed. Remaining frames are then ignored. */

@@ -33,10 +33,10 @@ final class SnapshotSender {
     private volatile boolean closed;
 
     /**
-     * @param greeting creates the HELLO for a member id
-     * @param tls {@code null} for plaintext
-     * @param patienceMillis timeout for each step
-     * @param clock runs the checks for stalled writes
+     * @param greeting creates the HELLO frame to send to the given member id
+     * @param tls the TLS socket factory, or {@code null} for plaintext
+     * @param patienceMillis timeout for each step of a transfer
+     * @param clock the scheduler that runs the checks for stalled writes
      */
     SnapshotSender(
             PeerHandler handler,
@@ -144,8 +144,8 @@ final class SnapshotSender {
     }
 
     /**
-     * Aborts running transfers. The caller must await the returned executor, which reads the
-     * storage.
+     * Aborts running transfers. Returns the executor that ran them; the caller must await its
+     * termination, because its thread reads the storage.
      */
     ExecutorService close() {
         closed = true;

@@ -20,7 +20,7 @@ import org.pdtoolkit.storage.Space;
  * @param identity the cluster id and this member's id
  * @param hard the initial hard state
  * @param applied the position at which the log begins
- * @param memberRecords the {@code META} pairs of the member list
+ * @param memberRecords the member list, as key-value pairs for the store's {@code META} space
  */
 public record BootstrapState(
         ClusterIdentity identity,
@@ -30,7 +30,8 @@ public record BootstrapState(
     private static final long FIRST_TERM = 1;
 
     /**
-     * Returns the state after one applied entry per member, as in a normal bootstrap.
+     * Returns the state that a normal bootstrap reaches after applying one configuration entry per
+     * initial member.
      *
      * @param name the member that owns the storage
      * @throws NodeStartException if {@code cluster} has no such member
@@ -60,7 +61,10 @@ public record BootstrapState(
                 records);
     }
 
-    /** Returns the first record of the log. */
+    /**
+     * Returns the encoded cluster id and member id, which are stored as the first record of the
+     * log.
+     */
     public Bytes metadata() {
         return identity.encode();
     }

@@ -17,8 +17,8 @@ import org.pdtoolkit.kv.group.Member;
  * <p>Ids are derived as in etcd, so that all members of a static cluster compute the same ids
  * independently.
  *
- * @param clusterId unsigned
- * @param memberId unsigned
+ * @param clusterId the Raft cluster id, unsigned
+ * @param memberId this member's id, unsigned
  */
 public record ClusterIdentity(long clusterId, long memberId) {
     private static final byte VERSION = 1;

@@ -4,10 +4,10 @@ import java.util.List;
 import org.pdtoolkit.kv.group.Member;
 
 /**
- * Supplies the cluster for a node with an empty data dir: from a static list, a discovery service,
- * or an existing cluster to join.
+ * Determines which cluster a node with an empty data dir belongs to: from a static list, a
+ * discovery service, or an existing cluster to join.
  *
- * <p>Thread: the main thread; may block.
+ * <p>Called on the main thread, and may block.
  */
 @FunctionalInterface
 public interface ColdStart {
@@ -18,7 +18,10 @@ public interface ColdStart {
      */
     Origin origin();
 
-    /** Called instead of {@link #origin} if the data dir already holds a member. */
+    /**
+     * Called instead of {@link #origin} if the data dir already holds a member's data, so that the
+     * node just restarts.
+     */
     default void notNeeded() {}
 
     /** The cluster that a new member bootstraps or joins. */

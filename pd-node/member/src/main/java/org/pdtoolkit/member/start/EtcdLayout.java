@@ -12,12 +12,13 @@ import org.pdtoolkit.storage.support.DurableFiles;
 import org.pdtoolkit.storage.support.StorageFormat;
 
 /**
- * Keeps the data directories of pd-node and of PD or etcd apart. Each program would take the
- * other's directory for an empty one and bootstrap a cluster with a new id, at which TiKV panics.
+ * Prevents pd-node from starting on a data directory of PD or etcd, and vice versa. Each program
+ * would mistake the other's directory for an empty one and bootstrap a cluster with a new id, which
+ * makes TiKV panic.
  *
  * <p>pd-node refuses a directory with the files of PD or etcd. Its own directories hold a text file
- * in place of etcd's first WAL segment, on which pd-server and etcd fail. tidb-operator also looks
- * for {@code member/wal} to tell a restart from a first start.
+ * in place of etcd's first WAL segment, which makes pd-server and etcd fail to start. tidb-operator
+ * also looks for {@code member/wal} to tell a restart from a first start.
  */
 public final class EtcdLayout {
     private static final String WAL_DIRECTORY = "member/wal";
@@ -29,15 +30,17 @@ public final class EtcdLayout {
                     .getBytes(StandardCharsets.US_ASCII);
 
     /**
-     * Files that PD and etcd write besides the WAL, which {@code --wal-dir} may place elsewhere.
+     * Files that identify a data directory of PD or etcd even if {@code --wal-dir} has placed the
+     * WAL elsewhere.
      */
     private static final List<String> FOREIGN = List.of("member/snap", "region-meta", "hot-region");
 
     private EtcdLayout() {}
 
     /**
-     * Checks a data directory before anything is written to it. A directory formatted by pd-node
-     * always passes, because a failed start of pd-server leaves some files in it.
+     * Checks, before anything is written, that a data directory does not belong to PD or etcd. A
+     * directory formatted by pd-node always passes, even with stray files that a failed start of
+     * pd-server left in it.
      *
      * @throws NodeStartException if the directory belongs to PD or etcd
      */
@@ -88,7 +91,10 @@ public final class EtcdLayout {
                 && Arrays.equals(Files.readAllBytes(segment), MARKER_CONTENT);
     }
 
-    /** Writes the marker into a data directory of pd-node. Never overwrites a WAL segment. */
+    /**
+     * Writes a text file in place of etcd's first WAL segment, so that pd-server and etcd fail to
+     * start on this pd-node directory. Never overwrites a real WAL segment.
+     */
     public static void mark(Path dataDir) throws IOException {
         if (segments(dataDir).isEmpty()) {
             DurableFiles.createDirectories(dataDir.resolve(WAL_DIRECTORY));

@@ -37,7 +37,9 @@ import org.pdtoolkit.storage.support.DurableFiles;
  * marker.
  */
 public final class ForcedCluster {
-    /** Name of the marker file in the data directory. */
+    /**
+     * Name of the file in the data directory that records that force-new-cluster has been applied.
+     */
     public static final String MARKER = "force-new-cluster.done";
 
     private static final String MARKER_TEXT =
@@ -51,9 +53,11 @@ public final class ForcedCluster {
     private ForcedCluster() {}
 
     /**
-     * Removes the other members if the flag is set and has not acted yet. Call at every start.
+     * Removes the other members if force-new-cluster is set and has not been applied yet. Call at
+     * every start.
      *
-     * @throws NodeStartException if this member was removed, or the marker cannot be changed
+     * @throws NodeStartException if this member was removed, or the marker file cannot be written
+     *     or deleted
      */
     public static void onStart(NodeOptions options, LogStore log, AppliedState applied, long self) {
         Path marker = options.dataDir().resolve(MARKER);
@@ -69,7 +73,9 @@ public final class ForcedCluster {
                                 + " quorum for good again, delete {} and restart with it",
                         marker);
             } else {
-                // A crash in between repeats the removal, before any member can have joined.
+                // Remove the others first, then write the marker file. After a crash between the
+                // two steps the removal is repeated, which is safe because no new member can have
+                // joined yet.
                 removeOthers(log, applied, self);
                 DurableFiles.createDirectories(options.dataDir());
                 DurableFiles.replace(marker, MARKER_TEXT.getBytes(StandardCharsets.UTF_8));

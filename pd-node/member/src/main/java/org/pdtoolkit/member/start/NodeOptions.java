@@ -8,11 +8,12 @@ import org.pdtoolkit.member.group.ReconfigurationRules;
 import org.pdtoolkit.member.peer.PeerTransport;
 
 /**
- * The options for every start of a node. {@link ColdStart} adds those for an empty data dir.
+ * The options that every start of a node needs. {@link ColdStart} adds the options that are needed
+ * only with an empty data dir.
  *
  * @param versionJson the response body for {@code /version} on the peer port
  * @param forceNewCluster whether to remove all other members and keep the data
- * @param peerTls {@code null} for plaintext
+ * @param peerTls the TLS settings of the peer port, or {@code null} for plaintext
  */
 public record NodeOptions(
         String name,

@@ -44,8 +44,9 @@ public record RuntimeOptions(
     }
 
     /**
-     * Returns how long after sending an acknowledged heartbeat a leader can rely on the voter's
-     * promise: {@link #voteWithheldNanos} less 5% for clock drift.
+     * Returns how long after sending a heartbeat a leader can be sure that this member, having
+     * acknowledged it, will not vote for another candidate: {@link #voteWithheldNanos} less 5% for
+     * clock drift.
      */
     public int promiseMillis() {
         return (int) (voteWithheldNanos() / 1_000_000L * 95 / 100);

@@ -15,7 +15,7 @@ import org.pdtoolkit.storage.Storage;
  */
 public record StartDecision(Kind kind, ClusterIdentity identity, List<Member> members) {
     public enum Kind {
-        /** The data dir holds a member. The initial cluster settings are ignored. */
+        /** The data dir already holds a member's data. The initial cluster settings are ignored. */
         RESTART,
         /** The data dir is empty, and the node bootstraps a cluster from the initial members. */
         FOUND,

@@ -4,10 +4,12 @@ package org.pdtoolkit.member.start;
  * The size limits at which the replicated store rejects client writes.
  *
  * @param quotaBytes maximum size on disk
- * @param chosen whether the operator set the quota; the default quota is lowered to fit the heap
+ * @param chosen whether the operator set the quota explicitly; if not, the default quota is lowered
+ *     to fit the heap
  * @param heapBytes maximum heap usage of the store
  * @param answerBytes maximum heap usage of one read response
- * @param share the store gets 1/share of the heap that remains after an idle node's usage
+ * @param share the divisor for the store's part of the heap: the store gets 1/share of what an idle
+ *     node leaves free
  */
 public record StoreBounds(
         long quotaBytes, boolean chosen, long heapBytes, long answerBytes, int share) {
@@ -26,7 +28,10 @@ public record StoreBounds(
      */
     private static final int SHARE = 2;
 
-    /** The store gets a quarter of the heap, which leaves another quarter for TiKV's regions. */
+    /**
+     * When the heap also holds TiKV's region metadata, the store gets only a quarter of it, which
+     * leaves another quarter for the regions.
+     */
     private static final int SHARE_BESIDE_REGIONS = 4;
 
     /** Computes the limits from the heap size and whether the heap also holds TiKV's regions. */
@@ -41,7 +46,10 @@ public record StoreBounds(
                 share);
     }
 
-    /** Returns the total heap size at which the store's share is {@code storeHeapBytes}. */
+    /**
+     * Returns the total heap size that the JVM needs so that the store gets {@code storeHeapBytes}
+     * of it.
+     */
     public long wholeHeapBytes(long storeHeapBytes) {
         return IDLE_NODE_BYTES + share * storeHeapBytes;
     }

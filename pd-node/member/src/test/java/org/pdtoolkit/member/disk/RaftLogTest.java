@@ -69,7 +69,10 @@ class RaftLogTest {
         return entries;
     }
 
-    /** Returns a log with entries 4 to 9 after a base of term 1. Entries from 7 on have term 2. */
+    /**
+     * Returns a log that is compacted up to index 3 (term 1) and holds entries 4 to 9. Entries from
+     * 7 on have term 2.
+     */
     private RaftLog filled() {
         RaftLog log = log();
         log.append(hard(1, 0), entries(1, 1, 6), true);

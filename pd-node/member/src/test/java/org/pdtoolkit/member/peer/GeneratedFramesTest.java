@@ -18,7 +18,10 @@ import org.pdtoolkit.raft.MessageType;
 class GeneratedFramesTest {
     private static final int TRIALS = 10_000;
 
-    /** Includes room for class loading in the first trial. */
+    /**
+     * The most memory that one fuzz trial may allocate. Includes room for class loading in the
+     * first trial.
+     */
     private static final long ALLOCATED_BYTES_MAX = 32 << 20;
 
     @Test

@@ -11,8 +11,8 @@ public final class Loopback {
     private static final int GIVEN = Integer.getInteger("test.ports", 0);
 
     /**
-     * Each concurrent test process gets its own port range. Maven numbers the processes across all
-     * modules (pom.xml).
+     * The number of port ranges. Each concurrent test process gets its own, selected by the process
+     * number that Maven assigns across all modules (pom.xml).
      */
     private static final int PROCESSES = 10;
 

@@ -11,7 +11,10 @@ import java.util.Arrays;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 
-/** Fuzzes a parser with seeded, corrupted input. {@code -Dseed} selects other trials. */
+/**
+ * Fuzzes a parser with randomly corrupted input from a fixed seed. Set {@code -Dseed} to try other
+ * inputs.
+ */
 public final class ParserFuzz {
     private static final Duration HANG = Duration.ofMinutes(20);
     private static final long[] BOUNDARIES = {
@@ -30,7 +33,10 @@ public final class ParserFuzz {
 
     private ParserFuzz() {}
 
-    /** Fails, naming the seed, if a trial throws, hangs or allocates more than the given bytes. */
+    /**
+     * Runs the fuzz trials. Fails and reports the seed if a trial throws, hangs or allocates more
+     * than the given number of bytes.
+     */
     public static void run(
             int trials, long allocatedBytesMax, ThrowingConsumer<SplittableRandom> trial) {
         long first = Long.getLong("seed", 1);
@@ -55,7 +61,10 @@ public final class ParserFuzz {
                 () -> "hangs with -Dseed=" + seed[0]);
     }
 
-    /** Returns a copy with one to three changes, such as a boundary number in place of a length. */
+    /**
+     * Returns a copy of the input with one to three random corruptions, such as a length field
+     * replaced by a boundary value.
+     */
     public static byte[] damage(byte[] input, SplittableRandom random) {
         byte[] bytes = input.clone();
         for (int changes = 1 + random.nextInt(3); changes > 0 && bytes.length > 0; changes--) {

@@ -31,7 +31,7 @@ import org.pdtoolkit.member.peer.PeerTransport.Timeouts;
 import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.MessageType;
 
-/** Tests how the peer port of member 1 handles valid and invalid callers. */
+/** Tests how the peer port of member 1 handles valid and invalid incoming connections. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 class PeerPortTest {
     private static final Timeouts LONG = new Timeouts(60_000, 10_000, 10_000);
@@ -57,7 +57,7 @@ class PeerPortTest {
         return Message.builder(MessageType.HEARTBEAT).from(from).to(to).term(3).build();
     }
 
-    /** Asserts that the port still serves a valid caller. */
+    /** Asserts that the port still serves a valid connection. */
     private void assertStillServes() throws Exception {
         peer.assertNoMessage();
         try (RawPeer honest = call()) {
@@ -135,7 +135,7 @@ class PeerPortTest {
         for (int i = 0; i < 100; i++) {
             byte[] garbage = new byte[1 + random.nextInt(200)];
             random.nextBytes(garbage);
-            // Some inputs start with a valid prefix of the preface.
+            // Start some inputs with the first bytes of the real protocol preface.
             int good = random.nextInt(Math.min(garbage.length, PeerFrame.PREFACE.length));
             System.arraycopy(PeerFrame.PREFACE, 0, garbage, 0, good);
             garbage[good] = (byte) (PeerFrame.PREFACE[good] ^ 0x40);
@@ -203,7 +203,10 @@ class PeerPortTest {
         assertStillServes();
     }
 
-    /** Without this limit, an unknown caller could make the member buffer 32 MiB per connection. */
+    /**
+     * The first frame must be no larger than a HELLO. Otherwise an unidentified client could make
+     * the member buffer 32 MiB per connection.
+     */
     @Test
     void theFirstFrameIsNoLargerThanAHello() throws Exception {
         try (RawPeer caller = call()) {
@@ -423,7 +426,10 @@ class PeerPortTest {
         assertEquals(List.of(-7L), promoted);
     }
 
-    /** This member's list may be out of date, and the unknown caller may be its leader. */
+    /**
+     * A peer that is not in the local member list must be accepted: the list may be out of date,
+     * and that peer may be the leader.
+     */
     @Test
     void anUnknownPeerOfThisClusterIsAccepted() throws Exception {
         try (TestPeer stranger = new TestPeer(9, LONG, 1L)) {

@@ -335,7 +335,10 @@ class PeerTransportTest {
         }
     }
 
-    /** The END frame may already have been read when writing an earlier chunk fails. */
+    /**
+     * If writing a chunk fails, the snapshot must not be completed, even if its END frame has
+     * already been read.
+     */
     @Test
     void aSnapshotThatCannotBeStoredIsNotCompleted() throws Exception {
         try (TestPeer two = member(2);

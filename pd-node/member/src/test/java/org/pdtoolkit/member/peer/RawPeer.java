@@ -76,8 +76,8 @@ final class RawPeer implements AutoCloseable {
         try {
             socket.getOutputStream().write(unsent.toByteArray());
         } catch (SocketException e) {
-            // The member may close the connection before it has read everything. The test checks
-            // its response.
+            // Ignore the error: the member may close the connection before it has read everything.
+            // The test checks the member's response instead.
         }
         unsent.reset();
         return this;

@@ -114,7 +114,10 @@ class SilentPeerTest {
         }
     }
 
-    /** Earlier versions do not support ALIVE frames, and close the connection on unknown frames. */
+    /**
+     * A peer that runs an earlier version must be neither sent keep-alive (ALIVE) frames nor
+     * expected to send them. It would close the connection on an unknown frame.
+     */
     @Test
     void anEarlierVersionMayBeSilent() throws Exception {
         try (SilentServer earlier = new SilentServer();
@@ -152,7 +155,10 @@ class SilentPeerTest {
         }
     }
 
-    /** A DNS server that was unreachable together with the peer responds late. */
+    /**
+     * A DNS server that was unreachable together with the peer may respond late. The last known
+     * address must be used in the meantime.
+     */
     @Test
     void theOldAddressServesWhileTheNameServerIsSilent() throws Exception {
         CompletableFuture<InetAddress> silence = new CompletableFuture<>();
@@ -212,7 +218,10 @@ class SilentPeerTest {
         }
     }
 
-    /** The certificate is for 127.0.0.1. */
+    /**
+     * The peer's certificate is valid only for 127.0.0.1, so host name verification must fail for
+     * the other address.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1", "127.0.0.2"})
     void aSnapshotGoesOnlyToThePeerThatTheCertificateNames(String host) throws Exception {
@@ -248,7 +257,8 @@ class SilentPeerTest {
     }
 
     /**
-     * Returns whether a HELLO arrived. A client's rejection shows as a TLS alert or a broken pipe.
+     * Accepts one connection and returns whether a HELLO arrived. If the client rejects the
+     * certificate, the server sees a TLS alert or a broken pipe instead.
      */
     private static boolean answerOnce(ServerSocket server) {
         try (Socket socket = server.accept()) {

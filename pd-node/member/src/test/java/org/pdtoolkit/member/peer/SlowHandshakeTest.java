@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Timeout;
 import org.pdtoolkit.member.peer.PeerTransport.PeerTls;
 import org.pdtoolkit.member.peer.PeerTransport.Timeouts;
 
-/** Probes a peer that listens but is too busy to complete a TLS handshake, as a cold JVM is. */
+/**
+ * Tests probing a peer that listens but is too busy to complete a TLS handshake, like a JVM that
+ * has just started.
+ */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 class SlowHandshakeTest {
     private static final int HANDSHAKE_RECORD = 22;
@@ -60,7 +63,10 @@ class SlowHandshakeTest {
         assertTrue(waited >= PATIENCE.handshakeMillis(), waited + " ms");
     }
 
-    /** A TLS 1.3 server expects ciphertext after the ClientHello and cannot decrypt an alert. */
+    /**
+     * A probe that times out must not send a plaintext alert. A TLS 1.3 server expects ciphertext
+     * after the ClientHello and would fail to decrypt it.
+     */
     @Test
     void aProbeThatTimesOutSendsNoPlaintextAlert() throws Exception {
         probe();

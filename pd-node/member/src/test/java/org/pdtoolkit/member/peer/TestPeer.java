@@ -44,7 +44,10 @@ final class TestPeer implements PeerHandler, AutoCloseable {
     private static final int PATIENCE_SECONDS = 20;
     private static final int PORT_TRIES = 50;
 
-    /** A received snapshot: its message, its content so far, and whether it was completed. */
+    /**
+     * A received snapshot: its Raft message, the data received so far, and whether it was
+     * completed.
+     */
     record Received(Message message, byte[] content, boolean complete) {}
 
     record SnapshotReport(long peer, boolean success) {}

@@ -16,8 +16,8 @@ import org.pdtoolkit.kv.group.Member;
 /** Tests that ids are derived as in etcd. */
 class ClusterIdentityTest {
     /**
-     * The first rows are the ids that etcd prints when started without flags and from its Procfile.
-     * The others were computed with {@code printf '<urls><token>' | sha1sum}.
+     * The ids in the first rows are those that etcd prints when it is started without flags or from
+     * its Procfile. The others were computed with {@code printf '<urls><token>' | sha1sum}.
      */
     @ParameterizedTest
     @CsvSource(

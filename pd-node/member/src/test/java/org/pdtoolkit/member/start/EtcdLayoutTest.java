@@ -50,7 +50,10 @@ class EtcdLayoutTest {
         EtcdLayout.refuseForeign(directory);
     }
 
-    /** An older pd-node may have bootstrapped in PD's directory; both sets of data must stay. */
+    /**
+     * An older pd-node may have bootstrapped in a data directory of PD. That directory must still
+     * open, and PD's files must not be overwritten.
+     */
     @Test
     void aFormattedDirectoryOpensAndKeepsARealSegment() throws IOException {
         new StorageFormat("file", 2).write(directory);

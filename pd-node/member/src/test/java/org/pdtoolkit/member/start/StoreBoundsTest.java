@@ -8,7 +8,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class StoreBoundsTest {
     private static final long MIB = 1 << 20;
 
-    /** The heap size recommended at startup must be large enough to make the warning go away. */
+    /**
+     * The startup warning about a small heap recommends a heap size. That size must be large enough
+     * to make the warning go away.
+     */
     @ParameterizedTest
     @CsvSource({"100, true", "100, false", "8192, true", "8192, false"})
     void theHeapThatIsAdvisedHoldsTheStore(long storeMib, boolean besideRegions) {

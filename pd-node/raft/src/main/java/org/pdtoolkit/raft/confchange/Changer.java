@@ -7,8 +7,8 @@ import org.pdtoolkit.raft.tracker.Progress;
 import org.pdtoolkit.raft.tracker.ProgressTracker;
 
 /**
- * Computes the tracker that results from a configuration change, without modifying the original. An
- * invalid change throws {@link ConfChangeException}.
+ * Computes the {@link ProgressTracker} that results from a configuration change, without modifying
+ * the original. An invalid change throws {@link ConfChangeException}.
  *
  * <p>Implements etcd raft's variant of joint consensus (thesis 4.3), in which a configuration takes
  * effect when its entry is applied.
@@ -128,7 +128,8 @@ public final class Changer {
     }
 
     /**
-     * Creates a new node's progress. It starts as active, or check-quorum could fail immediately.
+     * Creates a new node's progress. The node is marked as recently active, because otherwise the
+     * leader's next quorum check could fail before the node has had time to respond.
      */
     Progress newProgress() {
         Progress progress =

@@ -6,8 +6,9 @@ import org.pdtoolkit.raft.tracker.Configuration;
 import org.pdtoolkit.raft.tracker.ProgressTracker;
 
 /**
- * A mutable configuration. Operations on a node affect the incoming voters. An id of 0 is ignored,
- * so that a caller can cancel one operation in a list.
+ * A mutable membership configuration to which the operations of a change are applied. In a joint
+ * configuration they affect the incoming voters. An operation on id 0 is ignored, so that a caller
+ * can cancel one operation in a list.
  */
 public final class ConfigurationDraft {
     private final Changer changer;

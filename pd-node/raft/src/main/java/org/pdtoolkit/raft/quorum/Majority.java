@@ -5,8 +5,8 @@ import java.util.Arrays;
 /** Quorum decisions for one set of voters. An empty set agrees to everything. */
 public final class Majority {
     /**
-     * The committed index of an empty set, so that only the other set of a joint configuration
-     * counts.
+     * The committed index returned for an empty voter set. It is the maximum value, so that only
+     * the other set of a joint configuration limits the result.
      */
     public static final long UNLIMITED = Long.MAX_VALUE;
 

@@ -32,7 +32,10 @@ public final class Progress {
     private boolean learner;
     private Vote vote = Vote.MISSING;
 
-    /** The latest read position that the node has acknowledged. See {@code ReadIndexes}. */
+    /**
+     * The sequence number of the latest read-index request that the node has acknowledged. See
+     * {@code ReadIndexes}.
+     */
     private long readPosition;
 
     public Progress(long next, int inflightCountMax, long inflightBytesMax) {

@@ -129,7 +129,8 @@ class ProgressTest {
         assertTrue(progress.canBumpCommit(9));
         progress.sentCommit(5);
         assertFalse(progress.canBumpCommit(9));
-        // The commit index that was sent may have been lost.
+        // Switching to probe lowers sentCommit, because the message that carried the commit index
+        // may have been lost.
         progress.becomeProbe();
         assertEquals(3, progress.sentCommit());
     }

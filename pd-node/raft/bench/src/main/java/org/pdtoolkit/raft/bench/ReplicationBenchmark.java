@@ -28,7 +28,7 @@ public class ReplicationBenchmark {
     private static final int BATCH = 64;
     private static final byte[] ENTRY = new byte[256];
 
-    /** The group, which all iterations of a fork share. */
+    /** The Raft group under test, shared by all iterations of a JMH fork. */
     @State(Scope.Thread)
     public static class Replicated {
         private InMemoryGroup group;
