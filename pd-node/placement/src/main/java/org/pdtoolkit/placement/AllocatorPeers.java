@@ -6,8 +6,8 @@ import org.pdtoolkit.kv.group.Member;
 /**
  * Client for calling {@link PdDatacentres} methods on other members.
  *
- * <p>Thread: called on the owner thread and must not block. Futures complete on any thread, always
- * within a few seconds.
+ * <p>Methods are called on the "cluster" thread and must not block. Futures complete on any thread,
+ * always within a few seconds.
  */
 public interface AllocatorPeers {
     /** Fails every call. For clusters without Local TSO. */

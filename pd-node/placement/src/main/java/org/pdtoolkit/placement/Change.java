@@ -10,9 +10,10 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.Scheduling;
 
 /**
- * A set of record writes, and the function that computes the caller's result.
+ * A change to the persisted cluster metadata ({@link Records}), with the function that computes the
+ * caller's result.
  *
- * @param writes the new value by path (see {@link Records}); an empty value deletes the record
+ * @param writes the new value by path; an empty value deletes the record
  * @param result computes the result after the writes are persisted and applied to the in-memory
  *     state
  */

@@ -7,13 +7,16 @@ import org.pdtoolkit.schedule.operator.Command;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * Receives events of the running cluster, so that they can be forwarded to stores, to disk and to
- * followers.
+ * Receives region and scheduling events, so that they can be forwarded to TiKV stores, to disk and
+ * to followers.
  *
- * <p>Thread: "regions"; must not block.
+ * <p>Methods are called on the "regions" thread and must not block.
  */
 public interface ClusterListener {
-    /** Called when the cluster is about to start on this member, before any record is loaded. */
+    /**
+     * Called when scheduling is about to start on this member, before the persisted cluster
+     * metadata is loaded.
+     */
     default void onStart(Scheduling scheduling) {}
 
     /** Called after a region heartbeat was processed. */
@@ -33,6 +36,6 @@ public interface ClusterListener {
     /** Called with a command to send to a store. */
     void onCommand(Command command);
 
-    /** Called when the cluster stops running on this member. */
+    /** Called when this member stops scheduling the cluster. */
     void onStop();
 }

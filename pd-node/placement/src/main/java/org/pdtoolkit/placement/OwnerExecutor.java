@@ -1,11 +1,15 @@
 package org.pdtoolkit.placement;
 
 /**
- * Executor for the owner thread ("cluster"), the only thread that modifies placement state.
- * Responses from the KV store and watch events arrive on other threads and are posted here.
+ * Executor for the single thread that may modify some placement state: the "cluster" thread, or the
+ * "regions" thread for scheduling state. KV store responses and watch events arrive on other
+ * threads and are posted here.
  */
 @FunctionalInterface
 public interface OwnerExecutor {
-    /** Runs {@code task} on the owner thread, in submission order. Thread: any; never blocks. */
+    /**
+     * Runs {@code task} on this executor's thread, in submission order. Thread-safe and
+     * non-blocking.
+     */
     void execute(Runnable task);
 }

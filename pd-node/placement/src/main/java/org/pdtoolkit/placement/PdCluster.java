@@ -7,13 +7,13 @@ import org.pdtoolkit.schedule.cluster.PeerIds;
 /**
  * The cluster id and bootstrap state of the TiKV cluster.
  *
- * <p>Thread: any; never blocks. Futures fail with {@link PlacementException}.
+ * <p>Thread-safe and non-blocking. Futures fail with {@link PlacementException}.
  */
 public interface PdCluster {
     /** Returns the unsigned cluster id stored at {@code /pd/cluster_id}, or 0 if not yet known. */
     long clusterId();
 
-    /** Returns the pool that {@link PdIds} allocates from. It is safe for any thread. */
+    /** Returns the thread-safe pool from which {@link PdIds} allocates ids. */
     PeerIds idPool();
 
     /** Returns whether the cluster is bootstrapped and running on this leader. */
@@ -23,8 +23,8 @@ public interface PdCluster {
     long bootstrapTimeNanos();
 
     /**
-     * Writes the four bootstrap keys in one transaction, provided that the cluster key does not
-     * exist.
+     * Bootstraps the cluster: writes its metadata, the bootstrap time, the first store and the
+     * first region in one transaction, unless the cluster key already exists.
      *
      * @param cluster encoded metapb.Cluster
      * @param storeId unsigned store id, used in the key

@@ -12,10 +12,13 @@ import org.pdtoolkit.kv.group.Member;
  * contacting other members. Also declares the calls between members that keep local and global
  * timestamps ordered.
  *
- * <p>Thread: any; never blocks. Futures fail with {@link PlacementException}.
+ * <p>Thread-safe and non-blocking. Futures fail with {@link PlacementException}.
  */
 public interface PdDatacentres {
-    /** Number of low bits that identify the allocator. A datacentre's timestamps are 16 apart. */
+    /**
+     * Number of low timestamp bits that identify the allocator. With 4 bits, consecutive timestamps
+     * of one datacentre differ by 16.
+     */
     int SUFFIX_BITS = 4;
 
     /** Returns whether {@code enable-local-tso} is set on this member. */

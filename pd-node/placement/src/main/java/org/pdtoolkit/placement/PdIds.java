@@ -8,7 +8,7 @@ public interface PdIds {
      * Allocates {@code count} consecutive ids. The future returns the last id, or fails with {@link
      * PlacementException}.
      *
-     * <p>Thread: any; never blocks.
+     * <p>Thread-safe and non-blocking.
      */
     CompletableFuture<Long> allocateIds(int count);
 }

@@ -8,7 +8,7 @@ import org.pdtoolkit.kv.OpResult;
 /**
  * Access to the replicated KV store, for PD data that is not cached in memory.
  *
- * <p>Thread: any; never blocks. Futures fail with {@link PlacementException}.
+ * <p>Thread-safe and non-blocking. Futures fail with {@link PlacementException}.
  */
 public interface PdKv {
     /** Returns the key {@code /pd/<cluster id>/<path>}. */
@@ -21,7 +21,7 @@ public interface PdKv {
 
     /**
      * Executes {@code txn} only if this member is still PD leader when it is applied, so a delayed
-     * write of a former leader has no effect. Subject to the quota. Fails with NOT_LEADER,
+     * write of a former leader has no effect. The storage quota applies. Fails with NOT_LEADER,
      * NOT_LEADER_ANYMORE or STORE.
      */
     CompletableFuture<OpResult.Txn> write(Op.Txn txn);

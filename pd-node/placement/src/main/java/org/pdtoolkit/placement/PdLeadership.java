@@ -8,19 +8,19 @@ import org.pdtoolkit.kv.group.Member;
 /**
  * PD membership, the current leader, and leader transfer.
  *
- * <p>Thread: any; never blocks. Futures fail with {@link PlacementException}.
+ * <p>Thread-safe and non-blocking. Futures fail with {@link PlacementException}.
  */
 public interface PdLeadership {
     /**
-     * Returns whether this node is the initialized PD leader and its lease, quorum and disk checks
-     * (the fence) pass right now.
+     * Returns whether this node may serve as PD leader right now: it has finished initializing, its
+     * lease is valid, a quorum acknowledges it, and its disk is responsive.
      */
     boolean serving();
 
     /**
-     * Like {@link #serving}, but stays true while the fence fails briefly, as after a pause or a
-     * slow write. Use it for work that is harmless if another member already leads, such as
-     * accepting heartbeats.
+     * Like {@link #serving}, but stays true while the lease, quorum or disk check fails briefly, as
+     * after a process pause or a slow write. Use it for work that is harmless if another member is
+     * already leader, such as accepting heartbeats.
      */
     default boolean promoted() {
         return serving();
@@ -88,8 +88,8 @@ public interface PdLeadership {
     CompletableFuture<Void> setLeaderPriority(String memberName, int priority);
 
     /**
-     * Deletes a member's leader priority, if any; the default is 0. Fails with NOT_LEADER,
-     * TXN_CONFLICT or STORE.
+     * Deletes a member's leader priority, which resets it to the default of 0. Fails with
+     * NOT_LEADER, TXN_CONFLICT or STORE.
      */
     CompletableFuture<Void> deleteLeaderPriority(long memberId);
 

@@ -3,10 +3,10 @@ package org.pdtoolkit.placement;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Removes regions from this member's region cache. A removed region returns with its next
- * heartbeat.
+ * Removes regions from this member's region cache. A removed region is cached again when its next
+ * heartbeat arrives.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe and non-blocking.
  */
 public interface PdRegionCache {
     /**

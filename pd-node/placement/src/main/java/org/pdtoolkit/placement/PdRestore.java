@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Advances timestamps and ids past those in restored data, so that none is allocated twice.
  *
- * <p>Thread: any; never blocks. Futures fail with {@link PlacementException}.
+ * <p>Thread-safe and non-blocking. Futures fail with {@link PlacementException}.
  */
 public interface PdRestore {
     /** Default number of ids to skip when PD's data may be older than the stores' data. */
@@ -21,8 +21,8 @@ public interface PdRestore {
     }
 
     /**
-     * Makes all future timestamps larger than {@code timestamp}. From there they advance at about
-     * the rate of the clock.
+     * Makes all future timestamps larger than {@code timestamp}. Timestamps then advance from that
+     * value at about the rate of the wall clock.
      *
      * @param aheadMillis how far {@code timestamp} may be ahead of the current timestamp
      */

@@ -7,14 +7,14 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionReader;
 
 /**
- * Access to the running cluster on the PD leader: its persisted records, heartbeats and scheduling
- * state.
+ * Access to the running cluster on the PD leader: its persisted metadata ({@link Records}),
+ * heartbeats and scheduling state.
  *
- * <p>The "regions" thread owns the state and runs the functions passed here. These must be short
- * and must not block. An exception fails the caller's future but rolls nothing back, so a function
- * must validate before it modifies state.
+ * <p>The functions passed to this interface run on the "regions" thread, the only thread that
+ * accesses this state. They must be short and must not block. An exception fails the caller's
+ * future but rolls nothing back, so a function must validate before it modifies state.
  *
- * <p>Thread: any; never blocks. Futures complete on "regions".
+ * <p>Thread-safe and non-blocking. Futures complete on the "regions" thread.
  */
 public interface PdScheduling {
     /**
@@ -24,16 +24,20 @@ public interface PdScheduling {
     <T> CompletableFuture<T> query(Function<Scheduling, T> question);
 
     /**
-     * Changes persisted records. {@code decision} reads the state and returns the writes. Once they
-     * are durable, the in-memory state is updated and the future completes. Changes run one at a
-     * time, so the records that {@code decision} read are still current when its writes apply.
+     * Changes the persisted cluster metadata. {@code decision} reads the state and returns the
+     * writes. Once they are durable, the in-memory state is updated and the future completes.
+     * Changes run one at a time, so the records that {@code decision} read are still current when
+     * its writes apply.
      *
      * <p>Fails like {@link #query}, with NOT_LEADER_ANYMORE if another member has taken over, and
      * with STORE if the outcome is unknown.
      */
     <T> CompletableFuture<T> change(Function<Scheduling, Change<T>> decision);
 
-    /** Returns the persisted records; empty while the cluster is not running on this member. */
+    /**
+     * Returns the persisted cluster metadata; empty while this member is not scheduling the
+     * cluster.
+     */
     Records records();
 
     /** Returns a snapshot of the region cache. Also available on followers. */

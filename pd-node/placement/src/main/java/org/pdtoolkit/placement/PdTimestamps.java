@@ -7,9 +7,9 @@ public interface PdTimestamps {
     /**
      * Allocates {@code count} consecutive timestamps, then checks again that this member is leader.
      *
-     * <p>Thread: any; lock-free and without disk I/O.
+     * <p>Thread-safe, lock-free and without disk I/O.
      *
-     * @param count 1..2^18
+     * @param count the number of timestamps, from 1 to 2^18
      * @return the largest allocated timestamp, {@code physical_ms << 18 | logical}
      * @throws PlacementException NOT_LEADER, NOT_LEADER_ANYMORE, TSO_NOT_READY, TSO_EXHAUSTED,
      *     TSO_COUNT_INVALID; TSO_SHARED if Local TSO allocators exist, in which case the caller
@@ -22,7 +22,7 @@ public interface PdTimestamps {
      * result is larger than every local timestamp already returned and smaller than every later
      * one.
      *
-     * <p>Thread: any; never blocks. Fails with {@link PlacementException}, e.g. TSO_NOT_AGREED.
+     * <p>Thread-safe and non-blocking. Fails with {@link PlacementException}, e.g. TSO_NOT_AGREED.
      */
     default CompletableFuture<Long> allocateGlobalTimestamps(long count) {
         try {

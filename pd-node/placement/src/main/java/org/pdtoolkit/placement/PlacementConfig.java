@@ -10,14 +10,15 @@ import org.pdtoolkit.bytes.Bytes;
  * Immutable configuration of the placement layer.
  *
  * @param leaseSeconds TTL of the leader key's lease, {@code lease}
- * @param tsoSaveIntervalMillis length of the persisted timestamp window, {@code tso-save-interval}
+ * @param tsoSaveIntervalMillis how far ahead of the clock the timestamp upper bound is persisted,
+ *     {@code tso-save-interval}
  * @param tsoUpdateIntervalMillis interval between updates of the physical time, {@code
  *     tso-update-physical-interval}
  * @param leaderPriorityCheckMillis {@code leader-priority-check-interval}
  * @param memberValue this member as an encoded pdpb.Member, used as the value of the leader key
  * @param memberIdOf parses the member id from a leader key's value; empty if the value is invalid
- * @param deployPath published under this member's key, like {@code binaryVersion} and {@code
- *     gitHash}
+ * @param deployPath the directory of this member's executable; published in the KV store together
+ *     with {@code binaryVersion} and {@code gitHash}
  * @param localTso {@code enable-local-tso}
  * @param datacentre this member's {@code zone} label; may be empty
  * @param entropy supplies 64 random bits per call, for the cluster id and lease ids
@@ -44,7 +45,8 @@ public record PlacementConfig(
     public PlacementConfig {
         requireAtLeast("lease", leaseSeconds, 1);
         requireAtLeast("tso-update-physical-interval", tsoUpdateIntervalMillis, 1);
-        // The window must span several updates, or every update would wait for a save.
+        // The save interval must span several updates of the physical time, or every update would
+        // have to wait for a new upper bound to be persisted.
         requireAtLeast("tso-save-interval", tsoSaveIntervalMillis, 4 * tsoUpdateIntervalMillis);
         requireAtLeast("leader-priority-check-interval", leaderPriorityCheckMillis, 1);
         Objects.requireNonNull(memberValue, "memberValue");

@@ -4,17 +4,25 @@ package org.pdtoolkit.placement;
 public enum PlacementError {
     /** This member is not the serving PD leader. */
     NOT_LEADER,
-    /** The leader's lease expired or its fence check failed during the request. */
+    /**
+     * This member lost the right to serve as leader during the request: its lease expired, or its
+     * quorum or disk check failed.
+     */
     NOT_LEADER_ANYMORE,
     /**
-     * This member is leader, but the timestamp window is not persisted yet. Retry after a delay.
+     * This member is leader, but has not yet persisted its first timestamp upper bound. Retry after
+     * a delay.
      */
     TSO_NOT_READY,
     /**
-     * The logical part is exhausted and the physical part has reached the persisted window. Retry.
+     * No timestamp is available: the logical counter is exhausted and the physical time has reached
+     * the persisted upper bound. Retry.
      */
     TSO_EXHAUSTED,
-    /** The count is 0, or exceeds 2^18 or the lower limit that applies with a Local TSO suffix. */
+    /**
+     * The requested number of timestamps is 0 or too large. The maximum is 2^18, or less with Local
+     * TSO.
+     */
     TSO_COUNT_INVALID,
     /** Local TSO allocators exist, so a global timestamp must be synchronized with them. */
     TSO_SHARED,
@@ -24,7 +32,7 @@ public enum PlacementError {
     DATACENTRE_NOT_FOUND,
     /** This member is not the Local TSO allocator of the datacentre. */
     NOT_ALLOCATOR,
-    /** There is no suffix left for another datacentre. */
+    /** All Local TSO timestamp suffixes are in use, so no further datacentre can register. */
     TOO_MANY_DATACENTRES,
     ALREADY_BOOTSTRAPPED,
     /** This member is leader, but the cluster is not bootstrapped yet. */

@@ -65,7 +65,7 @@ public sealed interface PlacementEvent {
     }
 
     /**
-     * A stale leader key was removed (ADR 0002).
+     * This member deleted a PD leader key that a former leader had left behind (ADR 0002).
      *
      * @param memberId the key's former holder, or 0 if its value was invalid
      */
@@ -250,10 +250,10 @@ public sealed interface PlacementEvent {
     }
 
     /**
-     * At the start of a term the wall clock was far ahead of the cluster time, so timestamps
-     * continue from the cluster time.
+     * When this member became leader, its wall clock was far ahead of the previous leader's TSO
+     * clock. Timestamps therefore continue from that TSO clock.
      *
-     * @param aheadMillis wall clock minus the cluster time
+     * @param aheadMillis the wall clock minus the previous leader's estimated TSO clock
      */
     record ClockAhead(long aheadMillis) implements PlacementEvent {
         @Override
@@ -270,10 +270,10 @@ public sealed interface PlacementEvent {
     }
 
     /**
-     * At the start of a term the wall clock was behind the persisted window, so timestamps start
-     * after the window.
+     * When this member became leader, its wall clock was behind the persisted timestamp upper
+     * bound. Timestamps therefore start above that bound.
      *
-     * @param behindMillis end of the window minus the wall clock
+     * @param behindMillis the persisted upper bound minus the wall clock
      */
     record ClockBehind(long behindMillis) implements PlacementEvent {
         @Override
@@ -289,7 +289,7 @@ public sealed interface PlacementEvent {
         }
     }
 
-    /** The timestamp window was extended. */
+    /** A new timestamp upper bound (the end of the TSO window) was persisted. */
     record WindowSaved(long endMillis) implements PlacementEvent {
         @Override
         public Severity severity() {
@@ -302,7 +302,7 @@ public sealed interface PlacementEvent {
         }
     }
 
-    /** The timestamp window could not be extended; the save will be retried. */
+    /** A new timestamp upper bound could not be persisted; the write will be retried. */
     record WindowNotSaved(String reason) implements PlacementEvent {
         @Override
         public Severity severity() {
@@ -315,7 +315,7 @@ public sealed interface PlacementEvent {
         }
     }
 
-    /** A window of ids was reserved. */
+    /** A new range of ids, up to {@code lastId}, was reserved in the KV store. */
     record IdsReserved(long lastId) implements PlacementEvent {
         @Override
         public Severity severity() {
@@ -328,7 +328,10 @@ public sealed interface PlacementEvent {
         }
     }
 
-    /** A store or a record uses an id that this cluster has no record of allocating. */
+    /**
+     * A TiKV store or the persisted metadata uses an id above the last id that this cluster is
+     * known to have reserved.
+     */
     record UnreservedIdSeen(long seenId, long lastReservedId) implements PlacementEvent {
         @Override
         public Severity severity() {

@@ -7,11 +7,11 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.Scheduling;
 
 /**
- * Loads one kind of record into the scheduling state: all records when a member becomes leader, and
- * changed records afterwards. This is the only path from disk to memory, so the two stay
- * consistent.
+ * Loads one kind of persisted cluster metadata ({@link Records}) into the scheduling state: all
+ * records when a member becomes leader, and changed records afterwards. Metadata reaches memory
+ * only through these readers, which keeps memory consistent with the KV store.
  *
- * <p>Thread: "regions".
+ * <p>Called only on the "regions" thread.
  */
 public interface RecordReader {
     /**
@@ -34,11 +34,12 @@ public interface RecordReader {
     default void validate(String path, Bytes value) {}
 
     /**
-     * Applies changed records. A record that cannot be parsed is skipped and reported to {@link
-     * org.pdtoolkit.schedule.cluster.Failures}. If this method throws, scheduling stops until a
-     * later call, which gets the same paths again, succeeds.
+     * Applies changed records to the scheduling state. A record that cannot be parsed is skipped
+     * and reported to {@link org.pdtoolkit.schedule.cluster.Failures}. If this method throws,
+     * scheduling stops until a later call succeeds; that call receives the failed paths again.
      *
-     * @param changed this reader's changed paths; a path without a record was deleted
+     * @param changed the paths of this reader that changed; a path that is absent from {@code
+     *     records} was deleted
      */
     void read(Set<String> changed, Records records, Scheduling into);
 }

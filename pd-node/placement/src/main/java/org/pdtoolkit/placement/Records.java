@@ -12,7 +12,7 @@ import org.pdtoolkit.bytes.Bytes;
  * {@code KeyPath} lists the paths. Values use PD's encoding. The {@link RecordReader}s determine
  * which paths are loaded.
  *
- * <p>Thread: safe, immutable.
+ * <p>Immutable and thread-safe.
  */
 public final class Records {
     public static final Records NONE = new Records(TreePMap.empty());

@@ -2,7 +2,7 @@ package org.pdtoolkit.placement;
 
 /** The reason why a member stepped down as PD leader. */
 public enum StepDownReason {
-    /** This member no longer leads the Raft group, or leads it in another term. */
+    /** This member is no longer Raft leader in the Raft term in which it became PD leader. */
     RAFT_LEADERSHIP_LOST("raft leadership lost"),
     /** The lease was not renewed in time, or no longer exists. */
     LEASE_LOST("leader lease lost"),
@@ -10,7 +10,7 @@ public enum StepDownReason {
     LEADER_KEY_LOST("leader key lost"),
     /** This member's disk was stalled for a full lease period. */
     DISK_STALLED("disk stalled"),
-    /** The timestamp window was exhausted and could not be extended. */
+    /** Timestamps reached the persisted upper bound, and a new bound could not be persisted. */
     WINDOW_LOST("timestamp window could not be extended"),
     /** An initialization step failed after the leader key was acquired. */
     PROMOTION_FAILED("promotion failed"),

@@ -1,6 +1,6 @@
 package org.pdtoolkit.placement;
 
-/** The monotonic clock and the wall clock. Thread: any; never blocks. */
+/** Provides the monotonic clock and the wall clock. Thread-safe and non-blocking. */
 public interface TimeSource {
     /** Returns monotonic nanoseconds on the scale of {@link System#nanoTime}. */
     long monotonicNanos();

@@ -16,7 +16,7 @@ import org.pdtoolkit.pdapi.http.access.AuditEndpoints;
 import org.pdtoolkit.pdapi.http.access.ServiceMiddlewareEndpoints;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 
-/** Rate limits, the audit log and the description of the API. */
+/** Wires up rate limits, the audit log and the OpenAPI description. */
 final class AccessWiring implements Wiring {
     private static final Duration RELOAD_INTERVAL = Duration.ofSeconds(2);
     private static final long AUDIT_RETRY_MILLIS = 50;

@@ -66,8 +66,8 @@ import org.pdtoolkit.wire.Version;
 import org.pdtoolkit.wire.metapb.Store;
 
 /**
- * The running cluster and the state that the other subjects share: stored records, the region
- * cache, stores and heartbeat streams.
+ * Wires up the running cluster and the state that the other {@link Wiring} classes share: persisted
+ * metadata, the region cache, stores and heartbeat streams.
  */
 final class ClusterWiring implements Wiring {
     private static final int TICK_MILLIS = 10;
@@ -78,7 +78,7 @@ final class ClusterWiring implements Wiring {
     private static final int STOP_MILLIS = 2_000;
     private static final int SURVEYS_WAITING_MAX = 1;
 
-    /** Delays the warm-up so that it does not compete with startup for the CPU. */
+    /** Delays the JVM warm-up so that it does not compete with startup for the CPU. */
     private static final int WARM_UP_MILLIS = 5_000;
 
     private final NodeContext node;
@@ -100,17 +100,20 @@ final class ClusterWiring implements Wiring {
     private final BackgroundPool readPool =
             new BackgroundPool("http-read", READ_THREADS, READS_QUEUED_MAX);
 
-    /** Scans all regions for the metrics. */
+    /** Background pool that scans all regions to compute metrics. */
     private final BackgroundPool surveys =
             new BackgroundPool("region-survey", 1, SURVEYS_WAITING_MAX);
 
     private final TemporarySettings temporary =
             new TemporarySettings(SystemClock.INSTANCE::wallMillis);
 
-    /** Thread: timer. */
+    /** Whether the JVM warm-up has started. Accessed only by the timer thread. */
     private boolean warm;
 
-    /** The unreadable keys that were last reported. Thread: regions. */
+    /**
+     * The keys with unreadable values that were last reported. Accessed only by the "regions"
+     * thread.
+     */
     private Set<String> reportedKeys = Set.of();
 
     private volatile boolean stopped;
@@ -194,8 +197,8 @@ final class ClusterWiring implements Wiring {
     }
 
     /**
-     * Returns the readers of all stored records. Rules and labels come after the settings, because
-     * they depend on them.
+     * Returns the readers of all persisted cluster metadata, in load order. Placement rules and
+     * label rules depend on the settings, so they come after them.
      */
     private List<RecordReader> readers(ReplicationRecords modes) {
         return List.of(
@@ -254,7 +257,10 @@ final class ClusterWiring implements Wiring {
         return new KeyspaceDirectory(cluster::records);
     }
 
-    /** Returns the collector for invalid values that are read outside the record store. */
+    /**
+     * Returns the collector for keys whose stored values are invalid, for data that is read
+     * directly from the KV store rather than by a {@link RecordReader}.
+     */
     UnreadableKeys unreadableKeys() {
         return unreadable;
     }
@@ -310,8 +316,8 @@ final class ClusterWiring implements Wiring {
     }
 
     /**
-     * Starts the warm-up once the cluster has stores, whose heartbeats this member may have to
-     * handle.
+     * Starts the JVM warm-up of heartbeat handling, once the cluster has stores that may send
+     * heartbeats to this member.
      */
     private void warmUp() {
         if (!warm
@@ -346,7 +352,10 @@ final class ClusterWiring implements Wiring {
                 });
     }
 
-    /** Ignores a lost leadership or a failed write, because the next run repeats the work. */
+    /**
+     * Records a periodic task's failure unless it is a lost leadership or a failed write. Those are
+     * harmless, because the next run repeats the work.
+     */
     private static void recordIfUnexpected(Throwable failure) {
         Throwable cause = failure == null ? null : KvException.unwrapped(failure);
         if (cause != null
@@ -369,7 +378,10 @@ final class ClusterWiring implements Wiring {
     }
 
     private final class Listener implements ClusterListener {
-        /** Ticks run only on the leader of a bootstrapped cluster. */
+        /**
+         * Callbacks that cancel the periodic ticks, which run only on the leader of a bootstrapped
+         * cluster.
+         */
         private List<Runnable> stopTicks = List.of();
 
         @Override

@@ -33,7 +33,7 @@ import org.pdtoolkit.pdapi.grpc.metastorage.AuthenticatedKv;
 import org.pdtoolkit.server.observe.NodeMetrics;
 import org.pdtoolkit.wire.Version;
 
-/** etcd's services, endpoints and metrics, which every node has. */
+/** Wires up etcd's services, endpoints and metrics, which every node has. */
 final class EtcdWiring implements Wiring {
     /**
      * Messages up to this multiple of the size limit are read, so that the error can state their
@@ -66,7 +66,10 @@ final class EtcdWiring implements Wiring {
         return checks;
     }
 
-    /** Returns the store with etcd's guards, for PD's APIs that expose keys directly. */
+    /**
+     * Returns the KV store with etcd's request checks and authentication, for PD's APIs that expose
+     * keys directly.
+     */
     AuthenticatedKv guardedKv() {
         return new AuthenticatedKv(etcd.clientKv(), etcd.authenticator());
     }

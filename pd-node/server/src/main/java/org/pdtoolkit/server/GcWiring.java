@@ -9,9 +9,12 @@ import org.pdtoolkit.pdapi.grpc.gc.GcCalls;
 import org.pdtoolkit.pdapi.grpc.gc.LegacyGcCalls;
 import org.pdtoolkit.pdapi.http.gc.GcEndpoints;
 
-/** GC safe points and barriers. */
+/** Wires up GC safe points and barriers. */
 final class GcWiring implements Wiring {
-    /** Every store polls the GC safe point, so reads come in bursts. */
+    /**
+     * Limit on queued GC state reads. It is large because every store polls the GC safe point, so
+     * reads come in bursts.
+     */
     private static final int READS_QUEUED_MAX = 16_384;
 
     private final PlacementWiring placement;
@@ -43,7 +46,7 @@ final class GcWiring implements Wiring {
 
     @Override
     public void close() {
-        // An interrupt would close the file channels of the store.
+        // Do not use shutdownNow: interrupting a read would close the KV store's file channels.
         readPool.shutdown();
     }
 }

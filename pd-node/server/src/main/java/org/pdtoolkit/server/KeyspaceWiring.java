@@ -9,7 +9,7 @@ import org.pdtoolkit.pdapi.grpc.keyspace.KeyspaceCalls;
 import org.pdtoolkit.pdapi.http.keyspace.KeyspaceEndpoints;
 import org.pdtoolkit.pdapi.http.keyspace.MetaGroupEndpoints;
 
-/** Keyspaces and meta service groups. */
+/** Wires up keyspaces and meta-service groups. */
 final class KeyspaceWiring implements Wiring {
 
     private final NodeContext node;

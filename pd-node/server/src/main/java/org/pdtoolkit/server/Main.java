@@ -131,13 +131,13 @@ public final class Main {
         manager.stopping();
         node.ifPresent(Main::close);
         log.info("stopped");
-        // Without this, the JVM exits with 143 after SIGTERM.
+        // Exit with 0 explicitly; otherwise the JVM exits with 143 after SIGTERM.
         end(0);
     }
 
     /**
-     * Starts a member or a proxy. An existing data directory decides which, regardless of the
-     * configuration.
+     * Starts the node as a member or as a proxy. If the data directory has been used before, the
+     * node keeps its earlier role, regardless of the configuration.
      */
     private static AutoCloseable start(NodeConfig config, ServiceManager manager) {
         EtcdLayout.refuseForeign(config.dataDir());

@@ -17,7 +17,7 @@ import org.pdtoolkit.pdapi.http.maintenance.MarkerEndpoints;
 import org.pdtoolkit.pdapi.http.maintenance.RestoreEndpoints;
 import org.pdtoolkit.pdapi.http.member.ReadyEndpoints;
 
-/** The APIs of tools that deploy, restart and restore clusters. */
+/** Wires up the APIs used by tools that deploy, restart and restore clusters. */
 final class MaintenanceWiring implements Wiring {
 
     private final PlacementWiring placement;

@@ -8,7 +8,7 @@ import org.pdtoolkit.pdapi.grpc.metastorage.AuthenticatedKv;
 import org.pdtoolkit.pdapi.grpc.metastorage.GlobalConfigCalls;
 import org.pdtoolkit.pdapi.grpc.metastorage.MetaStorageService;
 
-/** MetaStorage and global config: PD's APIs that expose the key-value store directly. */
+/** Wires up MetaStorage and global config, PD's APIs that expose the key-value store directly. */
 final class MetaStorageWiring implements Wiring {
 
     private final PlacementWiring placement;

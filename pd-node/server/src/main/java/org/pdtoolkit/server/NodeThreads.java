@@ -30,8 +30,9 @@ record NodeThreads(
     }
 
     /**
-     * Logs a failure on the regions thread and continues. That thread processes external input,
-     * which would crash the next leader too. Only a JVM error stops the node.
+     * Logs a failure on the "regions" thread and continues; only a JVM error stops the node.
+     * Exiting would not help, because that thread processes external input, which would crash the
+     * next leader too.
      */
     private static void contain(Throwable failure, Consumer<Throwable> onFatal) {
         if (failure instanceof RuntimeException || failure instanceof StackOverflowError) {
@@ -48,8 +49,8 @@ record NodeThreads(
     }
 
     /**
-     * Cancels periodic tasks and stops the owner threads. The timer keeps running until the client
-     * port is closed.
+     * Cancels periodic tasks and stops the "cluster" and "regions" threads. The timer keeps running
+     * until the client port is closed.
      */
     void stopOwners() {
         repeated.forEach(task -> task.cancel(false));

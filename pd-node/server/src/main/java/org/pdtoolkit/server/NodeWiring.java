@@ -8,16 +8,16 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The wiring of all subjects, in start order.
+ * The {@link Wiring} of every feature area of the node, in start order.
  *
- * @param placement empty with {@code --etcd-only}
+ * @param placement the wiring of the placement layer; empty with {@code --etcd-only}
  */
 record NodeWiring(List<Wiring> all, Optional<PlacementWiring> placement) {
     NodeWiring {
         all = List.copyOf(all);
     }
 
-    /** Builds the wiring. A new subject needs a {@link Wiring} class and an entry here. */
+    /** Builds the wiring. A new feature area needs a {@link Wiring} class and an entry here. */
     static NodeWiring of(NodeContext node) {
         EtcdWiring etcd = new EtcdWiring(node);
         if (node.config().etcdOnly()) {
@@ -45,7 +45,7 @@ record NodeWiring(List<Wiring> all, Optional<PlacementWiring> placement) {
         return new NodeWiring(all, Optional.of(placement));
     }
 
-    /** Collects one kind of handler, such as gRPC services, from all subjects. */
+    /** Collects one kind of handler, such as gRPC services, from every {@link Wiring}. */
     <T> List<T> collect(Function<Wiring, List<T>> kind) {
         return all.stream().flatMap(subject -> kind.apply(subject).stream()).toList();
     }

@@ -19,7 +19,7 @@ import org.pdtoolkit.pdapi.http.operator.SchedulerEndpoints;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdScheduling;
 
-/** Operators, schedulers, checkers, splits and scatters. */
+/** Wires up operators, schedulers, checkers, and region splitting and scattering. */
 final class OperatorWiring implements Wiring {
 
     private final NodeContext node;

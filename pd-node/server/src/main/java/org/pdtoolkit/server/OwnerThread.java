@@ -11,10 +11,10 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
 /**
- * A single thread that owns some state and makes all changes to it. A callback decides whether a
- * failed task stops the node.
+ * A single-threaded executor whose thread is the only writer of some state. A callback decides
+ * whether a failed task stops the node.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class OwnerThread implements Executor, AutoCloseable {
     private static final Logger LOG = LogManager.getLogger(OwnerThread.class);
@@ -45,7 +45,7 @@ final class OwnerThread implements Executor, AutoCloseable {
     /**
      * Repeats a task with a fixed delay. Missed runs are skipped.
      *
-     * @return cancels the task
+     * @return a callback that cancels the task
      */
     Runnable every(int millis, Runnable task) {
         try {

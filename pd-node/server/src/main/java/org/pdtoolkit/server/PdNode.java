@@ -38,7 +38,8 @@ import org.pdtoolkit.wire.Version;
 /**
  * A running node: the Raft member, the services on top of it, and the client port.
  *
- * <p>Thread: {@link #start} and {@link #close} are called by the owner of the process.
+ * <p>{@link #start} and {@link #close} are called by the code that manages the process's lifecycle,
+ * normally {@link Main}.
  */
 final class PdNode implements AutoCloseable, ServiceManager.Service {
     private static final Logger LOG = LogManager.getLogger(PdNode.class);

@@ -43,7 +43,8 @@ import org.pdtoolkit.wire.Version;
 import org.pdtoolkit.wire.pdpb.Member;
 
 /**
- * The PD leader election, timestamps, ids and cluster bootstrap. Absent with {@code --etcd-only}.
+ * Wires up the PD leader election, timestamps, ids and cluster bootstrap. Not used with {@code
+ * --etcd-only}.
  */
 final class PlacementWiring implements Wiring {
     private static final Logger LOG = LogManager.getLogger(PlacementWiring.class);
@@ -122,7 +123,7 @@ final class PlacementWiring implements Wiring {
                 allocators);
     }
 
-    /** Returns the store for PD's own keys that are not cached in memory. */
+    /** Returns access to the KV store, for PD data that is not cached in memory. */
     PdKv kv() {
         return driver;
     }
@@ -192,7 +193,10 @@ final class PlacementWiring implements Wiring {
         change.poll();
     }
 
-    /** The physical part of timestamps advances only on a tick. */
+    /**
+     * Returns the tick interval. It is capped at {@code tso-update-physical-interval}, because the
+     * physical part of timestamps is updated only on a tick.
+     */
     private int tickMillis() {
         int longest = settings.localTso() ? LOCAL_TSO_TICK_MILLIS : TICK_MILLIS;
         return (int) Math.min(longest, settings.tsoUpdateIntervalMillis());

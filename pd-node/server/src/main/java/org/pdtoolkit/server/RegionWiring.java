@@ -31,7 +31,9 @@ import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.placement.cluster.RunningCluster;
 
-/** Regions: heartbeats, routing queries, the sync to followers and the hot region history. */
+/**
+ * Wires up region heartbeats, routing queries, region sync to followers and the hot region history.
+ */
 final class RegionWiring implements Wiring {
     private static final Duration HOT_HISTORY_INTERVAL = Duration.ofSeconds(5);
 

@@ -6,7 +6,7 @@ import org.pdtoolkit.cluster.replication.DrStateFile;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.pdapi.http.replication.ReplicationEndpoints;
 
-/** The replication mode and its DR_STATE file. */
+/** Wires up the replication mode (dr-auto-sync) and its DR_STATE file. */
 final class ReplicationWiring implements Wiring {
     private static final Duration STATE_FILE_INTERVAL = Duration.ofSeconds(5);
 

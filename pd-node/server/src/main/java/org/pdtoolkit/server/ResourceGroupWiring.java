@@ -9,7 +9,7 @@ import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.pdapi.grpc.resource.ResourceManagerService;
 import org.pdtoolkit.pdapi.http.resource.ResourceEndpoints;
 
-/** Resource groups and their token buckets. */
+/** Wires up resource groups and their token buckets. */
 final class ResourceGroupWiring implements Wiring {
     private static final Duration SAVE_TOKENS_INTERVAL = Duration.ofSeconds(60);
     private static final Duration SHARE_LIMITS_INTERVAL = Duration.ofSeconds(1);

@@ -13,7 +13,7 @@ import org.pdtoolkit.pdapi.http.rule.RuleEndpoints;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdScheduling;
 
-/** Placement rules, region label rules and affinity groups. */
+/** Wires up placement rules, region label rules and affinity groups. */
 final class RuleWiring implements Wiring {
 
     private final PlacementWiring placement;

@@ -16,7 +16,7 @@ import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.server.observe.Logging;
 import org.pdtoolkit.server.settings.NodeConfigView;
 
-/** The replicated settings and the log level. */
+/** Wires up the cluster-wide settings and the log level. */
 final class SettingsWiring implements Wiring {
     private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(5);
 
@@ -72,7 +72,8 @@ final class SettingsWiring implements Wiring {
 
     @Override
     public void start() {
-        // If a cleanup fails, the next one removes the same settings.
+        // Periodically remove settings whose TTL has expired. Failures are ignored, because the
+        // next run removes the same settings.
         node.threads()
                 .every(
                         EXPIRY_INTERVAL,

@@ -23,7 +23,9 @@ import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.placement.driver.PlacementDriver;
 
-/** Stores: registration, heartbeats, limits, state changes, resolved TS and unsafe recovery. */
+/**
+ * Wires up store registration, heartbeats, limits, state changes, resolved TS and unsafe recovery.
+ */
 final class StoreWiring implements Wiring {
     private static final int RESOLVED_TS_MILLIS = 1_000;
     private static final int UPKEEP_MILLIS = 1_000;
@@ -83,7 +85,8 @@ final class StoreWiring implements Wiring {
         cluster.whileRunning(UPKEEP_MILLIS, upkeep::stores);
         cluster.whileRunning(UPKEEP_MILLIS, upkeep::persistChanges);
         if (node.config().syncStoreConfig()) {
-            // An unreachable store is not an internal error, and the sync logs its own failures.
+            // Ignore failures of the store config sync: it logs them itself, and an unreachable
+            // store is not an internal error.
             cluster.whileRunning(
                     UPKEEP_MILLIS, () -> configSync.tick().exceptionally(logged -> null));
         }

@@ -7,25 +7,25 @@ import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
 
 /**
- * Constructs the objects of one subject, such as stores or keyspaces, and its API handlers. {@link
- * NodeWiring} lists all subjects.
+ * Constructs the objects and API handlers of one feature area, such as stores or keyspaces. {@link
+ * NodeWiring} lists all implementations.
  *
  * <p>The constructor takes its dependencies and registers metrics, but starts nothing. The other
  * methods are called once each: first those that return handlers, then {@link #start}, then {@link
  * #stop} and {@link #close}, both in reverse start order. If the node fails to start, {@link
  * #close} is called without {@link #start} and {@link #stop}.
  *
- * <p>Thread: the owner of the process.
+ * <p>All methods are called by the thread that starts or stops the node.
  */
 interface Wiring extends AutoCloseable {
-    /** Returns complete gRPC services. */
+    /** Returns the gRPC services that this wiring implements entirely by itself. */
     default List<BindableService> services() {
         return List.of();
     }
 
     /**
-     * Returns handlers for methods of PD's gRPC services, which share their leader and cluster id
-     * checks.
+     * Returns handlers for individual methods of PD's gRPC services. The leader and cluster id
+     * checks for these methods are made in one shared place.
      */
     default List<PdCalls> calls() {
         return List.of();

@@ -90,7 +90,8 @@ class ApiGuardsTest {
             if (route.method().getFullMethodName().equals(row.endpoint())) {
                 String json =
                         JsonFormat.printer().print(node.message(row.endpoint(), row.request()));
-                // The RPC has consumed the example, so a repeated change may fail for that reason.
+                // The RPC has already made this one-time change, so repeating it through the JSON
+                // gateway may fail. Do not require success.
                 String full = row.full().equals("once") ? "read" : row.full();
                 all.add(new Row(row.auth(), full, "POST " + route.path(), json));
             }
@@ -116,7 +117,8 @@ class ApiGuardsTest {
                     .matcher(RawHttp.get(node.address(), "/metrics").body())
                     .results()
                     .forEach(rpc -> served.add(rpc.group(2) + "/" + rpc.group(1)));
-            // PdNodeTest checks that these routes match the router.
+            // Use the declared HTTP routes; PdNodeTest checks that they match those that the router
+            // serves.
             ApiRoute.all()
                     .forEach(
                             route ->

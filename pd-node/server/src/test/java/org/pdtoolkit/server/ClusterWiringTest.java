@@ -41,7 +41,10 @@ import org.pdtoolkit.wire.pdpb.RegionHeartbeatRequest;
 import org.pdtoolkit.wire.pdpb.RegionHeartbeatResponse;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
 
-/** Tests which regions complete nodes know after a restart and after a leader change. */
+/**
+ * Starts complete nodes and tests which regions they know after a restart and after a leader
+ * change.
+ */
 @Timeout(120)
 class ClusterWiringTest {
     private static final long PAUSE_NANOS = 5_000_000;
@@ -115,7 +118,7 @@ class ClusterWiringTest {
                         return answer;
                     }
                 } catch (StatusRuntimeException e) {
-                    // this node is not the leader, or is not ready yet
+                    // Try the next node: this one is not the leader, or is not ready yet.
                 }
             }
             LockSupport.parkNanos(PAUSE_NANOS);
@@ -207,12 +210,12 @@ class ClusterWiringTest {
 
         @Override
         public void onError(Throwable failure) {
-            // the node has closed
+            // Expected when the node shuts down.
         }
 
         @Override
         public void onCompleted() {
-            // the node has closed
+            // Expected when the node shuts down.
         }
     }
 

@@ -32,8 +32,8 @@ class GeneratedConfigTest {
             Pattern.compile("java\\.[a-z.]+\\w+(Exception|Error)|Cannot invoke|For input string");
 
     /**
-     * The loader may resolve the values of these keys, so they get only loopback addresses or
-     * non-addresses.
+     * Matches the keys whose values the loader may resolve as host names. The test gives these keys
+     * only loopback addresses or values that are not addresses.
      */
     private static final Pattern ADDRESS_KEY =
             Pattern.compile(
@@ -111,7 +111,10 @@ class GeneratedConfigTest {
                     "9".repeat(5_000) + "s",
                     "a".repeat(5_000));
 
-    /** Keys that seed a new cluster. They are not in the schema. */
+    /**
+     * Keys that set the initial settings of a new cluster. They are not in the node's configuration
+     * schema.
+     */
     private static final List<String> CLUSTER_KEYS =
             List.of(
                     "schedule.leader-schedule-limit",

@@ -94,7 +94,7 @@ final class GuardedNode implements AutoCloseable {
         arguments.add("--data-dir=" + directory.resolve("data"));
         arguments.add("--client-urls=http://127.0.0.1:" + address.getPort());
         arguments.add("--peer-urls=http://127.0.0.1:" + Loopback.candidate().getPort());
-        // A busy machine must not cost the node its leadership.
+        // Use a long lease, so that the node does not lose its leadership on a busy machine.
         arguments.add("--lease=" + TIMEOUT_SECONDS);
         arguments.add("--election-interval=10s");
         arguments.add("--bcrypt-cost=4");
@@ -233,7 +233,10 @@ final class GuardedNode implements AutoCloseable {
         }
     }
 
-    /** Returns the first chunk of a streamed response; a long one is data, not an error. */
+    /**
+     * Returns the first chunk of a streamed response. Returns an empty string for a long chunk,
+     * which is data and cannot be an error message.
+     */
     private static String shortChunk(RawHttp http) throws IOException {
         int size = Integer.parseInt(http.until("\n", 1).strip(), 16);
         return size > 1_024 ? "" : http.until("\n", 1);

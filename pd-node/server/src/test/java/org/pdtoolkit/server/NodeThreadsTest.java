@@ -47,8 +47,8 @@ class NodeThreadsTest {
     }
 
     /**
-     * Periodic tasks call the Raft member, which closes while the client port still needs the
-     * timer.
+     * Periodic tasks must stop before the timer does: they call the Raft member, which closes while
+     * the client port still needs the timer.
      */
     @Test
     void nothingIsRepeatedOnceTheNodeBeginsToStop() throws Exception {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.server.GuardedNode.Response;
 
-/** A real node whose store is filled through PD's own APIs. */
+/** Tests the storage quota on a real node whose KV store is filled through PD's own APIs. */
 @Tag("slow")
 @Timeout(300)
 class QuotaTest {
@@ -44,8 +44,8 @@ class QuotaTest {
             node.require("pdpb.PD/SetGCBarrier", "barrier_id: 'b' barrier_ts: 9 ttl_seconds: 600");
             assertEquals(37, fill(node, "POST " + KEYSPACES, QuotaTest::keyspace), 3);
 
-            // Updates add history, so they eventually exhaust their reserve of a quarter of the
-            // quota too.
+            // Updates may exceed the quota by a quarter. Each one adds history, so they eventually
+            // exhaust that reserve too.
             String update = "PATCH " + KEYSPACES + "/k0/config";
             assertEquals(10, fill(node, update, n -> "{\"config\":{\"n\":\"" + n + "\"}}"), 3);
 

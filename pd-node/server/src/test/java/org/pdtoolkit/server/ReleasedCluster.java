@@ -23,7 +23,10 @@ import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
 import org.pdtoolkit.wire.pdpb.TsoRequest;
 
-/** The cluster that an earlier release described in {@code *-cluster.json} and its keys. */
+/**
+ * The expected state of a cluster written by an earlier release, as recorded in {@code
+ * *-cluster.json} and {@code *-expected.json}.
+ */
 final class ReleasedCluster {
     private static final String V1 = "/pd/api/v1/";
 
@@ -31,9 +34,9 @@ final class ReleasedCluster {
     private final Object keys;
 
     /**
-     * Loads the description.
+     * Loads the expected state.
      *
-     * @param sibling any file of the release
+     * @param sibling any file in the release's directory
      */
     ReleasedCluster(Path sibling, String backend) throws IOException {
         expected = json(sibling.resolveSibling(backend + "-cluster.json"));
@@ -137,7 +140,10 @@ final class ReleasedCluster {
         return stores;
     }
 
-    /** Checks that new ids and timestamps are above the stored limits plus the margins. */
+    /**
+     * Checks that new ids exceed the last reserved id by more than {@code ids}, and that new
+     * timestamps exceed the stored upper bound by {@code seconds}.
+     */
     void assertAllocatesAbove(SingleNode node, long ids, long seconds) {
         RequestHeader header =
                 RequestHeader.newBuilder().setClusterId((Long) at(expected, "cluster")).build();
@@ -173,7 +179,10 @@ final class ReleasedCluster {
         assertTrue(matches(wanted, served), () -> "expected " + wanted + ", got " + served);
     }
 
-    /** Objects may have more fields than were recorded, and lists may have another order. */
+    /**
+     * Compares JSON values leniently: objects may have more fields than were recorded, and lists
+     * may be in any order.
+     */
     private static boolean matches(Object wanted, Object served) {
         if (wanted instanceof Map<?, ?> fields) {
             return served instanceof Map<?, ?> all

@@ -43,8 +43,8 @@ import org.pdtoolkit.tools.storage.Tool;
 @Timeout(180)
 class ReleasedDataTest {
     /**
-     * Outside the repository. Has one directory per release, with an archive and a key list for
-     * each backend.
+     * Test data from earlier releases, which is not in the repository. Has one directory per
+     * release, with an archive and a key list for each backend.
      */
     private static final Path RELEASES = Path.of("shared", "released");
 

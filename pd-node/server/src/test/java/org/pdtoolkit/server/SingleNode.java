@@ -61,7 +61,7 @@ public final class SingleNode implements AutoCloseable {
     }
 
     /**
-     * Retries a request, because on a busy machine the leader's fence can close briefly at any
+     * Retries a request, because on a busy machine the leader can briefly refuse to serve at any
      * time.
      */
     private static <T> T untilLeading(Request<T> request) {

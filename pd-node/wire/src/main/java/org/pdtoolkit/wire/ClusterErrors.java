@@ -154,7 +154,7 @@ public enum ClusterErrors implements ErrorRow {
             "regions of an affinity group are kept merged: split manually, or delete the group"),
     SPLIT_REPORT_INVALID("PD-1647", refused(), "invalid split region", Hints.STORE_BUG),
 
-    // Operators. PD also sends the unfilled format specifiers in these messages.
+    // Operators. A message may contain an unfilled format specifier, because PD sends it that way.
     OPERATOR_NOT_FOUND(
             "PD-1661",
             ErrorForm.header(ErrorType.REGION_NOT_FOUND, 404),

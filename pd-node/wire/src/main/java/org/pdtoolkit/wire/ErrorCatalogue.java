@@ -501,7 +501,8 @@ public enum ErrorCatalogue implements ErrorRow {
     ETCD_DEADLINE_EXCEEDED(
             "PD-2063", deadline(), "etcdserver: context deadline exceeded", Hints.OUTCOME_UNKNOWN),
 
-    // Errors without etcd's prefix or with an incidental code. Clients compare only the message.
+    // Errors whose message lacks the "etcdserver:" prefix, or whose gRPC code etcd does not choose
+    // deliberately. Clients compare only the message.
     ETCD_STREAM_SORT(
             "PD-2064",
             unimplemented(),

@@ -150,7 +150,8 @@ public final class JsonTree {
     private BigDecimal decimal() throws IOException {
         double rounded = Double.parseDouble(parser.getText());
         if (rounded == 0) {
-            // Exact arithmetic on 1e-999999999 would take hours.
+            // Return zero for a value that underflows a double: exact arithmetic on 1e-999999999
+            // would take hours.
             return BigDecimal.valueOf(0, 1);
         }
         finite(rounded);

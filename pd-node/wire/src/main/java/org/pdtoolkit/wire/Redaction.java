@@ -9,7 +9,10 @@ public enum Redaction {
     OFF,
     /** Replaced by a question mark. */
     ON,
-    /** Enclosed in ‹ and ›, which are doubled inside, so that a tool can remove it later. */
+    /**
+     * Enclosed in ‹ and ›, so that a tool can remove the data later. These two characters are
+     * doubled where they occur in the data.
+     */
     MARKER;
 
     private static volatile Redaction current = OFF;

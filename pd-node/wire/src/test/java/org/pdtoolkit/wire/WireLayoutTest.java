@@ -112,7 +112,8 @@ class WireLayoutTest {
 
     @Test
     void unknownFieldsSurviveAReadAndAWrite() throws IOException {
-        // Newer stores add fields to Store and expect them back.
+        // Newer TiKV versions add fields to the Store message and expect PD to return them
+        // unchanged.
         byte[] newer =
                 Store.newBuilder()
                         .setId(-1)

@@ -23,10 +23,11 @@ import org.pdtoolkit.placement.election.OwnerThreadKv;
 import org.pdtoolkit.placement.keys.KeyPath;
 
 /**
- * Tracks whether the cluster is bootstrapped: loads the state at the start of a term and handles
- * the Bootstrap request. Starts and stops the service that needs a bootstrapped cluster.
+ * Tracks whether the cluster is bootstrapped: loads that state when this member becomes PD leader,
+ * and handles the Bootstrap request. Also starts and stops the scheduling service, which needs a
+ * bootstrapped cluster.
  *
- * <p>Thread: owner; the two getters may be called from any thread.
+ * <p>Use only on the "cluster" thread, except for the two getters, which are thread-safe.
  */
 public final class ClusterBootstrap implements LeaderService {
     private static final long NANOS_PER_MILLI = 1_000_000L;
@@ -40,17 +41,23 @@ public final class ClusterBootstrap implements LeaderService {
 
     private LeaderTerm term;
 
-    /** Future of a bootstrap request that waits for the cluster to start; otherwise completed. */
+    /**
+     * Completes when the pending bootstrap request can be answered, which is once the cluster has
+     * started. Already complete if none is pending.
+     */
     private CompletableFuture<Void> founding = CompletableFuture.completedFuture(null);
 
-    /** Single writer: the owner. */
+    /**
+     * Whether the cluster is bootstrapped and this member is leader. Written only by the "cluster"
+     * thread.
+     */
     private volatile boolean running;
 
     private volatile long bootstrapTimeNanos;
 
     /**
-     * @param body runs while the cluster is bootstrapped and this member is leader
-     * @param resign ends the term if {@code body} fails to start
+     * @param body the service to run while the cluster is bootstrapped and this member is leader
+     * @param resign callback that makes this member step down if {@code body} fails to start
      */
     public ClusterBootstrap(
             OwnerThreadKv kv,
@@ -85,7 +92,7 @@ public final class ClusterBootstrap implements LeaderService {
     @Override
     public void startTerm(LeaderTerm entered, Consumer<String> done) {
         term = entered;
-        // A local read suffices: this member has applied all writes of earlier terms.
+        // A local read suffices: this member has applied all writes of earlier leaders.
         load(entered, Op.Range::asSerializable, done);
     }
 
@@ -199,7 +206,10 @@ public final class ClusterBootstrap implements LeaderService {
                 });
     }
 
-    /** Fails a bootstrap with an unknown outcome, and reloads the keys in case it was applied. */
+    /**
+     * Fails a bootstrap request whose transaction has an unknown outcome, and reloads the bootstrap
+     * state in case the transaction was applied.
+     */
     private void bootstrapUnknown(
             LeaderTerm mine, KvException error, CompletableFuture<Void> answer) {
         PlacementException failure =

@@ -19,7 +19,7 @@ import org.pdtoolkit.placement.keys.KeyPath;
  * Loads the cluster id from the KV store at startup, or creates it if it does not exist. A new id
  * has Unix seconds in the upper 32 bits and random bits in the lower 32.
  *
- * <p>Thread: owner.
+ * <p>Not thread-safe; use only on the "cluster" thread.
  */
 public final class ClusterIdLoader {
     private static final long NANOS_PER_MILLI = 1_000_000L;
@@ -73,7 +73,8 @@ public final class ClusterIdLoader {
         if (!running || consensus.leaderId() == 0) {
             return;
         }
-        // A request to a dead Raft leader can hang until its timeout, so retry in a new term.
+        // A request to a dead Raft leader can hang until its timeout, so retry as soon as the Raft
+        // term changes.
         boolean overtaken = asking && consensus.term() != attemptRaftTerm;
         if (overtaken || (!asking && time.monotonicNanos() >= nextTryNanos)) {
             asking = true;
@@ -121,7 +122,7 @@ public final class ClusterIdLoader {
     }
 
     private void accept(KeyValue stored) {
-        // 0 means "unknown" on the wire, so it is not a valid id.
+        // Reject a stored id of 0 as well, because 0 means "unknown" in PD's protocol.
         if (stored.value().size() != Long.BYTES || stored.value().toLong() == 0) {
             retry("the stored cluster id is invalid: " + stored.value());
         } else {

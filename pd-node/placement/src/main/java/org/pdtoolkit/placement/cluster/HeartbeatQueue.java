@@ -17,7 +17,8 @@ import org.pdtoolkit.schedule.region.Region;
  * splits and leader changes. The queue then drops the oldest routine heartbeats, which only update
  * a region's size and load.
  *
- * <p>Thread: any. The monitor is held for microseconds, or about a millisecond while dropping.
+ * <p>Thread-safe. The lock is held for microseconds, or for about a millisecond while dropping
+ * heartbeats.
  */
 final class HeartbeatQueue {
     /**
@@ -41,7 +42,7 @@ final class HeartbeatQueue {
     /** Whether a drain is scheduled or running. */
     private boolean drainScheduled;
 
-    /** When the queue last went from drained to non-empty. */
+    /** The time at which the queue last went from empty to non-empty. */
     private long backlogSinceNanos;
 
     private long shed;
@@ -83,7 +84,10 @@ final class HeartbeatQueue {
         next.run();
     }
 
-    /** Drops the routine heartbeats in the older half of the queue. */
+    /**
+     * Drops the routine heartbeats (those that only update size and load) in the older half of the
+     * queue.
+     */
     private void shedOldest() {
         ArrayDeque<Region> kept = new ArrayDeque<>();
         for (int i = 0; i < FULL / 2; i++) {

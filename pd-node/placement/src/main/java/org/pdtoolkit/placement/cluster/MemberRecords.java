@@ -20,7 +20,7 @@ import org.pdtoolkit.placement.keys.KeyPath;
 /**
  * Publishes this member's details at startup, and reads the details of any member.
  *
- * <p>Thread: owner.
+ * <p>Not thread-safe; use only on the "cluster" thread.
  */
 public final class MemberRecords {
     private static final long RETRY_NANOS = 200_000_000L;
@@ -51,7 +51,10 @@ public final class MemberRecords {
         this.events = events;
     }
 
-    /** Publishes this member's records, retrying until they are written. */
+    /**
+     * Writes this member's details, such as its version and deploy path, to the KV store, retrying
+     * until the write succeeds.
+     */
     public void start() {
         due = true;
         tick();
@@ -91,7 +94,10 @@ public final class MemberRecords {
                 });
     }
 
-    /** Returns the put of this member's dc-location, or its deletion if Local TSO is not used. */
+    /**
+     * Returns the operation that stores this member's dc-location, or that deletes it if Local TSO
+     * is not used.
+     */
     private Op datacentre() {
         Bytes key = keys.dcLocation(memberId);
         return config.localTso() && !config.datacentre().isEmpty()
@@ -99,7 +105,9 @@ public final class MemberRecords {
                 : Op.Delete.of(key);
     }
 
-    /** Reads all records of member {@code id} at a single revision. */
+    /**
+     * Reads the leader priority and deployment details of member {@code id} at a single revision.
+     */
     public CompletableFuture<PdLeadership.MemberDetails> details(long id) {
         CompletableFuture<PdLeadership.MemberDetails> answer = new CompletableFuture<>();
         kv.txn(

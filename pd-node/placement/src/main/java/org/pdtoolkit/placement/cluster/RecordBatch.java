@@ -13,11 +13,13 @@ import java.util.zip.Inflater;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * The writes of one transaction.
+ * The cluster metadata writes that go into one KV transaction.
  *
- * <p>In the journal each write is the path and then the value, both preceded by their length as a
- * big-endian int32. A value length of -1 is a deletion. The whole is deflated and preceded by its
- * inflated length, because the journal stays in the store's history and counts toward the quota.
+ * <p>When a batch is staged in the journal (see {@link RecordWriter}), each write is encoded as the
+ * path and then the value, both preceded by their length as a big-endian int32. A value length of
+ * -1 is a deletion. The encoded writes are deflated and preceded by their inflated length.
+ * Compression matters because the journal stays in the KV store's history and counts toward the
+ * quota.
  *
  * @param writes the new value by path; an empty value deletes the record
  */
@@ -73,7 +75,7 @@ record RecordBatch(Map<String, Optional<Bytes>> writes) {
     }
 
     private static Bytes deflate(byte[] plain) {
-        // Incompressible input grows by far less than this margin.
+        // Allow for incompressible input, which deflating enlarges by far less than this margin.
         ByteBuffer out = ByteBuffer.allocate(plain.length + plain.length / 8 + 128);
         out.putInt(plain.length);
         Deflater deflater = new Deflater(Deflater.BEST_SPEED);

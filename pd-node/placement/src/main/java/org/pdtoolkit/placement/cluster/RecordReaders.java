@@ -16,22 +16,29 @@ import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Failures;
 
 /**
- * Dispatches each record to the readers of its path and isolates their failures. If a reader
- * throws, the record is marked invalid and blocks scheduling, but the other records still load.
+ * Dispatches each cluster metadata record to the {@link RecordReader}s of its path and isolates
+ * their failures. If a reader throws, the record is marked invalid and blocks scheduling, but the
+ * other records still load.
  *
- * <p>Thread: "regions".
+ * <p>Not thread-safe; use only on the "regions" thread.
  */
 final class RecordReaders {
     private static final String SOURCE = "records";
 
-    /** A reader that fails on this many individual records probably fails on all of them. */
+    /**
+     * After a reader has failed on this many records, its remaining records are marked as failed
+     * without being tried, because it probably fails on all of them.
+     */
     private static final int FAILURES_MAX = 100;
 
     private final List<RecordReader> readers;
     private final Scheduling scheduling;
     private final Failures failures;
 
-    /** Paths on which each reader failed. They are retried with the reader's next change. */
+    /**
+     * The paths on which each reader failed. They are passed to the reader again the next time that
+     * one of its records changes.
+     */
     private final Map<RecordReader, Set<String>> unapplied = new HashMap<>();
 
     RecordReaders(List<RecordReader> readers, Scheduling scheduling) {

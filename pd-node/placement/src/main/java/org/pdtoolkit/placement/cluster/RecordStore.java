@@ -29,12 +29,13 @@ import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
 
 /**
- * Manages the cluster's records during one term: loads them, persists changes one at a time, and
- * applies them to the scheduling state. Memory only ever reflects durable writes.
+ * Manages the persisted cluster metadata while this member is PD leader: loads it, persists changes
+ * one at a time, and applies them to the scheduling state. Memory only ever reflects durable
+ * writes.
  *
  * <p>After a write with an unknown outcome, all records are reloaded before the next change runs.
  *
- * <p>Thread: "regions".
+ * <p>Not thread-safe; use only on the "regions" thread.
  */
 final class RecordStore {
     static final int WAITING_MAX = 10_000;
@@ -85,8 +86,8 @@ final class RecordStore {
     }
 
     /**
-     * Loads all records at the start of the term, when this member has applied all earlier writes.
-     * Calls {@code done} with null on success, or with the error message.
+     * Loads all records when this member has just become PD leader and so has applied all earlier
+     * writes. Calls {@code done} with null on success, or with the error message.
      */
     void load(Consumer<String> done) {
         read(
@@ -112,8 +113,9 @@ final class RecordStore {
     }
 
     /**
-     * Loads the records, including a committed change that is still in the journal. {@code loaded}
-     * is called without waiting for the journal to be replayed; later changes do wait.
+     * Loads the records, including any large change that is committed in the {@link RecordWriter}
+     * journal but not yet applied. Calls {@code loaded} without waiting for the journal replay;
+     * later changes wait for the replay.
      */
     private void read(Consumer<String> loaded) {
         busy = true;
@@ -264,7 +266,7 @@ final class RecordStore {
         }
     }
 
-    /** Fails all queued changes. Called when the term ends. */
+    /** Fails all queued changes. Called when this member steps down as PD leader. */
     void close() {
         closed = true;
         List<PendingChange<?>> left = List.copyOf(waiting);

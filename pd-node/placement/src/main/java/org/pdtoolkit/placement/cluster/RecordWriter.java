@@ -18,22 +18,24 @@ import org.pdtoolkit.placement.election.OwnerThreadKv;
 import org.pdtoolkit.placement.keys.KeyPath;
 
 /**
- * Writes changes of records atomically, in transactions that are small enough not to delay lease
- * renewals and timestamps.
+ * Writes changes to the cluster metadata atomically, in transactions that are small enough not to
+ * delay lease renewals and timestamps.
  *
- * <p>A change of one {@link RecordBatch} is one transaction. A larger one goes through a journal:
- * its batches are staged, a commit key is written, and then each batch is applied and removed from
- * the journal in one transaction. A leader that finds the commit key finishes the change; without
- * it, the leader discards the journal.
+ * <p>A change that fits in one {@link RecordBatch} is one transaction. A larger change goes through
+ * a journal in the KV store: its batches are staged, a commit key is written, and then each batch
+ * is applied and removed from the journal in one transaction. A leader that finds the commit key
+ * finishes the change; without it, the leader discards the journal.
  *
  * <p>A transaction that timed out may still be applied later. Every transaction therefore compares
- * the revision of a fence key, which {@link #fence} changes.
+ * the revision of a fencing key, which {@link #fence} rewrites to invalidate such transactions.
  *
- * <p>Thread: "regions". One call at a time; callbacks receive null or the failure.
+ * <p>Use only on the "regions" thread, one call at a time. Callbacks receive null on success, or
+ * the failure.
  */
 final class RecordWriter {
     /**
-     * Operations per nested transaction: half of the store's limit, leaving half for the outer one.
+     * Operations per nested transaction. This is half of the KV store's limit on operations, which
+     * leaves the other half for the enclosing transaction.
      */
     private static final int GROUP_SIZE = 64;
 
@@ -44,13 +46,14 @@ final class RecordWriter {
     private long fenceRevision;
 
     /**
-     * The journal left by an interrupted change.
+     * The journal of staged writes that an interrupted multi-transaction change left in the KV
+     * store.
      *
      * @param batches the batches to apply; empty if the change was not committed
      */
     record Journal(boolean exists, List<Staged> batches) {}
 
-    /** A batch and the key at which it is staged. */
+    /** A batch of writes and the journal key under which it is staged. */
     record Staged(Bytes key, RecordBatch batch) {}
 
     RecordWriter(OwnerThreadKv kv, KeyPath keys, LeaderTerm term) {
@@ -60,7 +63,8 @@ final class RecordWriter {
     }
 
     /**
-     * Reads the fence key and the journal.
+     * Reads the journal of staged writes, and the revision of the fencing key that later
+     * transactions compare.
      *
      * @param damaged receives the exception if a batch cannot be decoded; the journal is then
      *     discarded
@@ -86,7 +90,9 @@ final class RecordWriter {
         }
     }
 
-    /** Finishes or discards an interrupted change. */
+    /**
+     * Finishes an interrupted change if its journal was committed; otherwise discards the journal.
+     */
     void recover(Journal journal, Consumer<PlacementException> done) {
         run(journal.exists() ? applying(journal.batches()) : List.of(), 0, done);
     }
@@ -124,7 +130,7 @@ final class RecordWriter {
         return steps;
     }
 
-    /** Returns the puts and deletes for records. */
+    /** Converts record writes to KV put and delete operations. */
     List<Op> ops(Map<String, Optional<Bytes>> writes) {
         List<Op> ops = new ArrayList<>();
         writes.forEach(
@@ -172,8 +178,9 @@ final class RecordWriter {
     }
 
     /**
-     * Rewrites the fence key, so that no earlier transaction can still take effect and this member
-     * has applied those that did. The caller must call {@link #open} afterwards.
+     * Rewrites the fencing key, whose revision every transaction compares. On success, no earlier
+     * transaction can still take effect, and this member has applied those that did. The caller
+     * must call {@link #open} afterwards.
      *
      * @param done receives whether fencing succeeded
      */
@@ -187,7 +194,10 @@ final class RecordWriter {
                         done.accept(error == null && (result.succeeded() || fenceMoved(result))));
     }
 
-    /** Returns whether the fence key changed, as after an earlier attempt that timed out. */
+    /**
+     * Returns whether the fencing key has changed since it was read, which happens if an earlier
+     * {@link #fence} call timed out but was applied.
+     */
     private boolean fenceMoved(OpResult.Txn result) {
         KeyValue fence = ((OpResult.Range) result.responses().get(0)).first();
         return (fence == null ? 0 : fence.modRevision()) != fenceRevision;

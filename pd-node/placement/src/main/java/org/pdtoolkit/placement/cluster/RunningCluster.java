@@ -34,10 +34,11 @@ import org.pdtoolkit.schedule.region.RegionReader;
 
 /**
  * Runs scheduling on the PD leader of a bootstrapped cluster, like PD's RaftCluster. Loads the
- * persisted records when a term starts, and stops when it ends. The region cache outlives the term:
- * a follower serves reads from it, and the next term starts with it.
+ * persisted metadata when this member becomes leader, and stops when it steps down. The region
+ * cache is kept after that: a follower serves reads from it, and reuses it on becoming leader
+ * again.
  *
- * <p>Thread: "regions", which is separate from the placement owner thread so that a burst of
+ * <p>Runs on the "regions" thread, which is separate from the "cluster" thread so that a burst of
  * heartbeats cannot delay lease renewal. {@link PdScheduling} lists what other threads may call.
  */
 public final class RunningCluster implements LeaderService, PdScheduling, PdRegionCache {
@@ -66,18 +67,24 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
     private final RegionIndex regions = new RegionIndex();
     private final HeartbeatQueue reports;
 
-    /** The term in which the cluster should run on this member, or null. */
+    /** This member's current period as PD leader, or null if it should not schedule the cluster. */
     private LeaderTerm activeTerm;
 
-    /** Null while the cluster is not running on this member, like {@link #ledger}. */
+    /**
+     * The scheduling state. This field and {@link #ledger} are null while this member is not
+     * scheduling the cluster.
+     */
     private Scheduling scheduling;
 
     private RecordStore ledger;
 
-    /** Single writer: the owner. */
+    /** The persisted cluster metadata. Written only by the "regions" thread. */
     private volatile Records records = Records.NONE;
 
-    /** Single writer: the owner. */
+    /**
+     * The snapshot of the region cache that other threads read. Written only by the "regions"
+     * thread.
+     */
     private volatile RegionReader published = regions.snapshot();
 
     private long publishedNanos;
@@ -120,7 +127,10 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
         return "scheduling";
     }
 
-    /** Thread: any; {@code done} is called on "regions". */
+    /**
+     * Starts scheduling once the persisted regions are loaded. Thread-safe; {@code done} is called
+     * on the "regions" thread.
+     */
     @Override
     public void startTerm(LeaderTerm term, Consumer<String> done) {
         owner.execute(
@@ -130,7 +140,7 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
                 });
     }
 
-    /** Thread: any. */
+    /** Stops scheduling. Thread-safe. */
     @Override
     public void endTerm() {
         owner.execute(
@@ -143,7 +153,7 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
     /**
      * Adds regions loaded from region storage, unless newer ones are already cached.
      *
-     * <p>Thread: any.
+     * <p>Thread-safe.
      */
     public void restore(List<Region> known) {
         known.forEach(ids::observe);
@@ -163,9 +173,9 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
     /**
      * Applies regions synced from the leader. Does nothing if this member is leader.
      *
-     * <p>Thread: any.
+     * <p>Thread-safe.
      *
-     * @param then runs on "regions" if the regions were applied
+     * @param then callback that runs on the "regions" thread if the regions were applied
      */
     public void applySyncedRegions(List<Region> leaders, Runnable then) {
         owner.execute(
@@ -229,7 +239,7 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
         listener.onStop();
     }
 
-    /** Runs periodic work. Called on "regions" about every 10 ms. */
+    /** Runs periodic work. Called on the "regions" thread about every 10 ms. */
     public void tick() {
         if (ledger != null) {
             ledger.tick();
@@ -343,12 +353,12 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
         reports.whenHasCapacity(next);
     }
 
-    /** Returns the number of queued region heartbeats. Thread: any. */
+    /** Returns the number of queued region heartbeats. Thread-safe. */
     public int queuedHeartbeats() {
         return reports.waiting();
     }
 
-    /** Returns the number of routine heartbeats dropped under overload. Thread: any. */
+    /** Returns the number of heartbeats dropped under overload. Thread-safe. */
     public long droppedHeartbeats() {
         return reports.shed();
     }

@@ -26,7 +26,7 @@ import org.pdtoolkit.placement.tso.local.LocalAllocators;
  * Holds this member's global and Local TSO allocators, and routes calls between allocators to the
  * right member.
  *
- * <p>Thread: owner, unless a component documents otherwise.
+ * <p>Use only on the "cluster" thread, unless an allocator's method is documented as thread-safe.
  */
 final class Allocators {
     final GlobalAllocator global;
@@ -39,9 +39,9 @@ final class Allocators {
     private final BooleanSupplier serving;
 
     /**
-     * @param window the window of the global timestamps
+     * @param window maintains the persisted upper bound of the global timestamps
      * @param leaderId supplies the id of the known PD leader, or 0
-     * @param serving supplies whether this member is PD leader and passes the fence check
+     * @param serving supplies whether this member may currently serve as PD leader
      */
     Allocators(
             PlacementConfig config,

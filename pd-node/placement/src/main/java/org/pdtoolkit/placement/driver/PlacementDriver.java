@@ -43,12 +43,12 @@ import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.cluster.PeerIds;
 
 /**
- * The placement layer of one member.
+ * The placement layer of one member: PD leader election, timestamps, ids and cluster bootstrap.
  *
- * <p>Thread: the interface methods, {@link #start} and {@link #stop} may be called from any thread,
- * {@link #tick} only on the owner thread. All state changes on the owner thread. Other threads read
- * it through two volatile references: the {@link Services}, and the {@link ServingTerm} while this
- * member is leader.
+ * <p>The interface methods, {@link #start} and {@link #stop} are thread-safe; {@link #tick} must be
+ * called on the "cluster" thread. Only that thread modifies state. Other threads read it through
+ * two volatile references: the {@link Services}, and the {@link ServingTerm} while this member is
+ * leader.
  */
 public final class PlacementDriver
         implements PdLeadership, PdTimestamps, PdDatacentres, PdIds, PdCluster, PdKv, PdRestore {
@@ -64,10 +64,12 @@ public final class PlacementDriver
     private final ReplicatedKv store;
     private final IdPool idPool = new IdPool();
 
-    /** Set before {@link #start}. */
+    /** Number of ids to skip when this member first becomes leader. Set before {@link #start}. */
     private volatile long idsToSkip;
 
-    /** Set before {@link #start}. */
+    /**
+     * The service that the leader runs once the cluster is bootstrapped. Set before {@link #start}.
+     */
     private volatile LeaderService scheduling = LeaderService.NONE;
 
     /**
@@ -77,10 +79,13 @@ public final class PlacementDriver
 
     private boolean stopped;
 
-    /** Null until the cluster id is known. Single writer: the owner. */
+    /** Null until the cluster id is known. Written only by the "cluster" thread. */
     private volatile Services services;
 
-    /** Null unless this member is the initialized leader. Single writer: the owner. */
+    /**
+     * Null unless this member is PD leader and has finished initializing. Written only by the
+     * "cluster" thread.
+     */
     private volatile ServingTerm servingTerm;
 
     /**
@@ -110,7 +115,7 @@ public final class PlacementDriver
 
     /**
      * Sets the service that the leader starts, before serving, if the cluster is bootstrapped. Call
-     * before {@link #start}. The service is called on the owner thread and may complete on any
+     * before {@link #start}. The service is called on the "cluster" thread and may complete on any
      * thread.
      */
     public void setClusterService(LeaderService whenBootstrapped) {
@@ -119,7 +124,7 @@ public final class PlacementDriver
 
     /**
      * Adds a service that the leader always starts before serving. Call before {@link #start}. The
-     * service is called on the owner thread and may complete on any thread.
+     * service is called on the "cluster" thread and may complete on any thread.
      */
     public void addLeaderService(LeaderService always) {
         List<LeaderService> more = new ArrayList<>(others);
@@ -128,8 +133,8 @@ public final class PlacementDriver
     }
 
     /**
-     * Makes the first term skip {@link PdRestore#ID_MARGIN} ids, because the stored data may lack
-     * the last reservations. Call before {@link #start}.
+     * Makes this member skip {@link PdRestore#ID_MARGIN} ids when it first becomes leader, because
+     * the stored data may lack the latest id reservations. Call before {@link #start}.
      */
     public void skipPossiblyUsedIds() {
         idsToSkip = ID_MARGIN;
@@ -145,7 +150,7 @@ public final class PlacementDriver
                 });
     }
 
-    /** Runs periodic work. Called on the owner thread about every 10 ms. */
+    /** Runs periodic work. Called on the "cluster" thread about every 10 ms. */
     public void tick() {
         if (stopped) {
             return;
@@ -473,7 +478,7 @@ public final class PlacementDriver
                                 : failed(PlacementError.NOT_LEADER, "not leader"));
     }
 
-    /** Runs {@code request} on the owner thread and forwards its result. */
+    /** Runs {@code request} on the "cluster" thread and forwards its result. */
     private <T> CompletableFuture<T> onOwner(Function<Services, CompletableFuture<T>> request) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         owner.execute(

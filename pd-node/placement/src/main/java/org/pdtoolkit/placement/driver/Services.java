@@ -29,9 +29,10 @@ import org.pdtoolkit.placement.tso.Suffix;
 import org.pdtoolkit.placement.tso.TimestampWindow;
 
 /**
- * The components whose keys contain the cluster id. Created once the id is known.
+ * The placement components that need the cluster id to build their keys. Created once the id is
+ * known.
  *
- * <p>Thread: owner, unless a component documents otherwise.
+ * <p>Use only on the "cluster" thread, unless a component's method is documented as thread-safe.
  */
 final class Services {
     private static final long NANOS_PER_MILLI = 1_000_000L;
@@ -49,7 +50,10 @@ final class Services {
     private final ClusterTime clusterTime;
     final TimestampWindow timestamps;
 
-    /** The current term once all leader services are ready; otherwise null. */
+    /**
+     * This member's current period as PD leader, once all leader services are ready; otherwise
+     * null.
+     */
     private LeaderTerm promoted;
 
     Services(

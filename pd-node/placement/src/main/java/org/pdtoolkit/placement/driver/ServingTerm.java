@@ -8,10 +8,10 @@ import org.pdtoolkit.placement.tso.TimestampOracle;
 import org.pdtoolkit.placement.tso.local.GlobalAllocator;
 
 /**
- * Immutable state for serving clients during one leader term. Published when the leader is
+ * Immutable state for serving clients while this member is PD leader. Published when the leader has
  * initialized, and withdrawn as the first step of stepping down.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 record ServingTerm(
         LeaderTerm term, TimestampOracle oracle, GlobalAllocator global, LeaderFence fence) {
@@ -20,7 +20,7 @@ record ServingTerm(
         return fence.holds(term);
     }
 
-    /** Allocates timestamps, then checks that the term is still valid (ADR 0002). */
+    /** Allocates timestamps, then checks that this member may still serve as leader (ADR 0002). */
     long allocate(long count) {
         if (!fence.holds(term)) {
             throw new PlacementException(

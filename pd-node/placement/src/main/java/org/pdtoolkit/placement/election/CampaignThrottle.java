@@ -10,7 +10,7 @@ import java.util.Deque;
  * <p>PD counts every campaign, so a cluster that loses its leader three times in five minutes
  * transfers leadership needlessly. This class counts only campaigns that won and then failed.
  *
- * <p>Thread: owner.
+ * <p>Not thread-safe; use only on the "cluster" thread.
  */
 final class CampaignThrottle {
     static final int FAILURES_MAX = 3;

@@ -4,11 +4,13 @@ import java.util.function.Consumer;
 import org.pdtoolkit.placement.OwnerExecutor;
 
 /**
- * Adapts a service that runs on another thread by posting its callback to the owner thread.
+ * Adapts a {@link LeaderService} that runs on another thread, by posting its completion callback to
+ * the "cluster" thread.
  *
- * <p>Thread: owner.
+ * <p>Not thread-safe; use only on the "cluster" thread.
  *
- * @param duty the service; is called on the owner thread and may complete on any thread
+ * @param delegate the wrapped service, which is called on the "cluster" thread and may complete on
+ *     any thread
  */
 public record CrossThreadService(LeaderService delegate, OwnerExecutor owner)
         implements LeaderService {

@@ -26,7 +26,7 @@ import org.pdtoolkit.placement.keys.KeyPath;
  * after it starts serving, so clients do not wait for the write. After a leader transfer, the
  * record includes the reason stored by {@link LeaderElection#transferTo}.
  *
- * <p>Thread: owner.
+ * <p>Not thread-safe; use only on the "cluster" thread.
  */
 public final class ElectionHistory implements EventSink {
     static final int KEPT_MAX = 50;
@@ -78,7 +78,10 @@ public final class ElectionHistory implements EventSink {
         }
     }
 
-    /** Records the loss of the leader. Keeps the first cause; its stale key is only found later. */
+    /**
+     * Records the loss of the leader. Keeps the first reported cause, because the same loss is
+     * reported again when the stale leader key is found.
+     */
     private void onLeaderLost(long memberId, String reason) {
         if (cause.isEmpty()) {
             previous = memberId;
@@ -125,8 +128,8 @@ public final class ElectionHistory implements EventSink {
     }
 
     /**
-     * Appends the record. Uses the stored transfer reason as its cause if this member was the
-     * target.
+     * Appends an election record. If leadership was transferred to this member, the stored transfer
+     * reason becomes the record's cause.
      */
     private void write(long revision, Election record, List<KeyValue> found) {
         List<Op> writes = new ArrayList<>();
@@ -199,7 +202,8 @@ public final class ElectionHistory implements EventSink {
                                     Long.parseLong(fields[5]),
                                     Long.parseLong(fields[6])));
                 } catch (NumberFormatException malformed) {
-                    // The record is skipped, and is deleted once it is the oldest.
+                    // Skip the malformed record. It is deleted later, when it is the oldest in the
+                    // history.
                 }
             }
         }

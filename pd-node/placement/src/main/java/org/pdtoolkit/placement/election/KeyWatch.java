@@ -10,10 +10,10 @@ import org.pdtoolkit.kv.WatchListener;
 import org.pdtoolkit.kv.WatchRequest;
 
 /**
- * Watches a key or range and delivers events on the owner thread. No event is delivered after
+ * Watches a key or range and delivers events on the "cluster" thread. No event is delivered after
  * {@link #close}, even if it was already queued.
  *
- * <p>Thread: owner.
+ * <p>Not thread-safe; use only on the "cluster" thread.
  */
 public final class KeyWatch {
     private final OwnerThreadKv kv;

@@ -30,11 +30,11 @@ import org.pdtoolkit.placement.keys.KeyPath;
 /**
  * The PD leader election loop of one member (ADR 0002).
  *
- * <p>Only the Raft leader campaigns, so both leaderships stay on one server. It first deletes any
- * existing leader key. This is safe: another member's fence expired before this member could be
- * elected, and this member's own key is left over from an earlier term.
+ * <p>Only the Raft leader campaigns, so the PD and Raft leader are the same member. It first
+ * deletes any existing leader key. This is safe: another member's {@link LeaderFence} expired
+ * before this member could be elected, and a key that names this member is left over.
  *
- * <p>Thread: owner. Each callback belongs to an attempt and is ignored once that attempt has ended.
+ * <p>Use only on the "cluster" thread. Callbacks of an abandoned election attempt are ignored.
  */
 public final class LeaderElection {
     /** State of the election loop. */
@@ -86,12 +86,12 @@ public final class LeaderElection {
     /** Raft term in which the in-flight request was sent. */
     private long attemptRaftTerm;
 
-    /** The last Raft term in which this member campaigned early, while still a Raft candidate. */
+    /** The last Raft term in which this member ran for PD leader while still a Raft candidate. */
     private long candidacy;
 
     private long pauseUntilNanos;
 
-    /** Whether the pause ends early when this member becomes Raft leader. */
+    /** Whether the current retry delay ends early if this member becomes Raft leader. */
     private boolean pauseAsFollower;
 
     /** Non-null exactly in the states ENTERING and LEADING. */
@@ -100,14 +100,14 @@ public final class LeaderElection {
     /** Whether this leader is persisting the reason for a leader transfer. */
     private boolean savingTransferReason;
 
-    /** Number of leader services that are not yet ready in this term. */
+    /** Number of leader services that are still starting after this member's election. */
     private int unready;
 
     private Leadership.KeepAlive keeper;
     private long campaignStartNanos;
     private long diskRespondedNanos;
 
-    /** Id of the known PD leader, or 0. Single writer: the owner. */
+    /** Id of the known PD leader, or 0. Written only by the "cluster" thread. */
     private volatile long knownLeaderId;
 
     public LeaderElection(
@@ -139,7 +139,7 @@ public final class LeaderElection {
         return state;
     }
 
-    /** Returns the id of the known PD leader, or 0. This member counts once it is initialized. */
+    /** Returns the known PD leader's id, or 0. Returns this member's id only once initialized. */
     public long knownLeaderId() {
         return knownLeaderId;
     }
@@ -180,9 +180,9 @@ public final class LeaderElection {
     }
 
     /**
-     * Campaigns early, while this member is still collecting Raft votes, so that its writes as PD
-     * leader directly follow its first log entry. Nothing is written if the local store was stale
-     * or another member wins.
+     * Campaigns for PD leader while this member is still collecting Raft votes, so that its writes
+     * as PD leader directly follow its first log entry. Nothing is written if the local store was
+     * stale or another member wins.
      */
     private boolean campaignIfCandidate() {
         long standing = consensus.candidacy();
@@ -277,7 +277,7 @@ public final class LeaderElection {
         follow(0, 0);
     }
 
-    /** Retries in a new Raft term: a request to a dead leader can hang until its timeout. */
+    /** Retries if the Raft term changed: a request to a dead leader can hang until timeout. */
     private void retryIfTermChanged() {
         if (consensus.term() != attemptRaftTerm) {
             findLeader();
@@ -288,7 +288,7 @@ public final class LeaderElection {
         if (mayCampaign()) {
             findLeader();
         } else if (knownLeaderId != 0 && consensus.leaderId() == 0) {
-            // Without a Raft leader no member can serve, even if the leader key still exists.
+            // Forget the PD leader: it cannot serve without a Raft leader, even if its key exists.
             loseLeader();
             awaitLeader();
         } else if (knownLeaderId == 0 && now >= pauseUntilNanos && consensus.leaderId() != 0) {
@@ -309,7 +309,7 @@ public final class LeaderElection {
         }
     }
 
-    /** Removes the leftover key of an earlier term, unless it has changed since it was read. */
+    /** Deletes a former leader's leftover leader key, unless it has changed since it was read. */
     private void clear(KeyValue pair) {
         attempt++;
         state = State.CLEARING;
@@ -378,10 +378,10 @@ public final class LeaderElection {
 
     private void onLeaderKeyCreated(long holder, long revision) {
         boolean own = holder == consensus.memberId();
-        // Clients are waiting for the new leader, and the watch reports it sooner than a read.
+        // Use the event even during a leader lookup: it is faster than the read, and clients wait.
         boolean looking = state == State.SEEKING || state == State.HANDING_OVER;
         if (state == State.FOLLOWING && own) {
-            findLeader(); // The write of an abandoned campaign was applied late.
+            findLeader(); // An abandoned campaign was applied late.
         } else if (state == State.FOLLOWING || (looking && !own)) {
             attempt++;
             follow(holder, revision);
@@ -392,7 +392,7 @@ public final class LeaderElection {
         if (state == State.FOLLOWING) {
             findLeader();
         } else {
-            // A leader only needs future deletions; its conditional writes detect earlier ones.
+            // Watch only future changes: a leader's conditional writes detect a missed deletion.
             watch.open(0);
         }
     }
@@ -400,8 +400,8 @@ public final class LeaderElection {
     // --- campaigning and leading
 
     /**
-     * Deletes the stale leader key, if any, and acquires the key together with the first writes of
-     * the leader services.
+     * Deletes the stale leader key, if any, and acquires the key. The same transaction carries the
+     * initial writes of the leader services ({@link LeaderService#firstKey}).
      *
      * @param raftTerm the Raft term in which this member is leader or candidate
      */
@@ -433,7 +433,7 @@ public final class LeaderElection {
                 });
     }
 
-    /** Pipelines the delete, lease grant and put. The put fails if a key changed since the read. */
+    /** Pipelines the stale key's delete, lease grant and put. Fails if a key read has changed. */
     private void claim(OpResult.Txn found, List<LeaderService> writing) {
         OwnerThreadKv ballot = kv.asLeaderOf(attemptRaftTerm);
         KeyValue stale = pair(found, 0);
@@ -478,7 +478,7 @@ public final class LeaderElection {
 
     private void campaignLost(String reason) {
         if (attemptRaftTerm == candidacy) {
-            // The early campaign failed: this member lost the Raft election or read stale data.
+            // Start over: this member lost the Raft election, or campaigned on stale data.
             findLeader();
         } else {
             events.accept(new PlacementEvent.CampaignLost(reason));
@@ -491,7 +491,7 @@ public final class LeaderElection {
     }
 
     private void campaignTick() {
-        // Read candidacy first: a winner is already leader when its candidacy ends.
+        // Read candidacy before leading(): the opposite order could mistake a Raft win for a loss.
         boolean standing = consensus.candidacy() == attemptRaftTerm;
         if (!standing && !(consensus.leading() && consensus.term() == attemptRaftTerm)) {
             findLeader();
@@ -514,7 +514,7 @@ public final class LeaderElection {
         unready = duties.size();
         for (LeaderService duty : duties) {
             if (term != won) {
-                return; // A service failed synchronously and ended the term.
+                return; // A service failed at once; already stepped down.
             }
             entered.push(duty);
             duty.startTerm(won, reason -> ready(won, duty, reason));
@@ -560,7 +560,7 @@ public final class LeaderElection {
         }
     }
 
-    /** Steps down if {@code of} is still the current term, then resumes the election loop. */
+    /** Steps down and resumes the election loop, unless leadership {@code of} already ended. */
     public void resign(LeaderTerm of, StepDownReason reason) {
         if (of == null || term != of) {
             return;
@@ -576,13 +576,13 @@ public final class LeaderElection {
         }
     }
 
-    /** Ends the term. Stops serving first, so that no request is served during the later steps. */
+    /** Ends the PD leadership. Stops serving first, so that no request runs during the cleanup. */
     private void stepDown(StepDownReason reason) {
         attempt++;
         LeaderTerm ended = term;
         promotion.close();
         if (reason == StepDownReason.HAND_OVER) {
-            // Leave the key for the successor to delete: a write now would delay the transfer.
+            // Let the next leader delete the leader key: a write now would delay the transfer.
             ended.reset();
         } else {
             leadership.reset(ended);
@@ -616,7 +616,7 @@ public final class LeaderElection {
             startTransfer(target, reason, handedOver);
             return handedOver;
         }
-        // Keep serving until the reason is committed, so that the successor can read it.
+        // Keep serving until the transfer reason is committed, so that the next leader can read it.
         savingTransferReason = true;
         kv.txn(
                 term,
@@ -691,7 +691,7 @@ public final class LeaderElection {
         if (target == null || !consensus.leading()) {
             pause();
         } else {
-            // A failure is already reported as an event.
+            // Ignore the future: a failed transfer is already reported as an event.
             var unused = transferTo(target.id(), reason);
         }
     }

@@ -7,7 +7,7 @@ import org.pdtoolkit.placement.TimeSource;
  * Checks whether a leader may still serve requests (ADR 0002): its lease is valid, a quorum
  * acknowledges it as leader of the same Raft term, and its disk is responsive.
  *
- * <p>Thread: any; read-only.
+ * <p>Thread-safe; modifies no state.
  */
 public final class LeaderFence {
     private final Consensus consensus;
@@ -21,9 +21,10 @@ public final class LeaderFence {
     /**
      * Returns true if no other member can be serving at the instant this method reads the clock.
      *
-     * <p>The order of reads matters. The Raft term is read after the quorum deadline, to detect a
-     * deadline from a later term, before which another member may have served. The clock is read
-     * last, so that any earlier pause is detected.
+     * <p>The order of reads matters. The quorum deadline (until which no other member can be
+     * elected) is read before the Raft term. This detects a deadline from a later Raft term, in
+     * which case another member may have served in between. The clock is read last, so that any
+     * earlier pause of this thread is detected.
      */
     public boolean holds(LeaderTerm term) {
         long quorumDeadline = consensus.quorumDeadlineNanos();
@@ -33,12 +34,14 @@ public final class LeaderFence {
             return false;
         }
         long now = time.monotonicNanos();
-        // Compare directly, because MIN_VALUE means "expired". The clock wraps after 292 years.
+        // Compare directly instead of subtracting, because a deadline of MIN_VALUE means "expired".
+        // This is safe because the clock wraps only after 292 years.
         return now <= quorumDeadline && now <= diskDeadline && now <= leaseDeadline;
     }
 
     /**
-     * Returns whether this member is Raft leader and its quorum deadline rules out another leader.
+     * Returns whether this member is Raft leader and a quorum has acknowledged it so recently that
+     * no other leader can exist.
      */
     public boolean isConfirmedRaftLeader() {
         long quorumDeadline = consensus.quorumDeadlineNanos();

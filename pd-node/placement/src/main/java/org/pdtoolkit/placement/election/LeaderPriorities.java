@@ -23,7 +23,7 @@ import org.pdtoolkit.placement.keys.KeyPath;
  * the leader must stop serving first (ADR 0002). The target must be a started, responsive voter
  * with a strictly higher priority. After a failed transfer the checks back off.
  *
- * <p>Thread: owner.
+ * <p>Not thread-safe; use only on the "cluster" thread.
  */
 public final class LeaderPriorities {
     private static final long NANOS_PER_MILLI = 1_000_000L;
@@ -115,7 +115,7 @@ public final class LeaderPriorities {
             return;
         }
         String reason = "leader priority " + bestPriority + " is higher than " + own;
-        // The derived future is unused: a failure is already reported as an event.
+        // Ignore the derived future: a failed transfer is already reported as an event.
         var unused =
                 election.transferTo(best.id(), reason)
                         .whenComplete(

@@ -8,7 +8,7 @@ import org.pdtoolkit.kv.KeyValue;
  * A service that must be ready before the PD leader serves. All services start concurrently when
  * the leader key is acquired, so none may depend on another. They stop in reverse order.
  *
- * <p>Thread: owner.
+ * <p>Not thread-safe; use only on the "cluster" thread.
  */
 public interface LeaderService {
     /** A service that does nothing and is always ready. */
@@ -34,9 +34,9 @@ public interface LeaderService {
     String name();
 
     /**
-     * Returns the key that this service writes at the start of every term, or {@code null}. The
-     * value from {@link #firstValue} is written in the transaction that acquires the leader key,
-     * which saves the new leader a Raft round trip.
+     * Returns the key that this service writes whenever this member becomes PD leader, or {@code
+     * null}. The value from {@link #firstValue} is written in the transaction that acquires the
+     * leader key, which saves the new leader a Raft round trip.
      */
     default Bytes firstKey() {
         return null;
@@ -55,14 +55,15 @@ public interface LeaderService {
     }
 
     /**
-     * Starts the service for {@code term}, then calls {@code done} once on the owner thread, with
-     * {@code null} on success or with the error message. {@link #endTerm} may be called earlier.
+     * Starts the service for {@code term}, then calls {@code done} once on the "cluster" thread,
+     * with {@code null} on success or with the error message. {@link #endTerm} may be called
+     * earlier.
      */
     void startTerm(LeaderTerm term, Consumer<String> done);
 
     /**
-     * Stops the service and discards its per-term state. Also called if the start failed or is
-     * pending.
+     * Stops the service and discards the state that it kept as leader. Also called if the start
+     * failed or is still pending.
      */
     void endTerm();
 }

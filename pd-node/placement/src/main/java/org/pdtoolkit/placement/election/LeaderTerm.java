@@ -6,9 +6,10 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.Compare;
 
 /**
- * One term as PD leader, from acquiring the leader key until stepping down. Never reused.
+ * One uninterrupted period as PD leader, from acquiring the leader key until stepping down.
+ * Distinct from a Raft term. An instance is never reused.
  *
- * <p>Thread: the owner thread renews the term; any thread may read it.
+ * <p>Only the "cluster" thread modifies an instance; any thread may read it.
  */
 public final class LeaderTerm {
     private final Bytes leaderKey;
@@ -19,11 +20,12 @@ public final class LeaderTerm {
     /** The values written in the same transaction as the leader key, by key. */
     private final Map<Bytes, Bytes> written;
 
-    /** The lease attached to the leader key. Single writer: the owner. */
+    /** The lease attached to the leader key. Written only by the "cluster" thread. */
     private volatile long lease;
 
     /**
-     * Only increases, until a reset sets it to {@link Long#MIN_VALUE}. Single writer: the owner.
+     * When the lease expires. Only increases, until {@link #reset} sets it to {@link
+     * Long#MIN_VALUE}. Written only by the "cluster" thread.
      */
     private volatile long leaseDeadlineNanos;
 
@@ -41,8 +43,9 @@ public final class LeaderTerm {
         this.revision = revision;
         this.leaseDeadlineNanos = leaseDeadlineNanos;
         this.written = Map.copyOf(written);
-        // PD compares only the value, which is the same in every term of a member. Comparing the
-        // create revision too rejects a delayed write from an earlier term.
+        // Compare the leader key's create revision as well as its value, to reject a delayed write
+        // from an earlier leadership of this member. PD compares only the value, which is the same
+        // each time.
         this.guard =
                 List.of(
                         Compare.valueEquals(leaderKey, memberValue),
@@ -62,12 +65,18 @@ public final class LeaderTerm {
         return lease;
     }
 
-    /** Returns the create revision of the leader key, which identifies this term. */
+    /**
+     * Returns the create revision of the leader key, which uniquely identifies this period of
+     * leadership.
+     */
     public long revision() {
         return revision;
     }
 
-    /** Returns the compares that {@link LeaderWriter} adds to every write in this term. */
+    /**
+     * Returns the compares that hold only while this leadership lasts. {@link LeaderWriter} adds
+     * them to every write.
+     */
     List<Compare> guard() {
         return guard;
     }

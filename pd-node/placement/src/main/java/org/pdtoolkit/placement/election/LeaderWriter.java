@@ -12,14 +12,15 @@ import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 
 /**
- * The write path for all state that a leader owns. Adds the leader guard of one {@link LeaderTerm}
- * to every transaction, so that a delayed write of a former leader has no effect.
+ * The write path for all state that only the PD leader may change. Makes every transaction
+ * conditional on the leader key of one {@link LeaderTerm}, so that a delayed write of a former
+ * leader has no effect.
  *
  * <p>Most code uses it through {@code PdKv.write}, or through {@code PdScheduling.change} for
  * cached records. A {@link LeaderService} that writes before the leader serves creates its own
  * writer.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe and non-blocking.
  */
 public final class LeaderWriter {
     private final ReplicatedKv kv;
@@ -29,17 +30,20 @@ public final class LeaderWriter {
         this(kv, term.guard());
     }
 
-    /** Creates a writer with an explicit guard, for tests that run no election. */
+    /**
+     * Creates a writer that adds the given compares to every transaction, for tests that run no
+     * election.
+     */
     public LeaderWriter(ReplicatedKv kv, List<Compare> guard) {
         this.kv = kv;
         this.guard = List.copyOf(guard);
     }
 
     /**
-     * Checks the quota and executes {@code txn} if the term has not ended.
+     * Checks the quota and executes {@code txn} if this member still holds the leader key.
      *
      * @return the result of {@code txn}, whose own compares may have failed. Fails with
-     *     NOT_LEADER_ANYMORE if the term has ended, or with STORE.
+     *     NOT_LEADER_ANYMORE if the leadership has ended, or with STORE.
      */
     public CompletableFuture<OpResult.Txn> write(Op.Txn txn) {
         try {
@@ -52,11 +56,12 @@ public final class LeaderWriter {
     }
 
     /**
-     * Executes {@code writes} if the term has not ended, regardless of the quota. For writes
-     * without which a leader cannot serve, and for callers that have checked the quota themselves.
+     * Executes {@code writes} if this member still holds the leader key, regardless of the quota.
+     * For writes without which a leader cannot serve, and for callers that have checked the quota
+     * themselves.
      *
-     * @param fence additional compares, whose failure is treated like the end of the term
-     * @return fails with NOT_LEADER_ANYMORE if a compare failed, or with STORE
+     * @param fence additional compares, whose failure is treated as a loss of leadership
+     * @return a future that fails with NOT_LEADER_ANYMORE if a compare failed, or with STORE
      */
     public CompletableFuture<OpResult.Txn> commit(List<Compare> fence, List<Op> writes) {
         return txn(Op.Txn.when(fence, writes))
@@ -73,8 +78,8 @@ public final class LeaderWriter {
     }
 
     /**
-     * Executes {@code txn} with the guard added to its compares, and returns the store's result
-     * unchanged. For callers that inspect the failure branch or retry on their own.
+     * Executes {@code txn} with the leader key checks added to its compares, and returns the KV
+     * store's result unchanged. For callers that inspect the failure branch or retry on their own.
      */
     CompletableFuture<OpResult.Txn> txn(Op.Txn txn) {
         List<Compare> compares = new ArrayList<>(guard);
@@ -82,7 +87,7 @@ public final class LeaderWriter {
         return kv.txn(new Op.Txn(compares, txn.success(), txn.failure()));
     }
 
-    /** Returns the failure of a request whose term ended before the request completed. */
+    /** Returns the exception for a request during which this member stopped being PD leader. */
     public static PlacementException steppedDown() {
         return new PlacementException(
                 PlacementError.NOT_LEADER_ANYMORE,

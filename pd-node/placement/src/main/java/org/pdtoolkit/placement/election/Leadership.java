@@ -16,12 +16,12 @@ import org.pdtoolkit.placement.TimeSource;
  * Lease-based election on a key: campaigns for the key, keeps its lease alive and releases it. Used
  * by the PD leader and by the Local TSO allocators.
  *
- * <p>Thread: owner.
+ * <p>Not thread-safe; use only on the "cluster" thread.
  */
 public final class Leadership {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
-    /** Renewals per lease period, which tolerates lost renewals. */
+    /** Renewals per lease period. Renewing several times lets the lease survive a lost renewal. */
     private static final int RENEWALS_PER_LEASE = 3;
 
     private final OwnerThreadKv kv;
@@ -30,7 +30,10 @@ public final class Leadership {
     private final Bytes value;
     private final long leaseSeconds;
 
-    /** Result of a campaign: the new term, or a {@code null} term and the failure reason. */
+    /**
+     * Result of a campaign: the new {@link LeaderTerm} on success, or {@code null} and the failure
+     * reason.
+     */
     public record Outcome(LeaderTerm term, String reason) {}
 
     public Leadership(
@@ -60,8 +63,8 @@ public final class Leadership {
             List<Compare> conditions,
             BooleanSupplier wanted,
             Consumer<Outcome> then) {
-        // Measure the lease from before the request, so that it expires here before it does in the
-        // store.
+        // Count the TTL from before the request is sent, so that this member considers the lease
+        // expired before the KV store does.
         long sentNanos = time.monotonicNanos();
         kv.leaseGrant(
                 leaseSeconds,
@@ -87,10 +90,10 @@ public final class Leadership {
     }
 
     /**
-     * Campaigns without waiting for the lease grant. The Raft leader's proposals enter the log in
-     * order, and a put whose lease does not exist is rejected.
+     * Campaigns without waiting for the lease grant. This is safe because the Raft leader's
+     * proposals enter the log in order, and a put whose lease does not exist is rejected.
      *
-     * @param ballot a view of the store that accepts writes only in {@code raftTerm}
+     * @param ballot a KV client whose writes take effect only in {@code raftTerm}
      * @param leaseId an unused lease id
      * @param conditions the conditions for writing {@code firstValues}
      */
@@ -141,8 +144,8 @@ public final class Leadership {
                                         null));
                         return;
                     }
-                    // Revoke even if the outcome is unknown: that deletes the key if it was
-                    // created.
+                    // Revoke the lease even if the outcome of the put is unknown: that deletes the
+                    // key if it was created.
                     ballot.leaseRevoke(lease, (revoked, failure) -> {});
                     then.accept(new Outcome(null, claimFailure(error)));
                 });
@@ -152,7 +155,7 @@ public final class Leadership {
         return error == null ? "another member holds the leader key" : error.getMessage();
     }
 
-    /** Listener for the lease renewals of an active term. */
+    /** Listener for the renewals of the leader key's lease. */
     public interface RenewalListener {
         /**
          * Called when a keep-alive request completes.
@@ -165,7 +168,7 @@ public final class Leadership {
         void onRenewal(boolean renewed, long tookNanos, long sinceLastNanos, long leftNanos);
     }
 
-    /** Keeps the lease of one term alive. */
+    /** Keeps the lease of one {@link LeaderTerm} alive. */
     public final class KeepAlive {
         private final LeaderTerm term;
         private final Runnable leaseGone;
@@ -232,8 +235,9 @@ public final class Leadership {
     }
 
     /**
-     * Ends a term kept alive by a {@link LeaseReplacer}. Invalidates the term immediately, then
-     * deletes the key, because an in-flight replacement may attach the key to another lease.
+     * Gives up a leadership that a {@link LeaseReplacer} keeps alive. Invalidates {@code term}
+     * immediately and deletes the key. Revoking the lease would not suffice, because an in-flight
+     * replacement may attach the key to another lease.
      */
     public void release(LeaderTerm term) {
         term.reset();
@@ -241,7 +245,10 @@ public final class Leadership {
         kv.txn(term, List.of(), List.of(Op.Delete.of(key)), List.of(), (result, error) -> {});
     }
 
-    /** Ends a term: invalidates it immediately and revokes its lease, which deletes the key. */
+    /**
+     * Gives up a leadership: invalidates {@code term} immediately and revokes its lease, which
+     * deletes the key.
+     */
     public void reset(LeaderTerm term) {
         term.reset();
         revoke(term.lease());

@@ -17,12 +17,15 @@ import org.pdtoolkit.placement.TimeSource;
  * <p>Each replacement compares the key's current lease. A replacement that is applied after its
  * timeout therefore cannot move the key back to a lease that is about to expire.
  *
- * <p>Thread: owner.
+ * <p>Not thread-safe; use only on the "cluster" thread.
  */
 public final class LeaseReplacer {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
-    /** Replacements per lease period, which tolerates lost replacements. */
+    /**
+     * Lease replacements per lease period. Replacing several times lets the key survive a lost
+     * request.
+     */
     private static final int REPLACEMENTS_PER_LEASE = 3;
 
     private final OwnerThreadKv kv;
@@ -56,7 +59,10 @@ public final class LeaseReplacer {
         return leaseSeconds * NANOS_PER_SECOND / REPLACEMENTS_PER_LEASE;
     }
 
-    /** Replaces the lease if due, without waiting for the previous replacement. */
+    /**
+     * Attaches the key to a new lease if that is due, without waiting for the previous replacement
+     * to complete.
+     */
     public void tick(long nowNanos) {
         if (nowNanos >= nextNanos) {
             nextNanos = nowNanos + intervalNanos();
@@ -65,8 +71,8 @@ public final class LeaseReplacer {
     }
 
     private void replace() {
-        // Measure the lease from before the request, so that it expires here before it does in the
-        // store.
+        // Count the TTL from before the request is sent, so that this member considers the lease
+        // expired before the KV store does.
         long sentNanos = time.monotonicNanos();
         kv.leaseGrant(
                 leaseSeconds,
@@ -100,7 +106,8 @@ public final class LeaseReplacer {
                         long seconds = Math.min(lease.ttl(), leaseSeconds);
                         term.renew(sentNanos + seconds * NANOS_PER_SECOND);
                     } else if (Leadership.holds(term, result.responses().get(0))) {
-                        // An earlier replacement succeeded, but its response was lost.
+                        // This member still holds the key, so an earlier lease replacement
+                        // succeeded but its response was lost. Adopt the key's current lease.
                         KeyValue found = ((OpResult.Range) result.responses().get(0)).first();
                         term.movedTo(found.lease());
                         nextNanos = time.monotonicNanos();

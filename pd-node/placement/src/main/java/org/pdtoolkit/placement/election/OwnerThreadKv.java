@@ -18,9 +18,11 @@ import org.pdtoolkit.placement.OwnerExecutor;
 import org.pdtoolkit.placement.PlacementException;
 
 /**
- * Wraps the replicated KV store so that all callbacks run on the owner thread.
+ * Wraps the replicated KV store so that all callbacks run on the thread of an {@link
+ * OwnerExecutor}.
  *
- * <p>A callback receives (result, {@code null}) or ({@code null}, error). Thread: owner.
+ * <p>A callback receives (result, {@code null}) or ({@code null}, error). Use only on that
+ * executor's thread.
  */
 public final class OwnerThreadKv {
     private final ReplicatedKv kv;
@@ -51,7 +53,8 @@ public final class OwnerThreadKv {
     }
 
     /**
-     * Returns a reader of this member's copy of the store, with the caveat of {@link #readLocal}.
+     * Returns a reader of this member's copy of the store, which may be stale; see {@link
+     * #readLocal}.
      */
     public StoreSnapshot local() {
         return new StoreSnapshot(
@@ -79,8 +82,8 @@ public final class OwnerThreadKv {
     }
 
     /**
-     * Executes {@code success} if {@code term} has not ended and every compare is true, otherwise
-     * {@code failure}.
+     * Executes {@code success} if {@code term} still holds the leader key and every compare is
+     * true, otherwise {@code failure}.
      */
     public void txn(
             LeaderTerm term,
@@ -114,7 +117,7 @@ public final class OwnerThreadKv {
     /**
      * Checks writes made for a client against the quota; see {@link ReplicatedKv#requireSpace}.
      *
-     * @throws PlacementException STORE: the store is full
+     * @throws PlacementException with code STORE if the KV store is full
      */
     public void requireSpace(List<Op> writes) {
         try {
@@ -128,7 +131,10 @@ public final class OwnerThreadKv {
         deliver(kv.leaseGrant(0, seconds), then);
     }
 
-    /** Grants a lease with a given unused id, so that the caller can use it before the response. */
+    /**
+     * Grants a lease with a given unused id, so that the caller can use the id before the response
+     * arrives.
+     */
     public void leaseGrant(
             long id, long seconds, BiConsumer<ReplicatedKv.Lease, KvException> then) {
         deliver(kv.leaseGrant(id, seconds), then);
@@ -143,7 +149,8 @@ public final class OwnerThreadKv {
     }
 
     /**
-     * Opens a watch whose callbacks run on the owner thread. Callbacks may still follow a cancel.
+     * Opens a watch whose callbacks run on the executor's thread. Callbacks may still run after the
+     * watch is cancelled.
      */
     public ReplicatedKv.Watch watch(WatchRequest request, WatchListener listener) {
         return kv.watch(
@@ -161,9 +168,10 @@ public final class OwnerThreadKv {
                 });
     }
 
-    /** Passes the result of {@code call} to {@code then} on the owner thread. */
+    /** Passes the result of {@code call} to {@code then} on the executor's thread. */
     public <T> void deliver(CompletableFuture<T> call, BiConsumer<T, KvException> then) {
-        // The derived future is unused: an exception from "then" surfaces on the owner thread.
+        // Ignore the derived future: if the callback throws, it does so on the executor's thread,
+        // which handles the exception.
         var unused =
                 call.whenComplete(
                         (result, failure) ->
@@ -179,7 +187,8 @@ public final class OwnerThreadKv {
                 return refusal;
             }
         }
-        // The store should only fail with KvException, so treat the outcome as unknown.
+        // The KV store should only fail with KvException. Treat any other failure as an unknown
+        // outcome.
         return new KvException(KvError.STOPPED, failure.toString());
     }
 }

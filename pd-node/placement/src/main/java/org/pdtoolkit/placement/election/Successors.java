@@ -6,7 +6,7 @@ import org.pdtoolkit.kv.group.Member;
 /**
  * Selects the target of a leader transfer.
  *
- * <p>Thread: any; read-only.
+ * <p>Thread-safe; modifies no state.
  */
 public final class Successors {
     private final Consensus consensus;

@@ -24,20 +24,20 @@ import org.pdtoolkit.placement.election.Leadership;
 import org.pdtoolkit.placement.election.OwnerThreadKv;
 
 /**
- * Allocates ids from a window that is first reserved in the KV store.
+ * Allocates ids from a range (the window) that is first reserved in the KV store.
  *
- * <p>The stored value is the last reserved id. A new term reserves a new window before serving, so
- * the ids of two terms never overlap; this skips up to one window of ids. Windows within a term are
- * contiguous, so a batch may span them. When {@link IdPool} observes an id beyond the window, the
- * window is moved past that id immediately, so that the next leader starts above it too.
+ * <p>The stored value is the last reserved id. A new leader reserves a new window before serving,
+ * so the ids of two leaders never overlap; this skips up to one window of ids. One leader's windows
+ * are contiguous, so a batch may span them. When {@link IdPool} observes an id beyond the window,
+ * the window is moved past that id immediately, so that the next leader starts above it too.
  *
- * <p>Thread: owner.
+ * <p>Not thread-safe; use only on the "cluster" thread.
  */
 public final class IdAllocator implements LeaderService {
     /** Ids reserved at a time. */
     static final long WINDOW = 1_000;
 
-    /** Maximum number of requests waiting for a window. */
+    /** Maximum number of requests that may wait for more ids to be reserved. */
     static final int WAITING_MAX = 10_000;
 
     private static final int TRIES_MAX = 3;
@@ -51,24 +51,31 @@ public final class IdAllocator implements LeaderService {
 
     private LeaderTerm term;
 
-    /** Ids that the next term skips. */
+    /** Number of ids to skip the next time that this member becomes leader. */
     private long margin;
 
-    /** Whether ids beyond the window are expected in this term, or have already been logged. */
+    /**
+     * Suppresses the log event about an id beyond the reserved range. Set if such ids are expected,
+     * or once the current leader has logged one.
+     */
     private boolean overtakingKnown;
 
-    /** Mod revision of the stored value; 0 while absent. */
+    /** Mod revision of the key that stores the last reserved id; 0 if the key does not exist. */
     private long revision;
 
     private boolean reserving;
 
     /**
-     * @param count number of ids; 0 only waits until the window has passed all ids in use
+     * A pending allocation.
+     *
+     * @param count number of ids; 0 allocates none and only waits until the reserved range covers
+     *     all ids in use
      */
     private record Request(long count, CompletableFuture<Long> answer) {}
 
     /**
-     * @param resign ends the term when a conditional write finds that the leader has changed
+     * @param resign callback that steps down when a conditional write finds that the leader has
+     *     changed
      */
     public IdAllocator(
             OwnerThreadKv kv,
@@ -141,12 +148,18 @@ public final class IdAllocator implements LeaderService {
         margin = 0;
     }
 
-    /** Makes the next term skip {@code count} ids, which a lost leader may have allocated. */
+    /**
+     * Skips {@code count} ids the next time that this member becomes leader, because a former
+     * leader whose data is lost may have allocated them.
+     */
     public void skipInNextTerm(long count) {
         margin = count;
     }
 
-    /** Extends the window past observed ids, and reserves ahead for callers that cannot wait. */
+    /**
+     * Extends the reserved range past any id seen in use, and reserves ids in advance for callers
+     * that cannot wait for a write.
+     */
     public void tick() {
         if (!reserving && pool.needsHeadroom()) {
             reserveFor(WINDOW / 2);
@@ -233,7 +246,7 @@ public final class IdAllocator implements LeaderService {
         }
     }
 
-    /** Reserves whole windows until {@code count} more ids fit. */
+    /** Reserves enough ids, in multiples of {@link #WINDOW}, to allocate {@code count} more. */
     private void reserveFor(long count) {
         if (pool.windowExceeded() && !overtakingKnown) {
             overtakingKnown = true;
@@ -308,8 +321,9 @@ public final class IdAllocator implements LeaderService {
     }
 
     /**
-     * Handles a failed compare. If this term still holds the leader key, a larger stored value must
-     * come from its own earlier write, and is adopted. Otherwise the leader resigns.
+     * Handles a failed compare of a reservation. If this member still holds the leader key, a
+     * larger stored value must come from its own earlier write, and is adopted. Otherwise the
+     * leader resigns.
      */
     private void resolveConflict(
             LeaderTerm mine, OpResult.Txn result, Consumer<PlacementException> done) {

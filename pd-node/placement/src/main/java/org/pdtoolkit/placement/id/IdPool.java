@@ -5,9 +5,9 @@ import org.pdtoolkit.schedule.cluster.PeerIds;
 
 /**
  * The ids that this member may allocate: those above every id it has allocated or seen in use, up
- * to the end of the window that {@link IdAllocator} has reserved durably. All ids are unsigned.
+ * to the last id that {@link IdAllocator} has reserved durably. All ids are unsigned.
  *
- * <p>Thread: any. Observing an id that is not a new maximum costs one volatile read.
+ * <p>Thread-safe. Observing an id that is not a new maximum costs one volatile read.
  */
 public final class IdPool implements PeerIds {
     /**
@@ -17,17 +17,17 @@ public final class IdPool implements PeerIds {
     static final long OBSERVED_MAX = 0xf000_0000_0000_0000L;
 
     /**
-     * The highest id allocated or observed. Outlives terms and never decreases. Writes hold the
-     * monitor.
+     * The highest id allocated or seen in use. Never decreases, even across leader changes. Written
+     * only while holding this object's lock.
      */
     private volatile long highest;
 
-    /** The last id of the reserved window. Guarded by this, as are the next two. */
+    /** The last reserved id. This field and the next two are guarded by this object's lock. */
     private long reserved;
 
     private boolean open;
 
-    /** Whether {@link #next} was called in this term. */
+    /** Whether {@link #next} has been called since this member became leader. */
     private boolean nextUsed;
 
     @Override
@@ -49,7 +49,10 @@ public final class IdPool implements PeerIds {
         return take(1).orElse(NONE);
     }
 
-    /** Returns the last of {@code count} consecutive ids; empty if the window is too short. */
+    /**
+     * Takes {@code count} consecutive ids and returns the last one; empty if too few reserved ids
+     * are left.
+     */
     synchronized OptionalLong take(long count) {
         if (!open || shortfall(count) != 0) {
             return OptionalLong.empty();
@@ -58,7 +61,7 @@ public final class IdPool implements PeerIds {
         return OptionalLong.of(highest);
     }
 
-    /** Returns by how much the window must grow to hold {@code count} more ids. */
+    /** Returns how many more ids must be reserved before {@code count} ids can be allocated. */
     synchronized long shortfall(long count) {
         if (windowExceeded()) {
             return highest - reserved + count;
@@ -67,12 +70,14 @@ public final class IdPool implements PeerIds {
         return Long.compareUnsigned(left, count) >= 0 ? 0 : count - left;
     }
 
-    /** Returns whether an id beyond the reserved window is in use. */
+    /** Returns whether an id above the last reserved id is in use. */
     synchronized boolean windowExceeded() {
         return Long.compareUnsigned(highest, reserved) > 0;
     }
 
-    /** Returns whether the window should grow although no request waits. */
+    /**
+     * Returns whether more ids should be reserved in advance, even though no request is waiting.
+     */
     synchronized boolean needsHeadroom() {
         return open && (nextUsed || windowExceeded());
     }
@@ -86,14 +91,16 @@ public final class IdPool implements PeerIds {
         return reserved;
     }
 
-    /** Starts a term with an empty window after {@code lastOfEarlierTerms}. */
+    /**
+     * Opens the pool for a new leader, with no ids reserved yet beyond {@code lastOfEarlierTerms}.
+     */
     synchronized void open(long lastOfEarlierTerms) {
         highest = max(highest, lastOfEarlierTerms);
         reserved = lastOfEarlierTerms;
         open = true;
     }
 
-    /** Extends the window, whose new end must be durable. */
+    /** Extends the reserved range to {@code last}, which must already be persisted. */
     synchronized void extend(long last) {
         reserved = last;
     }

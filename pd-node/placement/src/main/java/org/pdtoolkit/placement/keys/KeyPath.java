@@ -12,7 +12,7 @@ import org.pdtoolkit.bytes.Bytes;
  * {@link #of} and {@code PdKv.key} turn a path into a key. A {@link Bytes} is a complete key. A
  * path or key that ends in a slash is a prefix.
  *
- * <p>Source: PD's {@code pkg/utils/keypath}. Thread: safe, immutable.
+ * <p>Source: PD's {@code pkg/utils/keypath}. Immutable and thread-safe.
  */
 public final class KeyPath {
     // Cluster, stores and regions
@@ -102,7 +102,8 @@ public final class KeyPath {
     /** One decimal min start TS per TiDB instance. TiDB writes these keys; PD only reads them. */
     public static final Bytes MIN_START_TS = Bytes.utf8("/tidb/server/minstartts/");
 
-    // Resource groups. TiDB watches the settings and the controller key.
+    // Resource groups. TiDB watches the keys of the group settings and of the controller
+    // configuration.
 
     /** One resource_manager.ResourceGroup per group name, for groups without a keyspace. */
     public static final Bytes RESOURCE_GROUP_SETTINGS = Bytes.utf8("resource_group/settings/");
@@ -150,7 +151,7 @@ public final class KeyPath {
 
     /**
      * Matches the keys {@link #allocId}, {@link #timestamp} and {@link #allocatorTimestamp} of any
-     * cluster. Group 1 matches only for {@link #allocId}.
+     * cluster. Capture group 1 matches only for {@link #allocId}.
      */
     public static final Pattern ALLOCATION_LIMITS =
             Pattern.compile("/pd/\\d+/(?:(alloc_id)|timestamp|lta/.+/timestamp)");
@@ -241,7 +242,7 @@ public final class KeyPath {
         return of("leader");
     }
 
-    /** Returns the key for the end of the timestamp window, a u64 in Unix nanoseconds. */
+    /** Returns the key for the persisted upper bound of timestamps, a u64 in Unix nanoseconds. */
     public Bytes timestamp() {
         return of("timestamp");
     }
@@ -292,7 +293,8 @@ public final class KeyPath {
     }
 
     /**
-     * Returns the prefix of the keys for each datacentre's decimal suffix. They are never deleted.
+     * Returns the prefix of the keys that hold each datacentre's Local TSO suffix. These keys are
+     * never deleted.
      */
     public Bytes suffixes() {
         return of("lts/");
@@ -309,13 +311,17 @@ public final class KeyPath {
     }
 
     /**
-     * Returns the key for the end of a datacentre's timestamp window, a u64 in Unix nanoseconds.
+     * Returns the key for the persisted upper bound of a datacentre's timestamps, a u64 in Unix
+     * nanoseconds.
      */
     public Bytes allocatorTimestamp(String dc) {
         return of("lta/" + dc + "/timestamp");
     }
 
-    /** Returns the leased key for the decimal id of the only member that may campaign next. */
+    /**
+     * Returns the key that names the target of a Local TSO allocator transfer, as a decimal member
+     * id. Until its lease expires, only that member may campaign.
+     */
     public Bytes nextAllocator(String dc) {
         return of("lta/" + dc + "/next-leader");
     }
@@ -358,8 +364,8 @@ public final class KeyPath {
     }
 
     /**
-     * Returns the fence key, an empty key that is rewritten after each record write with an unknown
-     * outcome.
+     * Returns the fencing key for cluster metadata writes, which has an empty value. Rewriting it
+     * prevents a write that timed out from being applied later.
      */
     public Bytes recordFence() {
         return of("record_writer/fence");
@@ -370,12 +376,15 @@ public final class KeyPath {
         return of("record_writer/journal/");
     }
 
-    /** Returns the key for one batch of staged writes; see {@code RecordBatch}. */
+    /** Returns the journal key for one batch of staged writes; see {@code RecordBatch}. */
     public Bytes journalBatch(int number) {
         return of("record_writer/journal/" + padded(number));
     }
 
-    /** Returns the commit key, an empty key that exists once all batches are in the journal. */
+    /**
+     * Returns the key that marks the journal as committed. It has an empty value and exists once
+     * all batches of a change are staged.
+     */
     public Bytes journalCommit() {
         return of("record_writer/journal/commit");
     }

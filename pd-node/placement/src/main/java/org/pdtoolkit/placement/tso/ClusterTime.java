@@ -7,15 +7,19 @@ import org.pdtoolkit.placement.election.KeyWatch;
 import org.pdtoolkit.placement.election.OwnerThreadKv;
 
 /**
- * Estimates the cluster time (the leader's TSO clock) by watching the leader extend the timestamp
- * window and tracking it on the local monotonic clock. A new leader whose wall clock is far ahead
- * of this estimate continues from the estimate, so timestamps do not jump.
+ * Estimates the cluster time, which is the PD leader's TSO clock. Each timestamp upper bound that
+ * the leader persists gives one sample, which is then advanced with the local monotonic clock. A
+ * new leader whose wall clock is far ahead of this estimate continues from the estimate, so
+ * timestamps do not jump.
  *
- * <p>Thread: owner.
+ * <p>Not thread-safe; use only on the "cluster" thread.
  */
 public final class ClusterTime {
 
-    /** Number of samples kept. A delayed event underestimates the time, so the maximum is used. */
+    /**
+     * Number of clock samples kept. A delayed watch event underestimates the leader's clock, so the
+     * largest sample is used.
+     */
     private static final int SAMPLES_KEPT = 16;
 
     private final TimeSource time;
@@ -45,13 +49,17 @@ public final class ClusterTime {
     private void changed(WatchListener.Event change) {
         Bytes end = change.pair().value();
         if (change.type() == WatchListener.EventType.PUT && end.size() == Long.BYTES) {
-            // The writer's clock was one save interval before the end of the window.
+            // Derive the leader's clock: it persists an upper bound one save interval ahead of its
+            // clock.
             long clockNanos = end.toLong() - saveIntervalNanos;
             offsetsNanos[(int) (sampleCount++ % SAMPLES_KEPT)] = clockNanos - time.monotonicNanos();
         }
     }
 
-    /** Returns whether an extension of the window has been observed. */
+    /**
+     * Returns whether an estimate is available, which requires having seen the leader persist a
+     * timestamp upper bound.
+     */
     boolean known() {
         return sampleCount > 0;
     }

@@ -7,16 +7,19 @@ import java.util.function.BiConsumer;
  * timestamps never jump when the wall clock does.
  *
  * <p>When it is ahead of the wall clock, or at most 5 s behind, this clock runs up to 10% slower or
- * faster until the two agree. When it is further behind, it runs only 0.1% faster: a wrong jump
- * cannot be distinguished from a late correction, a jump of a year must not reach the timestamps,
- * and lagging is harmless.
+ * faster until the two agree. When it is further behind, it runs only 0.1% faster. The reason is
+ * that a faulty jump of the wall clock, perhaps by a year, looks the same as a late correction and
+ * must not affect timestamps, whereas lagging behind is harmless.
  *
- * <p>Thread: owner.
+ * <p>Not thread-safe; use only on the "cluster" thread.
  */
 final class SlewedClock {
     static final long NANOS_PER_MILLI = 1_000_000L;
 
-    /** A wall clock further ahead than this is treated as wrong rather than drifted. */
+    /**
+     * If the wall clock is further ahead of the TSO clock than this, it is assumed to be set
+     * wrongly rather than to have drifted.
+     */
     static final long TRUSTED_AHEAD_NANOS = 5_000 * NANOS_PER_MILLI;
 
     /** Wall clock jumps larger than this are reported. */

@@ -6,14 +6,14 @@ import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 
 /**
- * Allocates the timestamps of one leader term from memory.
+ * Allocates timestamps from memory during one period of leadership.
  *
- * <p>A single word holds the last allocated timestamp. Every update is a compare-and-set to a
+ * <p>A single long holds the last allocated timestamp. Every update is a compare-and-set to a
  * larger value, so timestamps are unique and increase in real-time order. The physical part stays
- * below the limit set by the persisted window, which makes this term's timestamps smaller than the
- * next term's.
+ * below the persisted upper bound, which makes this leader's timestamps smaller than the next
+ * leader's.
  *
- * <p>Thread: any; lock-free, with no clock reads or disk I/O.
+ * <p>Thread-safe and lock-free, with no clock reads or disk I/O.
  */
 public final class TimestampOracle {
     private static final VarHandle LAST;
@@ -37,12 +37,15 @@ public final class TimestampOracle {
     /** Upper bound of all allocated timestamps. Only increases. */
     private volatile long last;
 
-    /** Exclusive upper bound of the physical part. Single writer; only increases. */
+    /**
+     * Exclusive upper bound of the physical part. Only increases. Written only by the "cluster"
+     * thread.
+     */
     private volatile long limitMillis;
 
     /**
-     * @param firstMillis the first timestamp is {@code (firstMillis, 0)}
-     * @param limitMillis see {@link #extend}
+     * @param firstMillis the physical part of the first timestamp, whose logical part is 0
+     * @param limitMillis the exclusive upper bound of the physical part; see {@link #extend}
      */
     public TimestampOracle(long firstMillis, long limitMillis) {
         this(firstMillis, limitMillis, Suffix.NONE);
@@ -64,9 +67,10 @@ public final class TimestampOracle {
      * apart. A batch that does not fit in the current millisecond uses the next one, which advances
      * the physical part under load.
      *
-     * @param count 1..2^18, divided by the step if there is a suffix
+     * @param count the number of timestamps, from 1 to 2^18 divided by the step
      * @return the largest allocated timestamp
-     * @throws PlacementException TSO_COUNT_INVALID, or TSO_EXHAUSTED if the limit is reached
+     * @throws PlacementException TSO_COUNT_INVALID, or TSO_EXHAUSTED if the physical part has
+     *     reached its upper bound
      */
     public long allocate(long count) {
         if (count < 1 || count > countMax) {
@@ -92,7 +96,10 @@ public final class TimestampOracle {
         }
     }
 
-    /** Returns the smallest timestamp above {@code before} that has the suffix. */
+    /**
+     * Returns the smallest timestamp above {@code before} whose low bits are this allocator's
+     * suffix.
+     */
     private long next(long before) {
         long near = (before & ~suffixMask) | suffix;
         return near > before ? near : near + suffixMask + 1;
@@ -105,7 +112,10 @@ public final class TimestampOracle {
         }
     }
 
-    /** Advances the next timestamp to at least {@code (millis, 0)}, within the limit. */
+    /**
+     * Advances the physical part of the next timestamp to at least {@code millis}, without
+     * exceeding the persisted upper bound.
+     */
     void moveTo(long millis) {
         long target = Timestamps.of(Math.min(millis, limitMillis - 1), 0) - 1;
         while (true) {

@@ -27,20 +27,24 @@ import org.pdtoolkit.placement.election.Leadership;
 import org.pdtoolkit.placement.election.OwnerThreadKv;
 
 /**
- * Keeps the persisted timestamp window ahead of the allocated timestamps.
+ * Keeps the persisted upper bound of timestamps (the end of the window) ahead of the allocated
+ * timestamps.
  *
- * <p>The stored value is the end of the window in Unix nanoseconds. A term starts at or after the
- * stored end and saves a later end before allocating. The physical part stays more than {@link
- * #GUARD_MILLIS} below the saved end, so every timestamp of a term is smaller than those of the
- * next. The window is extended when less than half is left, one write at a time, conditional on the
- * leader key and the stored value. Allocation waits only if a save takes longer than half a window.
+ * <p>The bound is stored in Unix nanoseconds. A new leader starts at or after the stored bound and
+ * persists a later one before allocating. The physical part stays more than {@link #GUARD_MILLIS}
+ * below the bound, so every timestamp of a leader is smaller than those of the next. The window is
+ * extended when less than half is left, one write at a time, conditional on the leader key and the
+ * stored value. Allocation waits only if a write takes longer than half a window.
  *
- * <p>Thread: owner; the {@linkplain #oracle oracle} may be used from any thread.
+ * <p>Use only on the "cluster" thread; the {@linkplain #oracle oracle} is thread-safe.
  */
 public final class TimestampWindow implements LeaderService {
     private static final long NANOS_PER_MILLI = 1_000_000L;
 
-    /** PD's updateTimestampGuard. */
+    /**
+     * Safety gap between allocated timestamps and the persisted upper bound, like PD's
+     * updateTimestampGuard.
+     */
     private static final long GUARD_MILLIS = 1;
 
     private static final long RETRY_NANOS = 50 * NANOS_PER_MILLI;
@@ -56,26 +60,33 @@ public final class TimestampWindow implements LeaderService {
     private final long saveIntervalNanos;
     private final long updateIntervalNanos;
 
-    /** Null outside a term. The oracle and the clock are null until the term's first save. */
+    /**
+     * The current leadership, or null if this member is not leader. The oracle and the clock stay
+     * null until the leader has persisted its first upper bound.
+     */
     private LeaderTerm term;
 
     private TimestampOracle oracle;
     private SlewedClock clock;
 
     /**
-     * Persisted end of the window. Invariant: the oracle's limit is at most this minus the guard.
+     * The persisted upper bound of timestamps. Invariant: the oracle's limit is at most this value
+     * minus {@link #GUARD_MILLIS}.
      */
     private long endNanos;
 
-    /** Mod revision of the stored end; 0 while absent. */
+    /** Mod revision of the key that stores the upper bound; 0 if the key does not exist. */
     private long revision;
 
     private boolean saving;
 
-    /** Timestamp reset requests that wait for the window to be extended. */
+    /** Timestamp reset requests that wait for a higher upper bound to be persisted. */
     private final Deque<ResetRequest> pendingResets = new ArrayDeque<>();
 
-    /** Synchronization requests from other allocators that wait for the window to be extended. */
+    /**
+     * Synchronization requests from other allocators that wait for a higher upper bound to be
+     * persisted.
+     */
     private final Deque<SyncRequest> pendingSyncs = new ArrayDeque<>();
 
     private int failures;
@@ -89,7 +100,7 @@ public final class TimestampWindow implements LeaderService {
 
     /**
      * @param suffix the low bits of the timestamps
-     * @param resign ends the term if the window can no longer be extended
+     * @param resign callback that steps down if a new upper bound can no longer be persisted
      */
     public TimestampWindow(
             OwnerThreadKv kv,
@@ -116,7 +127,10 @@ public final class TimestampWindow implements LeaderService {
         return "timestamps";
     }
 
-    /** Returns the oracle of the current term, or null until the term's first save. */
+    /**
+     * Returns the current leader's oracle, or null until this leader has persisted its first upper
+     * bound.
+     */
     public TimestampOracle oracle() {
         return oracle;
     }
@@ -200,8 +214,8 @@ public final class TimestampWindow implements LeaderService {
     }
 
     /**
-     * Returns the start time of this term: the wall clock, unless that is behind the saved window
-     * or far ahead of the cluster time.
+     * Returns the time at which a new leader's TSO clock starts: the wall clock, unless that is
+     * behind the persisted upper bound or far ahead of the {@link ClusterTime} estimate.
      */
     private long startNanos(long savedNanos) {
         long monotonic = time.monotonicNanos();
@@ -215,7 +229,8 @@ public final class TimestampWindow implements LeaderService {
                 return Math.max(least, estimate);
             }
         }
-        // Being up to one window behind is normal after a fast failover.
+        // Report only a large lag: after a fast failover the wall clock is normally up to one save
+        // interval behind the persisted upper bound.
         if (savedNanos - wall > saveIntervalNanos + SlewedClock.TRUSTED_AHEAD_NANOS) {
             events.accept(new PlacementEvent.ClockBehind((savedNanos - wall) / NANOS_PER_MILLI));
         }
@@ -273,8 +288,8 @@ public final class TimestampWindow implements LeaderService {
 
     /**
      * Makes all future timestamps larger than {@code timestamp}. Completes immediately if it is
-     * within the window. Otherwise some member's clock is off by more than a window, so the window
-     * is extended and the TSO clock jumps to {@code timestamp}.
+     * below the persisted upper bound. Otherwise some member's clock is off by more than a save
+     * interval, so a higher bound is persisted and the TSO clock jumps to {@code timestamp}.
      *
      * @return an upper bound of the timestamps allocated until then
      */
@@ -297,14 +312,17 @@ public final class TimestampWindow implements LeaderService {
         return request.answer();
     }
 
-    /** Extends the window past the largest timestamp of the waiting synchronization requests. */
+    /**
+     * Persists an upper bound above the largest timestamp of the waiting synchronization requests.
+     */
     private void extendBeyond() {
         if (saving || pendingSyncs.isEmpty()) {
             return;
         }
         long largest = pendingSyncs.stream().mapToLong(SyncRequest::timestamp).max().orElseThrow();
         long nanos = Timestamps.physicalMillis(largest) * NANOS_PER_MILLI;
-        // Add only half a window, because the next allocator starts where this window ends.
+        // Add only half a save interval, because the next allocator has to start its timestamps at
+        // this upper bound.
         extend(
                 Math.max(endNanos + NANOS_PER_MILLI, nanos + saveIntervalNanos / 2),
                 failure -> {
@@ -359,7 +377,10 @@ public final class TimestampWindow implements LeaderService {
         }
     }
 
-    /** Advances the physical part and extends the window when due. Called about every 10 ms. */
+    /**
+     * Advances the physical part, and persists a new upper bound when due. Called about every 10
+     * ms.
+     */
     public void tick() {
         if (oracle == null) {
             return;
@@ -383,8 +404,9 @@ public final class TimestampWindow implements LeaderService {
     }
 
     private void extendIfNeeded(long nowNanos) {
-        // Under load the physical part runs ahead of the clock. The new end is based on the clock,
-        // so timestamps are never more than one window ahead of it.
+        // Under load the physical part runs ahead of the clock. Compute the new upper bound from
+        // the clock anyway, so that timestamps are never more than one save interval ahead of the
+        // clock.
         long reachedNanos = Math.max(nowNanos, oracle.nextMillis() * NANOS_PER_MILLI);
         long newEndNanos = nowNanos + saveIntervalNanos;
         boolean needed = endNanos - reachedNanos < saveIntervalNanos / 2;
@@ -395,7 +417,10 @@ public final class TimestampWindow implements LeaderService {
     }
 
     /**
-     * @param then receives null if the window reaches the new end, otherwise the failure
+     * Persists a new upper bound.
+     *
+     * @param then receives null if the stored bound has reached {@code newEndNanos}, otherwise the
+     *     failure
      */
     private void extend(long newEndNanos, Consumer<PlacementException> then) {
         saving = true;
@@ -453,9 +478,9 @@ public final class TimestampWindow implements LeaderService {
     }
 
     /**
-     * Handles a failed compare. If this term still holds the leader key, a later stored end must
-     * come from its own earlier save whose response was lost, and is adopted. Otherwise the leader
-     * resigns.
+     * Handles a failed compare when persisting the upper bound. If this member still holds the
+     * leader key, a higher stored bound must come from its own earlier write whose response was
+     * lost, and is adopted. Otherwise the leader resigns.
      */
     private void resolveConflict(OpResult.Txn result) {
         KeyValue stored = ((OpResult.Range) result.responses().get(1)).first();

@@ -47,7 +47,10 @@ class ElectionHistoryTest {
         assertTrue(all.get(0).claimMillis() + all.get(0).prepareMillis() < 100);
     }
 
-    /** The reason must be written first, because a write during the Raft transfer may be lost. */
+    /**
+     * The reason for a leader transfer must be persisted before the transfer starts, because a
+     * write during the Raft transfer may be lost.
+     */
     @Test
     void whyALeaderHandsOverIsStoredWhileItServes() {
         SimNode first = cluster.node(1);

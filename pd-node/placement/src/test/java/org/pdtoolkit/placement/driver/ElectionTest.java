@@ -107,8 +107,9 @@ class ElectionTest {
     }
 
     /**
-     * The owner thread is stalled while Raft leadership is lost and regained. The lease is still
-     * valid and the quorum is back, but another member has served in between.
+     * The "cluster" thread, which runs the election, is stalled while Raft leadership is lost and
+     * regained. The member must not keep serving: its lease is still valid and the quorum is back,
+     * but another member has served in between.
      */
     @Test
     void aLeaderTermDoesNotOutliveItsRaftTerm() {
@@ -133,7 +134,7 @@ class ElectionTest {
                     assertFalse(first.serving(), "but the old term must not come back to life");
                 });
         first.stallOwner(1_600 * MILLI);
-        // The owner thread resumes here, for the first time since the earlier Raft term.
+        // The stalled "cluster" thread resumes here. It last ran in the earlier Raft term.
         cluster.await(first::serving);
         assertTrue(first.events.stream().anyMatch(PlacementEvent.SteppedDown.class::isInstance));
     }
@@ -180,7 +181,10 @@ class ElectionTest {
         cluster.await(() -> leaderKnownTo(cluster.node(3)).equals(Optional.of("pd2")));
     }
 
-    /** Otherwise the in-flight read would delay the new leader until it timed out. */
+    /**
+     * A read that was sent to the dead Raft leader must be retried at once; waiting for its timeout
+     * would delay the new leader.
+     */
     @Test
     void aRequestThatDiedWithTheOldRaftLeaderDoesNotDelayTheNewOne() {
         SimCluster cluster = SimCluster.serving();

@@ -197,8 +197,8 @@ class LeaderServicesTest {
     }
 
     /**
-     * The leader key has the same value in every term of a member; only its create revision
-     * differs.
+     * A member writes the same leader key value each time it is elected, so only the key's create
+     * revision can identify the delayed write as stale.
      */
     @Test
     void aWriteDelayedFromAnEarlierTermOfTheSameMemberIsRefused() {

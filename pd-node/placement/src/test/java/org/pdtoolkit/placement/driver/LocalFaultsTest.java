@@ -73,7 +73,10 @@ class LocalFaultsTest {
 
         final AllocatedRanges given = new AllocatedRanges();
 
-        /** Largest timestamp returned, by datacentre; "" is global. */
+        /**
+         * Largest timestamp returned so far, by datacentre. The key "" stands for global
+         * timestamps.
+         */
         final Map<String, Long> answered = new HashMap<>();
 
         final List<AssertionError> violations = new ArrayList<>();

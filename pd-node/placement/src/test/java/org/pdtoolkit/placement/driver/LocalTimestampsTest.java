@@ -128,13 +128,17 @@ class LocalTimestampsTest {
         assertEquals(null, cluster.store.get(cluster.keys().nextAllocator("dc-2")));
     }
 
-    /** PD #3386: a transfer requested between the read and the campaign must not be missed. */
+    /**
+     * PD issue #3386: a member must respect an allocator transfer that is requested after it read
+     * the allocator's state but before it campaigns.
+     */
     @Test
     void nobodyElseWinsWhileATransferIsOrdered() {
         awaitAll();
         SimNode from = allocator("dc-1").orElseThrow();
         SimNode other = cluster.node(from.id == 1 ? 2 : 1);
-        // The other member has read that the allocator is free and is about to acquire it.
+        // Delay the other member's campaign, so that it has seen the allocator without a leader but
+        // has not yet acquired it.
         other.writeDelayNanos = 400 * World.MILLI;
         from.crash();
         cluster.await(() -> cluster.store.get(cluster.keys().allocator("dc-1")) == null);

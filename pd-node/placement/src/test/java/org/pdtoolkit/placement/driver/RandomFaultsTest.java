@@ -19,9 +19,10 @@ import org.pdtoolkit.placement.sim.SimNode;
 import org.pdtoolkit.placement.sim.World;
 
 /**
- * Runs three drivers on one store under random faults. Checks that at most one serves (after every
- * event), that ids are unique, and that timestamps are unique, within the saved window, and
- * increasing in real-time order. After the faults end, a leader must serve again.
+ * Runs three placement drivers on one KV store under random faults. Checks after every event that
+ * at most one serves as leader. Also checks that ids are unique, and that timestamps are unique,
+ * below the persisted upper bound, and increasing in real-time order. After the faults end, a
+ * leader must serve again.
  */
 @Tag("slow")
 class RandomFaultsTest {

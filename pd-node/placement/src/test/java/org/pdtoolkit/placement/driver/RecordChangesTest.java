@@ -31,12 +31,14 @@ import org.pdtoolkit.placement.sim.World;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Failures.InvalidRecord;
 
-/** Tests record changes that are large, interrupted, delayed or invalid. */
+/**
+ * Tests changes to the persisted cluster metadata that are large, interrupted, delayed or invalid.
+ */
 class RecordChangesTest {
     private static final long MILLI = World.MILLI;
     private static final int FIRST = 10;
 
-    /** Enough records for three batches. */
+    /** Enough records that one change is split into three transactions. */
     private static final int MANY = 2_100;
 
     private SimCluster cluster = SimCluster.serving();
@@ -71,7 +73,7 @@ class RecordChangesTest {
         return node.regions().cluster.change(state -> writes.returning(true));
     }
 
-    /** Counts the records of {@link #set} by value. */
+    /** Counts how many of the records that {@link #set} writes have each value. */
     private static Map<String, Integer> count(Function<String, Bytes> byPath) {
         Map<String, Integer> counts = new TreeMap<>();
         for (int id = FIRST; id < FIRST + MANY; id++) {
@@ -98,7 +100,10 @@ class RecordChangesTest {
         return cluster.store.pairs().keySet().stream().filter(k -> k.startsWith(journal)).count();
     }
 
-    /** Returns once earlier changes, and any recovery, have ended. */
+    /**
+     * Waits until all earlier metadata changes, and the recovery of any interrupted one, have
+     * finished.
+     */
     private void drain(SimNode node) {
         join(node.regions().cluster.change(state -> Change.none(true)));
     }

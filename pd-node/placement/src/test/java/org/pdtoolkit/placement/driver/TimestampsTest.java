@@ -20,7 +20,9 @@ import org.pdtoolkit.placement.sim.SimNode;
 import org.pdtoolkit.placement.sim.World;
 import org.pdtoolkit.placement.tso.Timestamps;
 
-/** Tests timestamp allocation: the window, the fence and clock handling. */
+/**
+ * Tests timestamp allocation: the persisted upper bound, the leadership check and clock handling.
+ */
 class TimestampsTest {
     private static final long MILLI = World.MILLI;
     private static final long SECOND = World.SECOND;
@@ -78,7 +80,8 @@ class TimestampsTest {
         SimCluster cluster = SimCluster.serving();
         cluster.raft.automatic = true;
         SimNode leader = cluster.node(1);
-        // The second clock read happens after the timestamp has been computed.
+        // Stall the call at its second clock read, which happens after the timestamp has been
+        // computed.
         leader.cut = true;
         leader.stallAtClockRead(2, 5 * SECOND);
         assertEquals(PlacementError.NOT_LEADER_ANYMORE, refusal(leader, 1));
@@ -154,7 +157,7 @@ class TimestampsTest {
         assertEquals(PdRestore.ResetResult.DONE, lift(cluster, ahead, Long.MAX_VALUE));
         long first = leader.driver().allocateTimestamps(1);
         assertTrue(first > ahead && Timestamps.physicalMillis(first - ahead) < 1_000);
-        // The clock and the window continue from the new timestamp.
+        // The TSO clock and the persisted upper bound continue from the new timestamp.
         cluster.run(10 * SECOND);
         long later = physical(leader) - Timestamps.physicalMillis(ahead);
         assertTrue(later > 8_000 && later < 11_000, "after ten seconds: " + later);

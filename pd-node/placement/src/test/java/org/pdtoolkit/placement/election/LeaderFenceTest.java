@@ -20,7 +20,7 @@ class LeaderFenceTest {
     private long quorumDeadline = 100;
     private long diskDeadline = 100;
 
-    /** Runs while the fence reads the Raft state. */
+    /** Test hook that runs while {@link LeaderFence} reads the Raft state. */
     private Runnable meanwhile = () -> {};
 
     private final Consensus consensus =

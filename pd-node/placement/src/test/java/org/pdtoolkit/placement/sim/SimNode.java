@@ -14,11 +14,11 @@ import org.pdtoolkit.placement.TimeSource;
 import org.pdtoolkit.placement.driver.PlacementDriver;
 
 /**
- * A simulated member with its clocks, threads and driver.
+ * A simulated member with its clocks, threads and placement driver.
  *
- * <p>Models network threads, the consensus thread and the owner thread. A pause stops all of them.
- * A stall suspends a single call at a clock read, while everything else continues, including this
- * member's other threads.
+ * <p>Models network threads, the consensus thread and the "cluster" thread. A pause stops all of
+ * them. A stall suspends a single call at a clock read, while everything else continues, including
+ * this member's other threads.
  */
 public final class SimNode {
     private static final long WALL_START_MILLIS = 1_700_000_000_000L;
@@ -261,7 +261,7 @@ public final class SimNode {
         world.at(0, regions::run);
     }
 
-    /** Stops the owner thread only. */
+    /** Stops the "cluster" thread only. */
     public void stallOwner(long nanos) {
         if (!ownerBusy && !paused()) {
             asOwner(() -> world.runFor(nanos));
@@ -269,7 +269,10 @@ public final class SimNode {
         }
     }
 
-    /** Stalls the {@code reads}-th reading of the clock from now on, 1 for the next. */
+    /**
+     * Stalls the call that makes the {@code reads}-th clock read from now on; 1 means the next
+     * read.
+     */
     public void stallAtClockRead(int reads, long nanos) {
         plannedReads = reads;
         plannedStallNanos = nanos;
@@ -313,7 +316,10 @@ public final class SimNode {
         }
     }
 
-    /** Crashes the process, unless one of its calls is on the simulation's stack. */
+    /**
+     * Crashes the simulated process. Does nothing and returns false if the member is down, paused,
+     * or in the middle of a call.
+     */
     public boolean crash() {
         if (runningCalls > 0 || down || paused()) {
             return false;

@@ -10,20 +10,23 @@ import org.pdtoolkit.kv.KvException;
  * Models the Raft group as its clients see it: the leader, its term, and the deadline before which
  * no other member can be elected.
  *
- * <p>The model gives exactly the guarantee that the fence relies on, and no more: after a quorum
- * acknowledges a heartbeat, no member is elected for {@link #ELECTION_NANOS} of real time from when
- * it was sent. Member clocks drift by up to 1%, which the drift margin covers.
+ * <p>The model gives exactly the guarantee that {@code LeaderFence} relies on, and no more: after a
+ * quorum acknowledges a heartbeat, no member is elected for {@link #ELECTION_NANOS} of real time
+ * from when it was sent. Member clocks drift by up to 1%, which {@link #MARGIN_NANOS} covers.
  */
 public final class SimRaft {
     /**
-     * How long voters reject other candidates, and the fence's margin. Both are the runtime's
-     * defaults.
+     * How long voters reject other candidates after a heartbeat. The leader stops serving {@link
+     * #MARGIN_NANOS} earlier, to allow for clock drift. Both values are the production defaults.
      */
     static final long ELECTION_NANOS = 750 * World.MILLI;
 
     static final long MARGIN_NANOS = 37 * World.MILLI;
 
-    /** Minimum time from the fence's expiry until a leader without a quorum steps down. */
+    /**
+     * Minimum time from when a leader without a quorum must stop serving until it steps down in
+     * Raft.
+     */
     static final long QUORUM_CHECK_NANOS = World.SECOND - ELECTION_NANOS + MARGIN_NANOS;
 
     static final long HEARTBEAT_NANOS = 100 * World.MILLI;
@@ -44,8 +47,8 @@ public final class SimRaft {
     private long nextHeartbeatNanos;
 
     /**
-     * Set during a transfer, and after a failed one until the next term. There is no leader
-     * meanwhile.
+     * Set during a leader transfer, and after a failed one until the next Raft term. The group has
+     * no leader while it is set.
      */
     private boolean transferring;
 
@@ -132,8 +135,8 @@ public final class SimRaft {
     }
 
     /**
-     * Makes {@code node} leader of a new term immediately. Leader stickiness must allow an
-     * election.
+     * Makes {@code node} leader of a new term immediately. The voters must no longer be rejecting
+     * candidates because of a recent heartbeat.
      */
     public void elect(SimNode node) {
         if (!transferring && world.now() < lastQuorumSendNanos + ELECTION_NANOS) {
@@ -201,14 +204,14 @@ public final class SimRaft {
                     5 * World.MILLI,
                     () -> {
                         if (term == oldTerm) {
-                            transferring = true; // Even if the old leader died meanwhile.
+                            transferring = true; // Completes even if the old leader died.
                             elect(target);
                         }
                         from.onConsensus(() -> answer.complete(null));
                     });
         } else {
-            // The target may still act on the transfer request, so the old leader steps down: the
-            // request expires with its term.
+            // The transfer failed, but the target could still act on the request. The old leader
+            // therefore steps down, because a new Raft term invalidates the request.
             world.at(
                     ELECTION_NANOS,
                     () -> {

@@ -26,8 +26,8 @@ import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreInfo;
 
 /**
- * Simulates one member's "regions" thread and its running cluster. A store's record is just its
- * address as a string.
+ * Simulates one member's "regions" thread and its running cluster. For simplicity, the persisted
+ * record of a TiKV store is just its address as a string.
  */
 public final class SimRegions implements RecordReader, ClusterListener {
     /** The only value that fails validation. */
@@ -160,6 +160,6 @@ public final class SimRegions implements RecordReader, ClusterListener {
 
     @Override
     public void onStop() {
-        // No per-term state to clear.
+        // There is no leader state to clear.
     }
 }

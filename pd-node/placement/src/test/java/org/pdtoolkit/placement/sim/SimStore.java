@@ -60,7 +60,7 @@ public final class SimStore {
         return pairs;
     }
 
-    /** Receives every revision until the listener unsubscribes through its return value. */
+    /** Receives the events of every revision. Returning false unsubscribes the listener. */
     interface Listener {
         boolean accept(long revision, List<WatchListener.Event> events);
     }

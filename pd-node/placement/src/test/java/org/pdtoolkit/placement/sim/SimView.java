@@ -5,7 +5,9 @@ import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.kv.group.Member;
 
-/** The state last published by a member's consensus thread; stale while the process is paused. */
+/**
+ * The Raft state last published by a member's consensus thread; stale while the process is paused.
+ */
 public final class SimView implements Consensus {
     private final SimRaft raft;
     private final SimNode node;
@@ -14,7 +16,10 @@ public final class SimView implements Consensus {
     private boolean leading;
     private long quorumDeadlineNanos = Long.MIN_VALUE;
 
-    /** Set by a leader transfer request and cleared by a new term. */
+    /**
+     * Whether the leader must not serve because a leader transfer was requested. Cleared in the
+     * next Raft term.
+     */
     private boolean fencedOff;
 
     SimView(SimRaft raft, SimNode node) {
@@ -47,7 +52,10 @@ public final class SimView implements Consensus {
         }
     }
 
-    /** Invalidates the quorum deadline from a leader transfer request until the next term. */
+    /**
+     * Stops this leader from serving until the next Raft term, by invalidating its quorum deadline.
+     * Called when a leader transfer is requested.
+     */
     void fenceOff() {
         quorumDeadlineNanos = Long.MIN_VALUE;
         fencedOff = true;
@@ -97,7 +105,10 @@ public final class SimView implements Consensus {
         return leading;
     }
 
-    /** In this model voting is instant, but committing a term's first entry takes time. */
+    /**
+     * Reports this member as a candidate from its election until its first entry commits. In this
+     * model voting is instant, and only that commit takes time.
+     */
     @Override
     public long candidacy() {
         return leaderId == node.id && !leading ? term : 0;

@@ -33,7 +33,10 @@ public final class World {
         return nowNanos;
     }
 
-    /** Returns the nesting depth of runs, which equals the number of threads stalled in a call. */
+    /**
+     * Returns how many {@link #runFor} calls are nested, which equals the number of simulated
+     * threads that are stalled in a call.
+     */
     public int depth() {
         return depth;
     }

@@ -95,7 +95,8 @@ class TimestampOracleTest {
         for (Thread thread : running) {
             thread.join();
         }
-        // Encoded as (first << 2 | size) so that one sort orders all batches of all threads.
+        // Each batch is encoded as (first timestamp << 2 | size), so that one sort orders the
+        // batches of all threads.
         long[] batches = new long[threads * calls];
         for (int t = 0; t < threads; t++) {
             for (int i = 0; i < calls; i++) {

@@ -7,9 +7,10 @@ import org.pdtoolkit.net.work.FailureLog;
 import org.pdtoolkit.schedule.cluster.Failures;
 
 /**
- * Logs and counts the internal errors and invalid records that scheduling reports and survives.
+ * Logs and counts the non-fatal problems that scheduling reports: internal errors and invalid
+ * metadata records.
  *
- * <p>Thread: "regions"; {@link #invalidRecords} may be called from any thread.
+ * <p>Use only on the "regions" thread, except {@link #invalidRecords}, which is thread-safe.
  */
 public final class FailureReporter implements Failures.Listener {
     private static final Logger LOG = LogManager.getLogger(FailureReporter.class);
@@ -41,12 +42,15 @@ public final class FailureReporter implements Failures.Listener {
         invalidRecords.decrementAndGet();
     }
 
-    /** Resets the count at the end of a leader term, because only the leader reads the records. */
+    /**
+     * Resets the count of invalid records when this member steps down, because only the PD leader
+     * reads the persisted metadata.
+     */
     public void reset() {
         invalidRecords.set(0);
     }
 
-    /** Returns how many records are marked invalid. */
+    /** Returns how many persisted metadata records are marked invalid. */
     public int invalidRecords() {
         return invalidRecords.get();
     }

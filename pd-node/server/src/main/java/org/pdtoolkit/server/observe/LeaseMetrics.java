@@ -16,7 +16,7 @@ import org.pdtoolkit.placement.StepDownReason;
  *
  * <p>Source: {@code pkg/election/metrics.go} in PD.
  *
- * <p>Thread: calls of {@link #count} must not overlap; scrapes may run on any thread.
+ * <p>{@link #count} must not be called concurrently. Metrics may be scraped from any thread.
  */
 final class LeaseMetrics {
     /** PD's {@code purpose} label for the leader lease. PD's other leases do not exist here. */
@@ -38,7 +38,10 @@ final class LeaseMetrics {
     /** When the lease expires; empty if this member holds none. */
     private volatile OptionalLong deadlineNanos = OptionalLong.empty();
 
-    /** When the last successful renewal of this term completed. */
+    /**
+     * When the last successful renewal completed; empty if there was none since this member became
+     * leader.
+     */
     private OptionalLong answeredNanos = OptionalLong.empty();
 
     /**

@@ -33,7 +33,8 @@ final class LogConfiguration extends AbstractConfiguration {
     LogConfiguration(LogSettings settings) {
         super(null, ConfigurationSource.NULL_SOURCE);
         this.settings = settings;
-        // The node calls Logging.stop itself, after its last log entry.
+        // Disable Log4j's shutdown hook: the node calls Logging.stop itself, after its last log
+        // entry.
         isShutdownHookEnabled = false;
         setName("pd-node");
     }

@@ -57,7 +57,8 @@ public final class Logging {
             checkWritable(settings.file().toAbsolutePath());
         }
         LogConfiguration configuration = new LogConfiguration(settings);
-        // Getting the context first would start it with any configuration file that Log4j finds.
+        // Pass the configuration when the context is created. Getting the context first would start
+        // it with any configuration file that Log4j finds.
         LoggerContext context =
                 Configurator.initialize(Logging.class.getClassLoader(), configuration);
         if (context.getConfiguration() != configuration) {

@@ -14,7 +14,7 @@ import org.pdtoolkit.net.observe.MetricRegistry;
  * Wraps the replicated store to time PD's own transactions, for PD's dashboards. Transactions from
  * etcd clients do not pass through it.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class MeasuredKv implements ReplicatedKv {
     /** PD's histogram buckets: from 1 ms to 65 s. */

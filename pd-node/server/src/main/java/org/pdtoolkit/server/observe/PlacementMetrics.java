@@ -14,9 +14,10 @@ import org.pdtoolkit.placement.tso.Timestamps;
 
 /**
  * Metrics for PD leadership, TSO, ID allocation and the clock, under the names that PD's dashboards
- * and alert rules use. Those detect a leader change by which member saves the TSO window.
+ * and alert rules use. Those rules detect a leader change by checking which member persists the TSO
+ * upper bound.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class PlacementMetrics {
     /** The keyspace group label. Only the default group exists. */
@@ -29,7 +30,10 @@ public final class PlacementMetrics {
     private final PdTimestamps timestamps;
     private final LeaseMetrics leases;
 
-    /** 1 for each datacentre whose allocator this member leads, 0 for each that it led before. */
+    /**
+     * Gauge values by datacentre: 1 if this member leads the Local TSO allocator, 0 if it led it
+     * before.
+     */
     private final Map<String, AtomicInteger> roles = new ConcurrentHashMap<>();
 
     private final LongAdder saves = new LongAdder();

@@ -129,7 +129,7 @@ public final class ProcessMetrics {
                 }
             }
         } catch (IOException | NumberFormatException e) {
-            // Report NaN below.
+            // The value is unavailable; return NaN.
         }
         return Double.NaN;
     }

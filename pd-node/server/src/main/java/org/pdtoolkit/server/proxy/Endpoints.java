@@ -18,7 +18,7 @@ import org.pdtoolkit.kv.group.MemberUrl;
  * <p>Each refresh shuffles the order, so that several proxies spread their load over the members.
  * An unreachable endpoint is skipped for a while.
  *
- * <p>Thread: any; only {@link #update} blocks.
+ * <p>Thread-safe. Only {@link #update} blocks.
  */
 final class Endpoints {
     private final long failureWaitNanos;
@@ -96,7 +96,7 @@ final class Endpoints {
         return all.stream().anyMatch(endpoint -> "https".equals(endpoint.url().getScheme()));
     }
 
-    /** Marks an endpoint as unavailable for the failure wait time. */
+    /** Marks an endpoint as failed, so that it is skipped until {@code failureWait} has passed. */
     void markFailed(Endpoint endpoint) {
         endpoint.failedAtNanos = nanos.getAsLong();
         endpoint.failed = true;

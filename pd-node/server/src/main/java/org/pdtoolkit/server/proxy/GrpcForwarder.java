@@ -30,9 +30,9 @@ import org.pdtoolkit.wire.etcdserverpb.MaintenanceGrpc;
  *
  * <p>Each client connection gets its own upstream connection. A client that stops reading thus
  * blocks no other client, and a member's limit on calls per connection applies to each client
- * separately. gRPC tries the next member only as long as nothing of a call has been sent.
+ * separately. gRPC fails over to the next member only if no part of the call has been sent yet.
  *
- * <p>Thread: network event loops; never blocks.
+ * <p>Runs on the network event loops and never blocks.
  */
 final class GrpcForwarder extends HandlerRegistry {
     private static final Attributes.Key<Upstream> UPSTREAM =
@@ -115,8 +115,8 @@ final class GrpcForwarder extends HandlerRegistry {
         }
     }
 
-    // Opens a channel. Only a deprecated method can give a single channel its own resolver
-    // instance.
+    // Opens a channel. Uses a deprecated method, because that is the only way to give one channel
+    // its own name resolver.
     @SuppressWarnings("deprecation")
     private ManagedChannel open(boolean secure) {
         NettyChannelBuilder builder =
@@ -168,8 +168,8 @@ final class GrpcForwarder extends HandlerRegistry {
     }
 
     /**
-     * Returns the schema of a request that the proxy parses, so that the client port can limit its
-     * number of values.
+     * Returns the protobuf schema of a method whose requests the proxy parses, otherwise null. The
+     * client port uses it to limit the number of values in a request.
      */
     private Object parsedSchema(String method) {
         return switch (settings.readOnly() ? RpcTable.kind(method) : Kind.READ) {
@@ -213,7 +213,10 @@ final class GrpcForwarder extends HandlerRegistry {
         return new ServerCall.Listener<>() {};
     }
 
-    /** Defers the read-only check of a call until its only message has arrived. */
+    /**
+     * Waits for a call's single request message, because a read-only proxy needs the message to
+     * decide whether the call is a write.
+     */
     private final class DeferredReadOnlyCheck extends ServerCall.Listener<byte[]> {
         private final Kind kind;
         private final ServerCall<byte[], byte[]> call;

@@ -31,7 +31,7 @@ import org.pdtoolkit.server.proxy.Endpoints.Endpoint;
  * <p>If the connection fails, nothing has been sent and the next member is tried. After a later
  * failure only reads are retried; a write is never sent twice.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe and non-blocking.
  */
 final class HttpForwarder {
     private static final Logger LOG = LogManager.getLogger(HttpForwarder.class);
@@ -50,7 +50,7 @@ final class HttpForwarder {
     /**
      * Creates a forwarder.
      *
-     * @param timer enforces the read and write timeouts; its tasks are short
+     * @param timer the executor for read and write timeouts, which runs only short tasks
      */
     HttpForwarder(
             Endpoints endpoints,

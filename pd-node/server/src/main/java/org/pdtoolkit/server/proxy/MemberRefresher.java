@@ -38,7 +38,7 @@ import org.pdtoolkit.wire.etcdserverpb.MemberListRequest;
  * through client URLs. The first successful response is used, and its peer URLs are saved for the
  * next start.
  *
- * <p>Thread: runs on its own non-daemon thread, which keeps the process alive.
+ * <p>Runs on its own non-daemon thread, which keeps the process alive.
  */
 final class MemberRefresher implements AutoCloseable {
     private static final Logger LOG = LogManager.getLogger(MemberRefresher.class);

@@ -13,7 +13,7 @@ import org.pdtoolkit.wire.ErrorCatalogue;
  * A gRPC name resolver that returns the members in the order of {@link Endpoints}. gRPC connects to
  * the first reachable one and switches only when that connection fails.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class MembersResolver extends NameResolver {
     private final Endpoints endpoints;

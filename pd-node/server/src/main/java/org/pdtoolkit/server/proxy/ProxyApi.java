@@ -23,7 +23,7 @@ import org.pdtoolkit.server.proxy.RpcTable.Kind;
  * <p>A read-only proxy forwards only GET, HEAD, and POST requests for read-only calls of the JSON
  * gateway.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe and non-blocking.
  */
 final class ProxyApi implements HttpHandler {
     private static final String METRICS_TYPE =

@@ -25,7 +25,7 @@ import org.pdtoolkit.server.observe.ProcessMetrics;
 /**
  * A node in proxy mode: a client port that forwards requests to the members of a cluster.
  *
- * <p>Thread: the process's main code calls {@link #start} and {@link #close}.
+ * <p>{@link #start} and {@link #close} are called by the code that manages the process's lifecycle.
  */
 public final class ProxyNode implements AutoCloseable {
     private static final Logger LOG = LogManager.getLogger(ProxyNode.class);
@@ -73,8 +73,8 @@ public final class ProxyNode implements AutoCloseable {
     /**
      * Opens the client port. Requests fail until a member has been found.
      *
-     * @param initialPeerUrls called only on the first start, and only if no endpoints are
-     *     configured
+     * @param initialPeerUrls supplies the peer URLs from which to fetch the member list; called
+     *     only on the first start, and only if no endpoints are configured
      * @throws PortException if the port cannot be opened or the data directory cannot be used
      */
     public static ProxyNode start(ProxySettings settings, Supplier<List<String>> initialPeerUrls) {

@@ -37,9 +37,9 @@ public record ProxySettings(
      * @param failureWait how long an unreachable member is skipped
      * @param refresh the interval between refreshes of the member list
      * @param dial the timeout for connecting to a member
-     * @param write how long a member may accept no bytes of a request; HTTP/1.1 only
-     * @param read how long a member may send no bytes of a response; zero for no limit; HTTP/1.1
-     *     only
+     * @param write the timeout for a member to accept the next part of a request; HTTP/1.1 only
+     * @param read the timeout for a member to send the next part of a response; zero for no limit;
+     *     HTTP/1.1 only
      */
     public record Times(
             Duration failureWait, Duration refresh, Duration dial, Duration write, Duration read) {

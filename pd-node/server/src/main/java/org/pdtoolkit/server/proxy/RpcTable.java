@@ -10,7 +10,8 @@ import org.pdtoolkit.wire.etcdserverpb.RequestOp;
 import org.pdtoolkit.wire.etcdserverpb.TxnRequest;
 
 /**
- * Classifies the gRPC methods of the client port as reads or writes. This is the only such list.
+ * Classifies the gRPC methods of the client port as reads or writes. No other code makes this
+ * classification.
  *
  * <p>Allocating IDs and keeping a lease alive count as writes; allocating timestamps does not.
  * {@code Authenticate} counts as a read, because nothing could be read without it while

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * A request body that detects when the member stops reading it. This works because the HTTP client
  * requests the next chunk only after the connection has accepted the previous one.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class WriteTimeoutPublisher implements BodyPublisher {
     private static final int FINISHED = -1;
@@ -64,7 +64,7 @@ final class WriteTimeoutPublisher implements BodyPublisher {
     /**
      * Runs {@code late} if sending has begun and no chunk is accepted for {@code limit}.
      *
-     * @param late runs at most once
+     * @param late the timeout callback, which runs at most once
      */
     void watch(ScheduledExecutorService timer, Duration limit, Runnable late) {
         scheduleCheck(timer, limit, late, 0);

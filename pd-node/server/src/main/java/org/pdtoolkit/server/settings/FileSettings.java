@@ -26,10 +26,11 @@ import org.pdtoolkit.schedule.scheduler.SchedulerType;
 import org.pdtoolkit.wire.ApiException;
 
 /**
- * The replicated settings in a configuration file, which are the initial values of a new cluster.
- * They pass the same checks as a request; a value that fails is left out and listed as a problem.
+ * The cluster-wide settings in a configuration file, which are the initial values of a new cluster.
+ * They are validated like a config API request; an invalid value is left out and listed as a
+ * problem.
  *
- * <p>Source: the methods {@code Adjust} of PD's configuration structs. Thread: safe, immutable.
+ * <p>Source: the {@code Adjust} methods of PD's configuration structs. Immutable and thread-safe.
  */
 public final class FileSettings {
     private static final String SCHEDULERS = "schedule.schedulers";
@@ -38,7 +39,7 @@ public final class FileSettings {
     private static final String GROUPS = KeyspaceRows.META_SERVICE_GROUPS.path();
     private static final String DISABLE = "schedule.disable-";
 
-    /** PD replaces a zero in these keys with the default. */
+    /** Settings for which a value of zero means the default, as in PD. */
     private static final Set<Row<?>> ZERO_MEANS_DEFAULT =
             Set.of(
                     ScheduleRows.SPLIT_MERGE_INTERVAL,
@@ -51,7 +52,7 @@ public final class FileSettings {
                     ReplicationRows.MAX_REPLICAS,
                     ServerRows.MAX_GAP_RESET_TS);
 
-    /** PD moves a number outside the range of these keys to the nearest bound. */
+    /** Settings whose out-of-range values are clamped to the nearest bound, as in PD. */
     private static final Set<Row<?>> CLAMPED =
             Set.of(
                     ServerRows.SERVER_MEMORY_LIMIT,
@@ -79,7 +80,7 @@ public final class FileSettings {
         sections.forEach(this::applySection);
     }
 
-    /** Loads a node's configuration, and checks the replicated settings in its file too. */
+    /** Loads a node's configuration, and also validates the cluster-wide settings in its file. */
     public static LoadResult load(String[] args, Map<String, String> environment) {
         return ConfigLoader.load(
                 args,
@@ -91,7 +92,7 @@ public final class FileSettings {
                 });
     }
 
-    /** Returns the valid settings, including those of the controller. */
+    /** Returns the valid settings, including those of the resource group controller. */
     ConfigDocument document() {
         return document;
     }
@@ -100,7 +101,7 @@ public final class FileSettings {
         return given.isEmpty();
     }
 
-    /** Describes each setting of the file that has another value in {@code stored}. */
+    /** Describes each setting whose value in the file differs from its value in {@code stored}. */
     List<String> differences(ConfigDocument stored) {
         return given.stream()
                 .filter(row -> !ConfigEdit.same(document.json(row), stored.json(row)))

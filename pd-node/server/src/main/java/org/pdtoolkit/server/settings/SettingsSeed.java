@@ -30,10 +30,10 @@ import org.pdtoolkit.placement.keys.KeyPath;
  * requests.
  *
  * <p>As in PD, each new leader applies its own file until the cluster is bootstrapped or a setting
- * is changed through the API; after that the stored values take precedence. The controller's record
- * is written once, by the first leader.
+ * is changed through the API; after that the stored values take precedence. The resource group
+ * controller's settings are written only once, by the first leader.
  *
- * <p>Thread: any; never blocks.
+ * <p>Thread-safe and non-blocking.
  */
 public final class SettingsSeed implements LeaderService {
     private static final Logger LOG = LogManager.getLogger(SettingsSeed.class);
@@ -52,7 +52,10 @@ public final class SettingsSeed implements LeaderService {
 
     private volatile ConfigDocument initial = ConfigDocument.EMPTY;
 
-    /** The records that determine whether to initialize the settings; null if absent. */
+    /**
+     * The key-value pairs that determine whether to initialize the settings. Each is null if its
+     * key does not exist.
+     */
     private record Stored(KeyValue cluster, KeyValue config, KeyValue seeded, KeyValue controller) {
         boolean isNew() {
             return cluster == null
@@ -107,7 +110,7 @@ public final class SettingsSeed implements LeaderService {
 
     @Override
     public void endTerm() {
-        // There is no per-term state to release.
+        // There is no leader state to release.
     }
 
     /** Writes the initial settings. */
@@ -119,7 +122,7 @@ public final class SettingsSeed implements LeaderService {
     private List<Op> writes(Stored stored) {
         List<Op> writes = new ArrayList<>();
         if (stored.controller() == null) {
-            // The file does not apply to a cluster that is already bootstrapped.
+            // Use the defaults instead of the file if the cluster is already bootstrapped.
             ConfigDocument source =
                     stored.cluster() == null ? file.document() : ConfigDocument.EMPTY;
             writes.add(Op.Put.of(ControllerSettings.KEY, ControllerSettings.encode(source)));
@@ -153,7 +156,8 @@ public final class SettingsSeed implements LeaderService {
 
     /**
      * Logs the settings whose value in the file differs from the stored one. Retries until the
-     * stored settings are readable and final. Works on any member.
+     * stored settings are readable and no new leader would overwrite them with its file. Works on
+     * any member.
      *
      * @param clusterKnown whether the cluster id, which is part of the keys, is known
      */
@@ -185,8 +189,8 @@ public final class SettingsSeed implements LeaderService {
     }
 
     /**
-     * Returns the differences, or empty while a leader may still replace the stored settings with
-     * those of its file.
+     * Returns the differences between this member's file and the stored settings, or empty while a
+     * leader may still overwrite the stored settings with its own file.
      */
     CompletableFuture<Optional<List<String>>> differences() {
         return read(false)

@@ -71,8 +71,8 @@ final class ExistingCluster {
      * Fetches the member list and validates it against {@code cluster}.
      *
      * @param cluster peer URLs by member name, including this member
-     * @throws NodeStartException if the lists do not match, or, with an IOException as its cause,
-     *     if no member responds
+     * @throws NodeStartException if the lists do not match or no member responds; in the latter
+     *     case the cause is an IOException
      */
     ColdStart.Joining join(Map<String, List<String>> cluster) {
         List<String> failures = new ArrayList<>();
@@ -90,7 +90,8 @@ final class ExistingCluster {
                     failures.add(url + ": " + e.getMessage());
                     failure = e;
                 } catch (NodeStartException e) {
-                    // This peer may be lagging; another may already know about the new member.
+                    // Try the next peer: this one may be lagging, and another may already know
+                    // about the new member.
                     mismatch = e;
                 }
             }

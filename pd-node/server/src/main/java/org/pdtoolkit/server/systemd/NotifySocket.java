@@ -63,7 +63,7 @@ final class NotifySocket {
         ByteBuffer buffer = ByteBuffer.allocateDirect(message.length).put(message);
         Socket socket = Socket.newSocketDomainDgram();
         try {
-            // The send returns 0 while the socket's queue is full.
+            // Retry while the send returns 0, which means that the socket's queue is full.
             int tries = 0;
             while (socket.sendToDomainSocket(buffer, 0, message.length, address) == 0) {
                 if (++tries == TRIES_MAX) {

@@ -12,7 +12,7 @@ import org.apache.logging.log4j.Logger;
  * Sends READY, STATUS and WATCHDOG notifications to systemd. Does nothing if systemd did not start
  * the process.
  *
- * <p>Thread: any; a dedicated thread polls the node's state.
+ * <p>Thread-safe. A dedicated thread polls the node's state.
  */
 public final class ServiceManager {
     private static final Logger LOG = LogManager.getLogger(ServiceManager.class);

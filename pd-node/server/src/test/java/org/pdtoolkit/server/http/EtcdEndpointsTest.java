@@ -90,7 +90,10 @@ class EtcdEndpointsTest {
         }
     }
 
-    /** Matches etcd, where only some endpoints require GET. Uptime checks send HEAD. */
+    /**
+     * As in etcd, /metrics accepts any HTTP method; only some endpoints require GET. Uptime checks
+     * send HEAD.
+     */
     @Test
     void metricsAnswerEveryMethod() throws IOException {
         try (RawHttp http = new RawHttp(cluster.address("pd1"))) {

@@ -141,8 +141,8 @@ class GoldenTest {
     }
 
     /**
-     * Adapts the response to the recording: the recorded PD embeds etcd 3.5, whose /version has no
-     * storage version.
+     * Adapts the response so that it can be compared with the recording: the recorded PD embeds
+     * etcd 3.5, whose /version has no storage version.
      */
     private static String recordable(RawHttp.Response answer) {
         return answer.body().replaceFirst(",\"storage\":\"[^\"]*\"", "");

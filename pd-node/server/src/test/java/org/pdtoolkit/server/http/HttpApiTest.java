@@ -28,8 +28,8 @@ import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 
 /**
- * Tests what the recordings do not cover: routing without a leader, etcd's endpoints and malformed
- * requests.
+ * Tests what the responses recorded from PD do not cover: routing without a leader, etcd's
+ * endpoints and malformed requests.
  */
 class HttpApiTest {
     private static final String REFUSED_NO_LEADER =
@@ -204,7 +204,7 @@ class HttpApiTest {
                         "");
         assertEquals(500, answer.status());
         assertEquals("[PD:apiutil:ErrRedirectToNotLeader]redirect to not leader\n", answer.body());
-        // The leader serves such a request itself.
+        // The leader serves an already forwarded request itself.
         assertEquals(
                 200,
                 RawHttp.request(

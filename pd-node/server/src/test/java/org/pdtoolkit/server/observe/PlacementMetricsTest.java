@@ -40,7 +40,10 @@ class PlacementMetricsTest {
         assertTrue(metrics.scrape().contains("\n" + line + "\n"), metrics.scrape());
     }
 
-    /** PromQL's changes() misses the first event of a series that appears only with that event. */
+    /**
+     * Every series must exist before its first event; otherwise PromQL's changes() would miss that
+     * event.
+     */
     @Test
     void everyMetricExistsFromTheStart() {
         for (String type : new String[] {"save", "system_time_slow", "err_save_update_ts"}) {

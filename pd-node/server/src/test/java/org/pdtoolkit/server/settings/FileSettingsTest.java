@@ -22,7 +22,9 @@ import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.placement.election.LeaderWriter;
 import org.pdtoolkit.wire.JsonTree;
 
-/** The replicated settings in PD's file: how they are read, checked and stored. */
+/**
+ * Tests how the cluster-wide settings in PD's configuration file are read, validated and stored.
+ */
 class FileSettingsTest {
     private static final String CONFIG = MemoryKv.ROOT + "config";
     private static final String FIVE = "replication.max-replicas = 5";
@@ -31,7 +33,10 @@ class FileSettingsTest {
 
     private final MemoryKv kv = new MemoryKv();
 
-    /** A semicolon in {@code toml} ends a line. */
+    /**
+     * Loads a configuration file with the given content, in which a semicolon stands for a line
+     * break.
+     */
     private LoadResult load(String toml, boolean check) throws IOException {
         Path file = Files.writeString(folder.resolve("pd.toml"), toml.replace(';', '\n'));
         String[] args = {

@@ -23,7 +23,7 @@ import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.config.UnimplementedOptions;
 
-/** Command lines and files that were written for pd-server and etcd. */
+/** Tests command lines and configuration files that were written for pd-server and etcd. */
 class PdAndEtcdConfigTest {
     @TempDir private Path folder;
 
@@ -169,7 +169,10 @@ class PdAndEtcdConfigTest {
         assertTrue(exit.stderrText().contains(because), exit.stderrText());
     }
 
-    /** PD logs "Config contains undefined item" and starts. */
+    /**
+     * Unknown keys cause only a warning, as in PD, which logs "Config contains undefined item" and
+     * starts.
+     */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -215,7 +218,10 @@ class PdAndEtcdConfigTest {
         assertEquals("error", start.config().logLevel());
     }
 
-    /** Users export the variables that "etcdctl member add" prints. */
+    /**
+     * etcd's environment variables must work, because users export those that "etcdctl member add"
+     * prints.
+     */
     @Test
     void etcdsVariablesCountAfterThisNodesOwn() {
         Map<String, String> environment =
@@ -248,8 +254,8 @@ class PdAndEtcdConfigTest {
                                 },
                                 Map.of());
                 if (result instanceof LoadResult.Exit exit) {
-                    // This flag is stricter than etcd's default, and the value false does not
-                    // disable it.
+                    // A flag may be rejected only as not supported yet. That applies to a flag that
+                    // is stricter than etcd's default and that the value false does not disable.
                     assertEquals(
                             LoadResult.EXIT_NOT_SUPPORTED_YET,
                             exit.code(),

@@ -219,7 +219,10 @@ class RecordedResponsesTest {
         return steps;
     }
 
-    /** Replays one sequence. A recorded response between "..." needs to match only a substring. */
+    /**
+     * Replays one request sequence. If a recorded response is enclosed in "...", the actual
+     * response only has to contain it.
+     */
     private static void play(List<Step> steps) {
         try (Session session = new Session()) {
             for (Step step : steps) {

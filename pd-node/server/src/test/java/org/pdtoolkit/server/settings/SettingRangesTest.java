@@ -31,7 +31,10 @@ import org.pdtoolkit.wire.JsonTree;
 import org.pdtoolkit.wire.metapb.Store;
 import org.pdtoolkit.wire.metapb.StoreLabel;
 
-/** Ranges of the replicated settings on each route, and stored values that are outside them. */
+/**
+ * Tests that every route enforces the valid ranges of the cluster-wide settings, and how stored
+ * values outside those ranges are handled.
+ */
 class SettingRangesTest {
     /** Values of every JSON type that no setting may have. */
     private static final List<String> EXTREMES =

@@ -23,7 +23,8 @@ public record AllocatorContext(
         Registrar registrar) {
 
     /**
-     * Registers an allocator with the PD leader, local or remote. Completes on the owner thread.
+     * Registers an allocator with the PD leader, local or remote. Completes on the "cluster"
+     * thread.
      */
     public interface Registrar {
         CompletableFuture<Registration> register(String datacentre);

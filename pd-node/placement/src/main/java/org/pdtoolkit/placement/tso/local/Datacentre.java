@@ -7,10 +7,12 @@ import java.util.List;
  *
  * @param members ids of its members, ascending
  * @param suffix its timestamp suffix, or 0 until the PD leader assigns one
- * @param holder the member that holds the allocator key, or 0
- * @param holderRevision create revision of the allocator key, which identifies the holder's term
+ * @param holder the member that holds the allocator's leader key, or 0
+ * @param holderRevision create revision of that key, which identifies the holder's period of
+ *     leadership
  * @param next the only member that may take over the allocator, or 0 for any
- * @param windowEndNanos end of the allocator's timestamp window, or 0 if none was saved
+ * @param windowEndNanos the persisted upper bound of the allocator's timestamps, or 0 if there is
+ *     none
  */
 record Datacentre(
         String name,

@@ -20,9 +20,9 @@ import org.pdtoolkit.placement.election.OwnerThreadKv;
 import org.pdtoolkit.placement.keys.KeyPath;
 
 /**
- * All datacentres as of one revision, by name.
+ * The state of all datacentres at one revision, by name.
  *
- * <p>Thread: immutable.
+ * <p>Immutable and thread-safe.
  */
 record Datacentres(long revision, SortedMap<String, Datacentre> byName) {
     static final Datacentres NONE = new Datacentres(0, new TreeMap<>());
@@ -31,7 +31,9 @@ record Datacentres(long revision, SortedMap<String, Datacentre> byName) {
         byName = Collections.unmodifiableSortedMap(new TreeMap<>(byName));
     }
 
-    /** Reads the datacentres from the KV store. Thread: owner. */
+    /**
+     * Reads the datacentres from the KV store. Not thread-safe; use only on the "cluster" thread.
+     */
     static final class Reader {
         private final OwnerThreadKv kv;
         private final KeyPath keys;

@@ -33,19 +33,19 @@ import org.pdtoolkit.placement.tso.Timestamps;
  * The Global TSO allocator on the PD leader. Without Local TSO allocators, {@link #standalone} is
  * true and global timestamps come directly from the oracle.
  *
- * <p>Otherwise the leader takes a range from the oracle and asks every local allocator to advance
- * past its end. Each responds with its previous maximum. If none had reached the range, the range
- * is larger than all earlier local timestamps and smaller than all later ones. If one had, the
- * leader retries with a later range. Global timestamps therefore need no suffix, and work with
- * clients that do not support suffixes.
+ * <p>Otherwise the leader takes a range of timestamps from the oracle and asks every local
+ * allocator to advance past its end. Each responds with its previous maximum. If none had reached
+ * the range, the range is larger than all earlier local timestamps and smaller than all later ones.
+ * If one had, the leader retries with a later range. Global timestamps therefore need no suffix,
+ * and work with clients that do not support suffixes.
  *
  * <p>The leader contacts the members that hold allocator keys. A member first acquires the key,
- * then registers with the PD leader, and only then serves. So one consistent read of the keys at
- * the start of a term, and one per registration, find every allocator. An allocator whose key is
- * gone has stopped, and all its timestamps lie within its window. The oracle advances past that
- * window, and the leader no longer waits for the datacentre.
+ * then registers with the PD leader, and only then serves. So the leader finds every allocator by
+ * reading the keys once when it is elected and once per registration. An allocator whose key is
+ * gone has stopped, and all its timestamps lie below its persisted upper bound. The oracle advances
+ * past that bound, and the leader no longer waits for the datacentre.
  *
- * <p>Thread: owner, except {@link #standalone}.
+ * <p>Use only on the "cluster" thread, except {@link #standalone}, which is thread-safe.
  */
 public final class GlobalAllocator implements LeaderService {
     private static final long NANOS_PER_MILLI = 1_000_000L;
@@ -54,13 +54,17 @@ public final class GlobalAllocator implements LeaderService {
     /** Request timeout, about the same as the clients' timeout. */
     private static final long WAIT_NANOS_MAX = 3_000 * NANOS_PER_MILLI;
 
-    /** Initial margin above a local allocator that was ahead. Doubles with each retry. */
+    /**
+     * How far a retry starts above the timestamp of a local allocator that was ahead of the global
+     * one. Doubles with each retry.
+     */
     private static final long HEADROOM_MILLIS = 1;
 
     private static final int HEADROOM_DOUBLINGS_MAX = 9;
 
     /**
-     * Asks a member, possibly this one, to advance past a timestamp. Completes on the owner thread.
+     * Asks a member, possibly this one, to advance past a timestamp. Completes on the "cluster"
+     * thread.
      */
     public interface SyncClient {
         CompletableFuture<PdDatacentres.SyncResult> syncMaxTimestamp(long memberId, long timestamp);
@@ -79,28 +83,38 @@ public final class GlobalAllocator implements LeaderService {
     /** The member to synchronize with, by datacentre. */
     private final SortedMap<String, Long> syncTargets = new TreeMap<>();
 
-    /** Suffixes assigned in this term, including those whose write may still be applied. */
+    /**
+     * Timestamp suffixes that this leader has assigned, by datacentre, including those whose write
+     * may still be applied.
+     */
     private final Map<String, Integer> assignedSuffixes = new HashMap<>();
 
-    /** Revision of the newest applied read. Older reads may complete later and are ignored. */
+    /**
+     * Revision of the newest datacentre state that was applied. Reads of older revisions may
+     * complete later and are ignored.
+     */
     private long appliedRevision;
 
     private final Deque<Request> waiting = new ArrayDeque<>();
 
-    /** The requests served by the current round; empty between rounds. */
+    /**
+     * The requests that the ongoing synchronization with the local allocators will serve; empty if
+     * none is running.
+     */
     private List<Request> round = List.of();
 
     private int tries;
     private long nextTryNanos;
     private boolean trying;
 
-    /** Single writer: the owner. */
+    /** Whether there are no Local TSO allocators. Written only by the "cluster" thread. */
     private volatile boolean standalone;
 
     private record Request(long count, long untilNanos, CompletableFuture<Long> answer) {}
 
     /**
-     * @param window the global timestamp window, which starts and stops with this service
+     * @param window maintains the persisted upper bound of global timestamps; starts and stops with
+     *     this service
      */
     public GlobalAllocator(AllocatorContext tools, TimestampWindow window, SyncClient passer) {
         this.kv = tools.kv();
@@ -113,8 +127,9 @@ public final class GlobalAllocator implements LeaderService {
     }
 
     /**
-     * Returns true if there are no local allocators, so that the oracle may be used directly. Check
-     * this after taking a timestamp: an allocator that registers later starts above that timestamp.
+     * Returns true if there are no local allocators, so that the oracle may be used directly. Call
+     * this after allocating a timestamp, not before: an allocator that registers after the call
+     * starts above that timestamp.
      */
     public boolean standalone() {
         return standalone;
@@ -135,7 +150,10 @@ public final class GlobalAllocator implements LeaderService {
         return window.firstValue(stored);
     }
 
-    /** Loads the window and the allocators concurrently, so that failover takes no longer. */
+    /**
+     * Loads the timestamp upper bound and the Local TSO allocators concurrently, so that Local TSO
+     * does not slow down failover.
+     */
     @Override
     public void startTerm(LeaderTerm entered, Consumer<String> done) {
         term = entered;
@@ -194,8 +212,8 @@ public final class GlobalAllocator implements LeaderService {
     }
 
     /**
-     * Updates the set of allocators to synchronize with. An allocator without a holder stays in the
-     * set until the oracle has passed its window.
+     * Updates the set of allocators to synchronize with. An allocator that no member runs stays in
+     * the set until global timestamps have passed its persisted upper bound.
      */
     private CompletableFuture<Void> updateAllocators(Datacentres found) {
         if (found.revision() < appliedRevision) {
@@ -261,7 +279,10 @@ public final class GlobalAllocator implements LeaderService {
         begin();
     }
 
-    /** Starts a round for as many waiting requests as fit in one physical millisecond. */
+    /**
+     * Starts one synchronization with the local allocators, for as many waiting requests as fit in
+     * one physical millisecond.
+     */
     private void begin() {
         if (!round.isEmpty() || waiting.isEmpty()) {
             return;
@@ -278,7 +299,7 @@ public final class GlobalAllocator implements LeaderService {
     }
 
     /**
-     * Takes a range from the oracle and asks all local allocators to advance past it.
+     * Takes a range of timestamps from the oracle and asks all local allocators to advance past it.
      *
      * @param above exclusive lower bound of the range
      */
@@ -306,7 +327,7 @@ public final class GlobalAllocator implements LeaderService {
         window.moveToNow();
         long sum = mine.stream().mapToLong(Request::count).sum();
         long last = window.oracle().allocate(sum);
-        // A snapshot suffices: an allocator that registers later starts above this range.
+        // Contact only the allocators known now: one that registers later starts above this range.
         SortedMap<String, Long> targets = new TreeMap<>(syncTargets);
         List<CompletableFuture<PdDatacentres.SyncResult>> answers =
                 targets.values().stream()
@@ -413,13 +434,17 @@ public final class GlobalAllocator implements LeaderService {
         } else if (datacentre.suffix() == 0) {
             assignSuffix(found, name, answer);
         } else {
-            // Add the allocator first, then read the last timestamp, which it must start above.
+            // Add the allocator to the synchronized set before reading the last global timestamp,
+            // which the allocator must start above.
             var unused = updateAllocators(found);
             answer.complete(new Registration(datacentre.suffix(), window.oracle().last()));
         }
     }
 
-    /** Assigns a suffix that is neither stored nor being written for another datacentre. */
+    /**
+     * Assigns the datacentre a timestamp suffix that no other datacentre has, counting assignments
+     * that are still being written.
+     */
     private void assignSuffix(
             Datacentres found, String name, CompletableFuture<Registration> answer) {
         int largest = 0;

@@ -20,25 +20,33 @@ import org.pdtoolkit.placement.tso.TimestampWindow;
 /**
  * The Local TSO allocator of one datacentre on this member: campaigns, serves and steps down.
  *
- * <p>Members of the datacentre campaign as soon as the allocator is free; other members only after
- * a delay. Unlike PD leadership, it is independent of the Raft leader and relies on the lease
- * alone. The winner saves a window above all earlier timestamps and then registers with the PD
- * leader, which from then on synchronizes global timestamps with it.
+ * <p>Members of the datacentre campaign as soon as no member holds the allocator's leader key;
+ * other members only after a delay. Unlike PD leadership, this leadership is independent of the
+ * Raft leader and relies on the lease alone. The winner persists an upper bound above all earlier
+ * timestamps and then registers with the PD leader, which from then on synchronizes global
+ * timestamps with it.
  *
- * <p>Thread: owner. Each callback belongs to an attempt and is ignored once that attempt has ended.
+ * <p>Not thread-safe; use only on the "cluster" thread. Each callback belongs to one election
+ * attempt and is ignored once that attempt has ended.
  */
 final class LocalAllocator {
-    /** As in PD: defaultAllocatorLeaderLease. */
+    /** TTL of the allocator's lease, the same as PD's defaultAllocatorLeaderLease. */
     static final long LEASE_SECONDS = 3;
 
     private static final long NANOS_PER_MILLI = 1_000_000L;
     private static final long RETRY_NANOS = 200 * NANOS_PER_MILLI;
     private static final long UNKNOWN_NANOS = 1_000 * NANOS_PER_MILLI;
 
-    /** How long members of other datacentres wait before campaigning for a free allocator. */
+    /**
+     * How long members of other datacentres wait before campaigning for an allocator that has no
+     * leader.
+     */
     private static final long REMOTE_CAMPAIGN_DELAY_NANOS = 3_000 * NANOS_PER_MILLI;
 
-    /** Initialization timeout, after which the member releases the key. */
+    /**
+     * Timeout for initializing the allocator after winning its election. On timeout the member
+     * releases the allocator key.
+     */
     private static final long ENTER_NANOS_MAX = 3_000 * NANOS_PER_MILLI;
 
     private final AllocatorContext tools;
@@ -105,7 +113,10 @@ final class LocalAllocator {
         tick();
     }
 
-    /** Returns the initialized window of this member's term, or null. See also {@link #holds}. */
+    /**
+     * Returns the {@link TimestampWindow} if this member leads the allocator and has initialized
+     * it, otherwise null. Use {@link #holds} to check the lease.
+     */
     TimestampWindow window() {
         return window != null && window.oracle() != null ? window : null;
     }
@@ -168,7 +179,7 @@ final class LocalAllocator {
                 || now - freeSinceNanos >= REMOTE_CAMPAIGN_DELAY_NANOS;
     }
 
-    /** Deletes this member's allocator key left over from an earlier term. */
+    /** Deletes an allocator key that this member left behind when it last led the allocator. */
     private void clear() {
         pause(RETRY_NANOS);
         Bytes key = tools.keys().allocator(name);
@@ -310,7 +321,8 @@ final class LocalAllocator {
     }
 
     /**
-     * Logs the reason unless it is unchanged, as it may be for as long as there is no PD leader.
+     * Logs why the allocator is not ready, unless that reason was just logged. The same reason
+     * recurs for as long as there is no PD leader.
      */
     private void notReady(String reason) {
         if (!reason.equals(lastLoggedReason)) {
@@ -323,7 +335,10 @@ final class LocalAllocator {
         return String.valueOf(KvException.unwrapped(failure).getMessage());
     }
 
-    /** Ends the term. Invalidates it first, so that no request is served during the later steps. */
+    /**
+     * Gives up the allocator's leadership. Invalidates it first, so that no request is served
+     * during the later steps.
+     */
     private void stepDown(StepDownReason reason) {
         attempt++;
         busy = false;

@@ -25,11 +25,12 @@ import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.placement.tso.TimestampWindow;
 
 /**
- * Manages the Local TSO allocators on this member. Watches the KV store, keeps one allocator per
- * datacentre that has members, and requests an allocator back after a member of another datacentre
- * took it over.
+ * Manages the Local TSO allocators on this member. Watches the KV store and keeps one allocator per
+ * datacentre that has members. If a member of another datacentre has taken over the allocator of
+ * this member's datacentre, requests a transfer back.
  *
- * <p>Thread: owner, except {@link #allocate}, {@link #holders} and {@link #locations}.
+ * <p>Use only on the "cluster" thread, except {@link #allocate}, {@link #holders} and {@link
+ * #locations}, which are thread-safe.
  */
 public final class LocalAllocators {
     private static final long NANOS_PER_MILLI = 1_000_000L;
@@ -52,7 +53,10 @@ public final class LocalAllocators {
     private final KeyWatch others;
     private final SortedMap<String, LocalAllocator> allocators = new TreeMap<>();
 
-    /** Since when a member of another datacentre has held this datacentre's allocator. */
+    /**
+     * The time at which a member of another datacentre was first seen running this datacentre's
+     * allocator.
+     */
     private long awaySinceNanos = Long.MIN_VALUE;
 
     private boolean running;
@@ -60,10 +64,12 @@ public final class LocalAllocators {
     private boolean readAgain;
     private long nextReadNanos;
 
-    /** Single writer: the owner. */
+    /** The state of all datacentres, as last read. Written only by the "cluster" thread. */
     private volatile Datacentres known = Datacentres.NONE;
 
-    /** The serving allocators, by datacentre. Copy-on-write; single writer: the owner. */
+    /**
+     * The serving allocators, by datacentre. Copy-on-write; written only by the "cluster" thread.
+     */
     private volatile Map<String, LocalServingTerm> servingTerms = Map.of();
 
     public LocalAllocators(AllocatorContext tools, Consensus consensus) {
@@ -105,7 +111,8 @@ public final class LocalAllocators {
 
     private void changed(WatchListener.Event change) {
         boolean window = KeyPath.isAllocatorTimestamp(change.pair().key());
-        // Each lease replacement rewrites the allocator key; that needs no reload.
+        // Skip the reload if the allocator key was only moved to a new lease, which happens
+        // periodically.
         boolean kept =
                 change.type() == WatchListener.EventType.PUT
                         && change.pair().createRevision() != change.pair().modRevision();
@@ -226,7 +233,10 @@ public final class LocalAllocators {
 
     // --- serving
 
-    /** Returns the id of the allocator's holder, or 0, by datacentre name. Thread: any. */
+    /**
+     * Returns the id of the member that runs each datacentre's allocator, or 0 if none does, by
+     * datacentre name. Thread-safe.
+     */
     public SortedMap<String, Long> holders() {
         SortedMap<String, Long> holders = new TreeMap<>();
         for (Datacentre each : known.byName().values()) {
@@ -237,7 +247,7 @@ public final class LocalAllocators {
         return holders;
     }
 
-    /** Returns the datacentre of each member that has published one, by member id. Thread: any. */
+    /** Returns the datacentre of each member that has published one, by member id. Thread-safe. */
     public SortedMap<Long, String> locations() {
         SortedMap<Long, String> locations = new TreeMap<>();
         for (Datacentre each : known.byName().values()) {
@@ -246,7 +256,7 @@ public final class LocalAllocators {
         return locations;
     }
 
-    /** See {@link org.pdtoolkit.placement.PdDatacentres#allocateTimestamps}. Thread: any. */
+    /** See {@link org.pdtoolkit.placement.PdDatacentres#allocateTimestamps}. Thread-safe. */
     public long allocate(String datacentre, long count) {
         LocalServingTerm office = servingTerms.get(datacentre);
         if (office != null) {
@@ -278,7 +288,8 @@ public final class LocalAllocators {
     }
 
     /**
-     * Builds the response from the allocators that this member still holds; others may have moved.
+     * Builds the response from only those allocators that this member still leads, because the rest
+     * may have moved to another member.
      */
     private static SyncResult toSyncResult(
             List<CompletableFuture<Long>> passed, List<LocalAllocator> asked, List<String> names) {
@@ -333,7 +344,10 @@ public final class LocalAllocators {
                         });
     }
 
-    /** Writes the next-leader key. The current holder sees the key and steps down. */
+    /**
+     * Requests an allocator transfer by writing the next-leader key. The member that runs the
+     * allocator sees the key and steps down.
+     */
     private CompletableFuture<Void> requestTransfer(String datacentre, long memberId) {
         CompletableFuture<Void> answer = new CompletableFuture<>();
         Bytes key = tools.keys().nextAllocator(datacentre);

@@ -9,11 +9,14 @@ import org.pdtoolkit.placement.tso.TimestampOracle;
 /**
  * State for serving clients while this member is a datacentre's Local TSO allocator.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 record LocalServingTerm(
         String datacentre, LeaderTerm term, TimestampOracle oracle, TimeSource time) {
-    /** Safety margin that exceeds the drift between two clocks over a 3 s lease. */
+    /**
+     * This member stops serving this long before its lease expires. The margin exceeds the drift
+     * between two clocks over a 3 s lease.
+     */
     private static final long MARGIN_NANOS = 150_000_000L;
 
     /**
@@ -24,7 +27,7 @@ record LocalServingTerm(
         return deadline != Long.MIN_VALUE && time.monotonicNanos() <= deadline - MARGIN_NANOS;
     }
 
-    /** Allocates timestamps, then checks that the term is still valid. */
+    /** Allocates timestamps, then checks that this member's allocator lease is still valid. */
     long allocate(long count) {
         if (holds(term, time)) {
             long timestamp = oracle.allocate(count);

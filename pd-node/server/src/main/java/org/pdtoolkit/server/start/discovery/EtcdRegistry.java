@@ -149,7 +149,7 @@ final class EtcdRegistry implements Registry {
 
         @Override
         public void onNext(WatchResponse response) {
-            // A compaction may have hidden an event, so it counts as a change.
+            // Treat a compaction as a change too, because it may have hidden an event.
             if (response.getEventsCount() > 0 || response.getCompactRevision() > 0) {
                 seen.complete(true);
             } else if (response.getCanceled()) {

@@ -27,7 +27,8 @@ record SrvRecord(String target, int port) {
      *     server instead of the system's resolvers
      * @throws NamingException if the servers do not respond or the record does not exist
      */
-    // JNDI is dangerous when a directory returns serialized objects; DNS returns only strings.
+    // Safe to suppress: JNDI is dangerous when a directory returns serialized objects, but DNS
+    // returns only strings.
     @SuppressWarnings("BanJNDI")
     static List<SrvRecord> lookUp(URI domain, String service) throws NamingException {
         Hashtable<String, String> environment = new Hashtable<>();

@@ -47,7 +47,7 @@ final class TokenUrlRegistry implements Registry {
     /**
      * Timeouts for a whole response, including its body.
      *
-     * @param poll a long poll is restarted after this time, because its connection may be dead
+     * @param poll the time after which a long poll is restarted, because its connection may be dead
      */
     record Timeouts(Duration answer, Duration poll) {
         static final Timeouts DEFAULT = new Timeouts(Duration.ofSeconds(10), Duration.ofMinutes(5));
@@ -164,7 +164,8 @@ final class TokenUrlRegistry implements Registry {
             throws RegistryUnavailableException {
         CompletableFuture<HttpResponse<InputStream>> exchange =
                 client.get().sendAsync(request, HttpResponse.BodyHandlers.ofInputStream());
-        // The HTTP client's own timeout covers only the headers; the body might never arrive.
+        // Enforce a timeout on the body too, because the HTTP client's own timeout covers only the
+        // headers.
         CompletableFuture.delayedExecutor(within.toMillis(), TimeUnit.MILLISECONDS)
                 .execute(() -> abort(exchange));
         try {
@@ -200,7 +201,8 @@ final class TokenUrlRegistry implements Registry {
             return;
         }
         try {
-            // Has no effect if the body has been read; otherwise the reading thread fails.
+            // Close the body on timeout. This makes a blocked read fail, and has no effect if the
+            // body has already been read.
             exchange.join().body().close();
         } catch (IOException e) {
             LOG.debug("cannot close a discovery response that timed out", e);
