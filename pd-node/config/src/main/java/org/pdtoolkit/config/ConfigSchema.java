@@ -540,7 +540,7 @@ public final class ConfigSchema {
     public static final ConfigKey<Long> AUTH_TOKEN_TTL =
             key("auth-token-ttl", ConfigType.integer(1, 31_536_000), Group.SECURITY)
                     .defaults("300")
-                    .doc("Seconds after its last use until a simple token expires.")
+                    .doc("Idle timeout of a simple auth token, in seconds.")
                     .register(LIST::add);
 
     public static final ConfigKey<Long> BCRYPT_COST =

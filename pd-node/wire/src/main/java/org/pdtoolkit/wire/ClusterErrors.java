@@ -151,7 +151,7 @@ public enum ClusterErrors implements ErrorRow {
             "PD-1649",
             refused(),
             "cannot split affinity region",
-            "regions of an affinity group are kept merged: split manually, or delete the group"),
+            "automatic splits are off in an affinity group: split manually, or delete the group"),
     SPLIT_REPORT_INVALID("PD-1647", refused(), "invalid split region", Hints.STORE_BUG),
 
     // Operators. A message may contain an unfilled format specifier, because PD sends it that way.

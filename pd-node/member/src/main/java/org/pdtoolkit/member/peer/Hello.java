@@ -63,7 +63,7 @@ record Hello(
                         urls(in));
         if (hello.promiseMillis() < 0) {
             throw new IllegalArgumentException(
-                    "HELLO has a negative promise of " + hello.promiseMillis() + " ms");
+                    "invalid peer HELLO: the vote-withholding period is " + hello.promiseMillis() + " ms, expected 0 or more");
         }
         if (in.isReadable()) {
             throw new IllegalArgumentException("HELLO has trailing bytes");

@@ -27,7 +27,7 @@ public final class Hazards {
         /** Too few of the remaining voters are reachable, so the region could not commit writes. */
         LOSES_QUORUM("the region would lose its quorum"),
         /** A voter would be removed before its replacement is in place. */
-        LOSES_REPLICA("the region would have fewer replicas than before and after"),
+        LOSES_REPLICA("a voter would be removed before its replacement is added"),
         /** The region would have no leader until the next election. */
         LOSES_LEADER("the leader would be removed or demoted");
 

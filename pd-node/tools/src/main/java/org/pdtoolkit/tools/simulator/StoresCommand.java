@@ -171,16 +171,16 @@ public final class StoresCommand implements Runnable {
 
     @Override
     public void run() {
-        check(stores >= 1 && stores <= 1_000, "invalid --stores: expected 1 to 1000");
-        check(regions >= 1 && regions <= 1_000_000, "invalid --regions: expected 1 to 1000000");
-        check(replicas >= 1, "invalid --replicas: expected at least 1");
-        check(heartbeatSeconds >= 1, "invalid --heartbeat: expected at least 1");
+        check(stores >= 1 && stores <= 1_000, "invalid --stores " + stores + ": expected 1 to 1000");
+        check(regions >= 1 && regions <= 1_000_000, "invalid --regions " + regions + ": expected 1 to 1000000");
+        check(replicas >= 1, "invalid --replicas " + replicas + ": expected at least 1");
+        check(heartbeatSeconds >= 1, "invalid --heartbeat " + heartbeatSeconds + ": expected at least 1");
         check(
                 regionMib >= 0 && splitMib > 0 && writeMib >= 0,
                 "--split-mib must be positive; --region-mib and --write-mib must not be negative");
         check(
                 empty >= 0 && stores - empty >= 1,
-                "invalid --empty: expected 0 to one less than --stores");
+                "invalid --empty " + empty + ": expected 0 to one less than --stores");
         check(
                 !leadersOnFirst || stores - empty >= 2,
                 "--leaders-on-first requires at least two stores that start with regions");
