@@ -103,8 +103,8 @@ final class MemberService implements MemberChanges {
 
     @Override
     public CompletableFuture<Changed> promote(long id) {
-        long patience = TimeUnit.MILLISECONDS.toNanos(context.options().requestTimeoutMillis());
-        return promote(id, context.now() + patience);
+        long timeout = TimeUnit.MILLISECONDS.toNanos(context.options().requestTimeoutMillis());
+        return promote(id, context.now() + timeout);
     }
 
     /** Promotes a learner on the leader, and retries after a leader change until the deadline. */

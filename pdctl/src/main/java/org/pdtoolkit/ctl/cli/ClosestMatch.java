@@ -14,8 +14,8 @@ public final class ClosestMatch {
         String word = typed.toLowerCase(Locale.ROOT);
         String best = "";
         // Allow only one edit in a short word; with two, almost any word would match.
-        int slipsMax = word.length() < SHORT_WORD ? 1 : Math.max(2, word.length() / 3);
-        int bestDistance = slipsMax + 1;
+        int distanceMax = word.length() < SHORT_WORD ? 1 : Math.max(2, word.length() / 3);
+        int bestDistance = distanceMax + 1;
         for (String candidate : known) {
             int distance = distance(word, candidate);
             boolean begun = word.length() >= 2 && candidate.startsWith(word);

@@ -60,8 +60,8 @@ public final class UserFiles {
                     "specify a writable file with --out",
                     e);
         }
-        String said = what + " saved to file " + name;
-        call.show(WriteResults.withMessage(said, said + "\n"));
+        String message = what + " saved to file " + name;
+        call.show(WriteResults.withMessage(message, message + "\n"));
     }
 
     private static String reason(Exception e) {

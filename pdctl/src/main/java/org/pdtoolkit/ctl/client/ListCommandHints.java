@@ -28,10 +28,10 @@ final class ListCommandHints {
     /**
      * Returns the hint for an error, or an empty string if no keyword matches.
      *
-     * @param said PD's error message
+     * @param message PD's error message
      */
-    static String hint(String said) {
-        String text = said.toLowerCase(Locale.ROOT);
+    static String hint(String message) {
+        String text = message.toLowerCase(Locale.ROOT);
         for (String[] row : BY_WORD) {
             if (text.contains(row[0])) {
                 return "run 'pdctl " + row[1] + "' to see what exists";

@@ -17,11 +17,11 @@ final class ParallelReads implements Closeable {
     /**
      * Starts all requests.
      *
-     * @param deeds maps each request path to its description for error messages, such as "get the
+     * @param actions maps each request path to its description for error messages, such as "get the
      *     stores"
      */
-    ParallelReads(PdClient client, Map<String, String> deeds) {
-        deeds.forEach(
+    ParallelReads(PdClient client, Map<String, String> actions) {
+        actions.forEach(
                 (path, what) -> reads.put(path, new Read(client.copyForThread(), what, path)));
         reads.values().forEach(read -> read.thread.start());
     }

@@ -59,9 +59,9 @@ final class ErrorReport {
             path.append(' ').append(node.name());
         }
         String next = index < words.length ? words[index] : "";
-        String said = failure.getMessage();
+        String message = failure.getMessage();
         if (failure.exit() == ExitCode.USAGE
-                && (said.startsWith("'" + next + "' ") || said.startsWith("unexpected '"))) {
+                && (message.startsWith("'" + next + "' ") || message.startsWith("unexpected '"))) {
             // Suggest a similar subcommand. If a command takes both arguments and subcommands, the
             // parser mistakes a mistyped subcommand for an argument.
             String meant = ClosestMatch.to(next, node.children().keySet());

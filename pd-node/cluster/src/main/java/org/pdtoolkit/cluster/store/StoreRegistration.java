@@ -150,20 +150,20 @@ public final class StoreRegistration {
      * Updates a stored record with the fields that the store reports. The state, and labels that
      * the store does not report, are kept.
      */
-    private static Store merged(Store known, Store said) {
+    private static Store merged(Store known, Store reported) {
         Store.Builder merged =
                 known.toBuilder()
-                        .setAddress(said.getAddress())
-                        .setStatusAddress(said.getStatusAddress())
-                        .setPeerAddress(said.getPeerAddress())
-                        .setVersion(said.getVersion())
-                        .setGitHash(said.getGitHash())
-                        .setStartTimestamp(said.getStartTimestamp())
-                        .setDeployPath(said.getDeployPath())
+                        .setAddress(reported.getAddress())
+                        .setStatusAddress(reported.getStatusAddress())
+                        .setPeerAddress(reported.getPeerAddress())
+                        .setVersion(reported.getVersion())
+                        .setGitHash(reported.getGitHash())
+                        .setStartTimestamp(reported.getStartTimestamp())
+                        .setDeployPath(reported.getDeployPath())
                         .clearLabels()
-                        .addAllLabels(mergedLabels(known.getLabelsList(), said.getLabelsList()));
-        if (!said.getUnknownFields().asMap().isEmpty()) {
-            merged.setUnknownFields(said.getUnknownFields());
+                        .addAllLabels(mergedLabels(known.getLabelsList(), reported.getLabelsList()));
+        if (!reported.getUnknownFields().asMap().isEmpty()) {
+            merged.setUnknownFields(reported.getUnknownFields());
         }
         return merged.build();
     }

@@ -48,9 +48,9 @@ final class ForwardedProposals {
 
     /** Returns the oldest buffered proposal if it can be accepted now, otherwise {@code null}. */
     Message next() {
-        long patience = TimeUnit.MILLISECONDS.toNanos(context.options().requestTimeoutMillis());
+        long timeout = TimeUnit.MILLISECONDS.toNanos(context.options().requestTimeoutMillis());
         // Drop proposals whose request has already timed out on the sender.
-        kept.removeIf(one -> context.now() - one.sinceNanos() > patience);
+        kept.removeIf(one -> context.now() - one.sinceNanos() > timeout);
         return !kept.isEmpty() && isAcceptedNow(kept.peek().message())
                 ? kept.remove().message()
                 : null;

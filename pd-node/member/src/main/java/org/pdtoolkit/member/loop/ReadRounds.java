@@ -73,12 +73,12 @@ final class ReadRounds {
      */
     void dropStale() {
         long now = context.now();
-        long patience = context.options().electionTimeoutMillis() * 500_000L;
+        long timeout = context.options().electionTimeoutMillis() * 500_000L;
         List<CompletableFuture<Void>> again = new ArrayList<>();
         rounds.values()
                 .removeIf(
                         round -> {
-                            if (now - round.sentNanos() < patience) {
+                            if (now - round.sentNanos() < timeout) {
                                 return false;
                             }
                             round.waiting().stream().filter(w -> !w.isDone()).forEach(again::add);

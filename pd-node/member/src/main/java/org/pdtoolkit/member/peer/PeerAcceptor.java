@@ -35,7 +35,7 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
     private final PeerHandler handler;
     private final Executor snapshotExecutor;
     private final LogLimiter limiter;
-    private final PeerTransport.Timeouts patience;
+    private final PeerTransport.Timeouts timeouts;
     private final Consumer<Hello> strangers;
     private Hello hello;
 
@@ -57,7 +57,7 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
             PeerHandler handler,
             Executor snapshotExecutor,
             LogLimiter limiter,
-            PeerTransport.Timeouts patience,
+            PeerTransport.Timeouts timeouts,
             Consumer<Hello> strangers) {
         super(false);
         this.strangers = strangers;
@@ -65,7 +65,7 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
         this.handler = handler;
         this.snapshotExecutor = snapshotExecutor;
         this.limiter = limiter;
-        this.patience = patience;
+        this.timeouts = timeouts;
     }
 
     @Override
@@ -76,7 +76,7 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
                 context.executor()
                         .schedule(
                                 () -> onHandshakeDeadline(context),
-                                patience.handshakeMillis(),
+                                timeouts.handshakeMillis(),
                                 TimeUnit.MILLISECONDS);
         context.channel().closeFuture().addListener(closed -> deadline.cancel(false));
     }
@@ -204,7 +204,7 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
     private void keepAlive(ChannelHandlerContext context) {
         if (!keptAlive) {
             keptAlive = true;
-            context.pipeline().addFirst(new KeepAlive(patience.silenceMillis()).enablePings());
+            context.pipeline().addFirst(new KeepAlive(timeouts.silenceMillis()).enablePings());
         }
     }
 
@@ -254,7 +254,7 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
                     "peer connection closed: remote={} cause=\"{}\"",
                     context.channel().remoteAddress(),
                     root instanceof ReadTimeoutException
-                            ? "no HELLO within " + patience.handshakeMillis() + " ms"
+                            ? "no HELLO within " + timeouts.handshakeMillis() + " ms"
                             : root.toString());
         }
         context.close();

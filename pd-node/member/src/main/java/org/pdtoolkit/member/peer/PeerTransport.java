@@ -79,7 +79,7 @@ public final class PeerTransport implements PeerNetwork {
     private final PeerIdentity self;
     private final PeerHandler handler;
     private final PeerTls tls;
-    private final Timeouts patience;
+    private final Timeouts timeouts;
     private final EventLoopGroup group;
     private final ExecutorService snapshotReceivers;
     private final SnapshotSender snapshots;
@@ -117,12 +117,12 @@ public final class PeerTransport implements PeerNetwork {
             PeerIdentity self,
             PeerHandler handler,
             PeerTls tls,
-            Timeouts patience,
+            Timeouts timeouts,
             NameLookup.HostResolver names) {
         this.self = self;
         this.handler = handler;
         this.tls = tls;
-        this.patience = patience;
+        this.timeouts = timeouts;
         this.group =
                 new MultiThreadIoEventLoopGroup(
                         1, new DefaultThreadFactory("peer", true), NioIoHandler.newFactory());
@@ -133,7 +133,7 @@ public final class PeerTransport implements PeerNetwork {
                         handler,
                         peer -> hello(PeerFrame.Stream.SNAPSHOT, peer),
                         sockets(),
-                        patience.snapshotMillis(),
+                        timeouts.snapshotMillis(),
                         group);
         this.names = new NameLookup(names);
         Bootstrap template =
@@ -150,7 +150,7 @@ public final class PeerTransport implements PeerNetwork {
                         group,
                         template,
                         tls == null ? null : tls.client(),
-                        patience.silenceMillis(),
+                        timeouts.silenceMillis(),
                         traffic);
     }
 
@@ -203,7 +203,7 @@ public final class PeerTransport implements PeerNetwork {
                                     handler,
                                     snapshotReceivers,
                                     limiter,
-                                    patience,
+                                    timeouts,
                                     PeerTransport.this::onUnknownPeer));
         }
     }
@@ -351,7 +351,7 @@ public final class PeerTransport implements PeerNetwork {
     public boolean probePublished(URI url, long peer, int timeoutMillis) throws IOException {
         // Allow more time with TLS: a JVM's first handshake is slow because of class loading.
         int millis =
-                tls == null ? timeoutMillis : Math.max(timeoutMillis, patience.handshakeMillis());
+                tls == null ? timeoutMillis : Math.max(timeoutMillis, timeouts.handshakeMillis());
         try (PeerCall call = PeerCall.connect(url, sockets(), millis)) {
             return call.sendHello(hello(PeerFrame.Stream.PROBE, peer)).published();
         }

@@ -64,8 +64,8 @@ public record StartDecision(Kind kind, ClusterIdentity identity, List<Member> me
         return decision;
     }
 
-    private static StartDecision bootstrap(NodeOptions options, InitialCluster founding) {
-        List<Member> members = ClusterIdentity.membersOf(founding);
+    private static StartDecision bootstrap(NodeOptions options, InitialCluster initialCluster) {
+        List<Member> members = ClusterIdentity.membersOf(initialCluster);
         Member self =
                 members.stream()
                         .filter(m -> m.name().equals(options.name()))
@@ -77,7 +77,7 @@ public record StartDecision(Kind kind, ClusterIdentity identity, List<Member> me
                                                         + options.name()
                                                         + "\" in the initial cluster"
                                                         + " configuration, which names "
-                                                        + founding.members().keySet()));
+                                                        + initialCluster.members().keySet()));
         long clusterId = ClusterIdentity.clusterId(members);
         return new StartDecision(Kind.FOUND, new ClusterIdentity(clusterId, self.id()), members);
     }

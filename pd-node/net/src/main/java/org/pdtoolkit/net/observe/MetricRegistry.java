@@ -121,10 +121,10 @@ public final class MetricRegistry {
         Family family =
                 families.computeIfAbsent(
                         name, absent -> new Family(type, help, new SuppliedSamples()));
-        if (family.type() != type || !(family.lines() instanceof SuppliedSamples figures)) {
+        if (family.type() != type || !(family.lines() instanceof SuppliedSamples samples)) {
             throw new IllegalArgumentException(name + " is already registered as " + family.type());
         }
-        if (figures.byRest.putIfAbsent(rest, value) != null) {
+        if (samples.byRest.putIfAbsent(rest, value) != null) {
             throw new IllegalArgumentException(name + rest + " is registered twice");
         }
         return this;

@@ -45,7 +45,7 @@ public final class ClusterBootstrap implements LeaderService {
      * Completes when the pending bootstrap request can be answered, which is once the cluster has
      * started. Already complete if none is pending.
      */
-    private CompletableFuture<Void> founding = CompletableFuture.completedFuture(null);
+    private CompletableFuture<Void> pendingBootstrap = CompletableFuture.completedFuture(null);
 
     /**
      * Whether the cluster is bootstrapped and this member is leader. Written only by the "cluster"
@@ -102,7 +102,7 @@ public final class ClusterBootstrap implements LeaderService {
         running = false;
         bootstrapTimeNanos = 0;
         body.endTerm();
-        founding.complete(null);
+        pendingBootstrap.complete(null);
     }
 
     private void load(LeaderTerm mine, UnaryOperator<Op.Range> how, Consumer<String> done) {
@@ -194,7 +194,7 @@ public final class ClusterBootstrap implements LeaderService {
             answer.complete(null);
             return;
         }
-        founding = answer;
+        pendingBootstrap = answer;
         run(
                 mine,
                 atNanos,

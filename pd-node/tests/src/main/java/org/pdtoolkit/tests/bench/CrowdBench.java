@@ -94,10 +94,10 @@ public final class CrowdBench implements AutoCloseable {
                 .getRaftTerm();
     }
 
-    private void await(String what, Duration patience, BooleanSupplier done) {
+    private void await(String what, Duration timeout, BooleanSupplier done) {
         LocalCluster.await(
                 what,
-                patience,
+                timeout,
                 () -> {
                     if (broken.get() != null) {
                         throw new IllegalStateException("no " + what, broken.get());

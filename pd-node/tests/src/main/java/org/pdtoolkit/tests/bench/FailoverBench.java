@@ -85,11 +85,11 @@ public final class FailoverBench {
                             + "\"writes_acknowledged\":%d,"
                             + "\"writes_lost\":%d}",
                     killGapMillis.length,
-                    figures(killGapMillis),
+                    percentiles(killGapMillis),
                     pauseMillis.length,
-                    figures(pauseMillis),
+                    percentiles(pauseMillis),
                     transferGapMillis.length,
-                    figures(transferGapMillis),
+                    percentiles(transferGapMillis),
                     timestampCalls,
                     timestamps,
                     violations.size(),
@@ -97,7 +97,7 @@ public final class FailoverBench {
                     writesLost.size());
         }
 
-        private static String figures(double[] values) {
+        private static String percentiles(double[] values) {
             double[] sorted = values.clone();
             Arrays.sort(sorted);
             if (sorted.length == 0) {

@@ -113,10 +113,10 @@ public final class EtcdSession implements AutoCloseable {
     }
 
     /** Retries {@code call} until a leader is available to serve it. */
-    public static void untilServed(Duration patience, Runnable call) {
+    public static void untilServed(Duration timeout, Runnable call) {
         LocalCluster.await(
                 "a leader",
-                patience,
+                timeout,
                 () -> {
                     try {
                         call.run();

@@ -172,11 +172,11 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /** Waits until a leader serves and returns its name. */
-    public String awaitLeader(Duration patience) {
+    public String awaitLeader(Duration timeout) {
         AtomicReference<String> found = new AtomicReference<>();
         await(
                 "a serving PD leader",
-                patience,
+                timeout,
                 () -> {
                     found.set(leader().orElse(null));
                     return found.get() != null;
@@ -185,15 +185,15 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /** Transfers leadership to the named member, and waits until that member serves. */
-    public void transferLeader(String target, Duration patience) {
+    public void transferLeader(String target, Duration timeout) {
         String path = "/pd/api/v1/leader/transfer/" + target;
         // Retry: if the target has just restarted, the leader rejects the transfer until it has
         // heard from the target.
         await(
                 "accepted transfer to " + target,
-                patience,
-                () -> post(clientUrl(awaitLeader(patience)) + path));
-        await("transfer to " + target, patience, () -> leader().filter(target::equals).isPresent());
+                timeout,
+                () -> post(clientUrl(awaitLeader(timeout)) + path));
+        await("transfer to " + target, timeout, () -> leader().filter(target::equals).isPresent());
     }
 
     private static boolean post(String url) {
@@ -208,22 +208,22 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /** Waits until every member responds. */
-    public void awaitAll(Duration patience) {
+    public void awaitAll(Duration timeout) {
         clientUrls.forEach(
                 url ->
                         endpoints.awaitQuietly(
                                 "response from " + url,
-                                patience,
+                                timeout,
                                 () -> endpoints.members(url).isPresent()));
     }
 
     /** Polls {@code condition}; on timeout, fails with a message that names {@code what}. */
-    public static void await(String what, Duration patience, BooleanSupplier condition) {
+    public static void await(String what, Duration timeout, BooleanSupplier condition) {
         long start = System.nanoTime();
         while (!condition.getAsBoolean()) {
             long waited = System.nanoTime() - start;
-            if (waited > patience.toNanos()) {
-                throw new IllegalStateException("no " + what + " within " + patience);
+            if (waited > timeout.toNanos()) {
+                throw new IllegalStateException("no " + what + " within " + timeout);
             }
             // Polling costs the members CPU time, so back off during long waits.
             LockSupport.parkNanos(Math.max(POLL_NANOS_MIN, Math.min(waited / 20, POLL_NANOS_MAX)));

@@ -93,10 +93,10 @@ public final class PdEndpoints implements AutoCloseable {
      * Waits for a condition, such as a node start, and meanwhile throttles the load generators to
      * free CPU time.
      */
-    public void awaitQuietly(String what, Duration patience, BooleanSupplier done) {
+    public void awaitQuietly(String what, Duration timeout, BooleanSupplier done) {
         quiet = true;
         try {
-            LocalCluster.await(what, patience, done);
+            LocalCluster.await(what, timeout, done);
         } finally {
             quiet = false;
         }

@@ -92,14 +92,14 @@ public final class TsoClient implements AutoCloseable {
     }
 
     /** Waits until every client has received {@code answers} more responses. */
-    public static void awaitMore(List<TsoClient> clients, int answers, Duration patience) {
+    public static void awaitMore(List<TsoClient> clients, int answers, Duration timeout) {
         int[] goals = clients.stream().mapToInt(client -> client.answered + answers).toArray();
         for (int i = 0; i < goals.length; i++) {
             TsoClient client = clients.get(i);
             int goal = goals[i];
             LocalCluster.await(
                     "timestamps, last error " + client.lastError,
-                    patience,
+                    timeout,
                     () -> client.answered >= goal);
         }
     }

@@ -179,7 +179,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void pureModulesHaveNoClockThreadOrChance() {
+    void pureModulesUseNoClockThreadOrRandom() {
         holds(
                 noClasses()
                         .that()
@@ -434,17 +434,17 @@ class ArchitectureTest {
      * registered, its routes would return 404 and no other check would notice.
      */
     @Test
-    void everyPageAndCallIsServed() {
+    void everyEndpointAndCallIsServed() {
         DescribedPredicate<JavaClass> served =
                 assignableTo("org.pdtoolkit.net.rest.HttpEndpoints")
                         .or(assignableTo("org.pdtoolkit.pdapi.grpc.PdCalls"))
                         .and(not(INTERFACES));
-        assertTrue(CLASSES.stream().anyMatch(served), "there are pages and calls");
-        for (JavaClass pages : CLASSES.that(served)) {
+        assertTrue(CLASSES.stream().anyMatch(served), "there are endpoints and calls");
+        for (JavaClass handlers : CLASSES.that(served)) {
             assertTrue(
-                    pages.getConstructorCallsToSelf().stream()
-                            .anyMatch(call -> !call.getOriginOwner().equals(pages)),
-                    pages.getName());
+                    handlers.getConstructorCallsToSelf().stream()
+                            .anyMatch(call -> !call.getOriginOwner().equals(handlers)),
+                    handlers.getName());
         }
     }
 

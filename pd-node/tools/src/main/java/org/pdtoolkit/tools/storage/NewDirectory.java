@@ -43,9 +43,9 @@ public final class NewDirectory implements AutoCloseable {
     private final FileChannel lockFile;
     private final StorageChoice choice;
 
-    private NewDirectory(Path target, Path workshop, FileChannel mark, StorageChoice choice) {
+    private NewDirectory(Path target, Path staging, FileChannel mark, StorageChoice choice) {
         this.target = target;
-        this.stagingDir = workshop;
+        this.stagingDir = staging;
         this.lockFile = mark;
         this.choice = choice;
     }
@@ -73,12 +73,12 @@ public final class NewDirectory implements AutoCloseable {
                             + found);
         }
         Path target = requireNew(path);
-        Path workshop = target.resolveSibling(target.getFileName() + ".importing");
-        requireOnlyImportFiles(workshop);
-        DurableFiles.createDirectories(workshop);
+        Path staging = target.resolveSibling(target.getFileName() + ".importing");
+        requireOnlyImportFiles(staging);
+        DurableFiles.createDirectories(staging);
         FileChannel mark =
                 DurableFiles.open(
-                        workshop.resolve(MARK),
+                        staging.resolve(MARK),
                         StandardOpenOption.CREATE,
                         StandardOpenOption.WRITE);
         FileLock lock = null;
@@ -87,10 +87,10 @@ public final class NewDirectory implements AutoCloseable {
             if (lock == null) {
                 throw new OfflineException(
                         ExitCode.IN_USE,
-                        workshop + ": another import into " + target + " is in progress");
+                        staging + ": another import into " + target + " is in progress");
             }
-            delete(workshop.resolve(DATA));
-            return new NewDirectory(target, workshop, mark, choice);
+            delete(staging.resolve(DATA));
+            return new NewDirectory(target, staging, mark, choice);
         } finally {
             if (lock == null) {
                 mark.close();
@@ -117,17 +117,17 @@ public final class NewDirectory implements AutoCloseable {
      * Checks that the staging directory is safe to delete: it must be absent or hold only files
      * from an earlier import. Throws otherwise.
      */
-    private static void requireOnlyImportFiles(Path workshop) throws IOException {
-        if (!Files.exists(workshop, LinkOption.NOFOLLOW_LINKS)) {
+    private static void requireOnlyImportFiles(Path staging) throws IOException {
+        if (!Files.exists(staging, LinkOption.NOFOLLOW_LINKS)) {
             return;
         }
         boolean ours =
-                Files.isDirectory(workshop, LinkOption.NOFOLLOW_LINKS)
-                        && Set.of(MARK, DATA).containsAll(names(workshop));
+                Files.isDirectory(staging, LinkOption.NOFOLLOW_LINKS)
+                        && Set.of(MARK, DATA).containsAll(names(staging));
         if (!ours) {
             throw new OfflineException(
                     ExitCode.USAGE,
-                    workshop
+                    staging
                             + ": this staging directory contains unrelated files; nothing was"
                             + " written. Move it away, or choose another data directory");
         }

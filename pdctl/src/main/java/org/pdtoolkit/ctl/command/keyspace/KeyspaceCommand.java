@@ -90,17 +90,17 @@ public final class KeyspaceCommand {
     }
 
     private static CommandNode byIdOrName(
-            String name, String summary, KeyspaceAction deed, Flags flags) {
+            String name, String summary, KeyspaceAction action, Flags flags) {
         CommandNode id =
                 CommandNode.command(
-                                "id", "Selects the keyspace by id.", call -> deed.run(call, false))
+                                "id", "Selects the keyspace by id.", call -> action.run(call, false))
                         .argument("ID", "the keyspace id")
                         .example("pdctl keyspace " + name + " id 1");
         CommandNode named =
                 CommandNode.command(
                                 "name",
                                 "Selects the keyspace by name.",
-                                call -> deed.run(call, true))
+                                call -> action.run(call, true))
                         .argument("NAME", "the keyspace name", CompletionSource.KEYSPACES)
                         .option(REFRESH, "BOOL", "if true, refresh the keyspace group id")
                         .example("pdctl keyspace " + name + " name DEFAULT");

@@ -119,7 +119,7 @@ final class LeaderTransfer {
      * change, so errors are ignored until the timeout.
      */
     private static String awaitLeader(
-            PdClient client, String deed, String wanted, String unwanted, long waitNanos) {
+            PdClient client, String action, String wanted, String unwanted, long waitNanos) {
         long end = System.nanoTime() + waitNanos;
         String seen = "";
         CtlException failure = null;
@@ -147,7 +147,7 @@ final class LeaderTransfer {
         throw new CtlException(
                 ExitCode.UNKNOWN_OUTCOME,
                 "PD accepted the request, but "
-                        + deed
+                        + action
                         + " did not complete within "
                         + Durations.format(waitNanos)
                         + ": "

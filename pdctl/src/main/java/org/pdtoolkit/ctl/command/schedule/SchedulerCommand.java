@@ -271,10 +271,10 @@ public final class SchedulerCommand {
     private static void configure(Invocation call) {
         String name = call.argument(0);
         List<String> words = call.arguments().subList(1, call.arguments().size());
-        String deed = words.isEmpty() ? "show" : words.get(0);
+        String action = words.isEmpty() ? "show" : words.get(0);
         String path = CONFIG + ApiCommands.segment(name);
         boolean complete =
-                switch (deed) {
+                switch (action) {
                     case "set" -> words.size() == 3;
                     case "add-store", "delete-store", "set-roles" -> words.size() == 2;
                     case "show", "list", "show-roles" -> words.size() <= 1;
@@ -288,7 +288,7 @@ public final class SchedulerCommand {
                             + " ID, delete-store ID, show-roles or set-roles ROLES",
                     "for example: pdctl scheduler config " + name + " set batch 8");
         }
-        switch (deed) {
+        switch (action) {
             case "set" -> {
                 Map<String, Object> body = new TreeMap<>();
                 body.put(words.get(1), value(words.get(1), words.get(2)));

@@ -252,8 +252,8 @@ public final class StoreCommand {
                         "--delete takes one key", "for example: pdctl store label 1 disk --delete");
             }
             String key = Json.compact(words.get(0));
-            String said = call.client().delete("delete the label", path, key).body();
-            call.show(new WriteResults.Done(said));
+            String message = call.client().delete("delete the label", path, key).body();
+            call.show(new WriteResults.Done(message));
             return;
         }
         boolean rewrite = call.flag("--rewrite") || call.flag("--force");

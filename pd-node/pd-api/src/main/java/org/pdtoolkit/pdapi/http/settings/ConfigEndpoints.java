@@ -37,24 +37,24 @@ public final class ConfigEndpoints implements HttpEndpoints {
     private final PdCluster cluster;
     private final ReplicatedConfig config;
     private final WholeConfig node;
-    private final WholeConfig standard;
+    private final WholeConfig defaults;
     private final ConfigItems items;
 
     /**
      * Creates the endpoints.
      *
-     * @param standard the configuration of a member with all defaults
+     * @param defaults the configuration of a member with all defaults
      */
     public ConfigEndpoints(
             PdCluster cluster,
             ReplicatedConfig config,
             WholeConfig node,
-            WholeConfig standard,
+            WholeConfig defaults,
             ConfigItems items) {
         this.cluster = cluster;
         this.config = config;
         this.node = node;
-        this.standard = standard;
+        this.defaults = defaults;
         this.items = items;
     }
 
@@ -88,7 +88,7 @@ public final class ConfigEndpoints implements HttpEndpoints {
     }
 
     private HttpReply standardConfig() {
-        Map<String, Object> whole = standard.whole(ConfigDocument.EMPTY);
+        Map<String, Object> whole = defaults.whole(ConfigDocument.EMPTY);
         whole.put("schedule", ConfigView.section(ConfigDocument.EMPTY, "schedule"));
         whole.put("label-property", null);
         return HttpResponses.tree(200, whole);

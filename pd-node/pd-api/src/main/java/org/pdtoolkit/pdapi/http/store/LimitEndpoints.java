@@ -27,19 +27,19 @@ public final class LimitEndpoints implements HttpEndpoints {
     private static final String ADD_PEER = "add-peer";
     private static final String REMOVE_PEER = "remove-peer";
 
-    private final PdCluster founded;
+    private final PdCluster pdCluster;
 
     private final StoreChanges changes;
 
-    public LimitEndpoints(PdCluster founded, StoreChanges changes) {
-        this.founded = founded;
+    public LimitEndpoints(PdCluster pdCluster, StoreChanges changes) {
+        this.pdCluster = pdCluster;
 
         this.changes = changes;
     }
 
     @Override
     public void addTo(Router router) {
-        new ClusterRoutes(router, founded)
+        new ClusterRoutes(router, pdCluster)
                 .add("GET", "/stores/limit", this::all)
                 .add("POST", "/stores/limit", this::setAll)
                 .add("POST", "/store/{id}/limit", this::set);

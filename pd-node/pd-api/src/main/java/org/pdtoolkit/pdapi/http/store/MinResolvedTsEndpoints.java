@@ -23,19 +23,19 @@ import org.pdtoolkit.units.GoDuration;
 /** HTTP endpoints for the min resolved TS. */
 public final class MinResolvedTsEndpoints implements HttpEndpoints {
 
-    private final PdCluster founded;
+    private final PdCluster pdCluster;
 
     private final ClusterTimestamps timestamps;
 
-    public MinResolvedTsEndpoints(PdCluster founded, ClusterTimestamps timestamps) {
-        this.founded = founded;
+    public MinResolvedTsEndpoints(PdCluster pdCluster, ClusterTimestamps timestamps) {
+        this.pdCluster = pdCluster;
 
         this.timestamps = timestamps;
     }
 
     @Override
     public void addTo(Router router) {
-        new ClusterRoutes(router, founded)
+        new ClusterRoutes(router, pdCluster)
                 .add("GET", "/min-resolved-ts", this::all)
                 .add("GET", "/min-resolved-ts/{id}", this::one);
     }

@@ -22,17 +22,17 @@ import org.pdtoolkit.wire.RequestErrors;
 
 /** HTTP endpoint for the progress of stores that are Preparing or Removing. */
 public final class ProgressEndpoints implements HttpEndpoints {
-    private final PdCluster founded;
+    private final PdCluster pdCluster;
     private final StoreQueries stores;
 
-    public ProgressEndpoints(PdCluster founded, StoreQueries stores) {
-        this.founded = founded;
+    public ProgressEndpoints(PdCluster pdCluster, StoreQueries stores) {
+        this.pdCluster = pdCluster;
         this.stores = stores;
     }
 
     @Override
     public void addTo(Router router) {
-        new ClusterRoutes(router, founded).add("GET", "/stores/progress", this::progress);
+        new ClusterRoutes(router, pdCluster).add("GET", "/stores/progress", this::progress);
     }
 
     private CompletionStage<HttpReply> progress(HttpCall call, List<String> variables) {

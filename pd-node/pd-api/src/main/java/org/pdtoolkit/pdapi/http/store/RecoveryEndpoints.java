@@ -47,7 +47,7 @@ public final class RecoveryEndpoints implements HttpEndpoints {
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS", Locale.ROOT)
                     .withZone(ZoneOffset.UTC);
 
-    private final PdCluster founded;
+    private final PdCluster pdCluster;
     private final RecoveryRequests requests;
     private final GoTimes times;
 
@@ -58,18 +58,18 @@ public final class RecoveryEndpoints implements HttpEndpoints {
      *     events
      */
     public RecoveryEndpoints(
-            PdCluster founded,
+            PdCluster pdCluster,
             RecoveryRequests requests,
             LongSupplier unixMillis,
             LongSupplier monotonicMillis) {
-        this.founded = founded;
+        this.pdCluster = pdCluster;
         this.requests = requests;
         this.times = new GoTimes(unixMillis, monotonicMillis);
     }
 
     @Override
     public void addTo(Router router) {
-        new ClusterRoutes(router, founded)
+        new ClusterRoutes(router, pdCluster)
                 .add("POST", PATH, this::start)
                 .add("POST", PATH + "/abort", this::abort)
                 .add("GET", PATH + "/show", this::show);
@@ -128,10 +128,10 @@ public final class RecoveryEndpoints implements HttpEndpoints {
         return value;
     }
 
-    private static long seconds(Map<String, Object> body, long standard, String... names) {
+    private static long seconds(Map<String, Object> body, long defaultValue, String... names) {
         Object value = option(body, names);
         if (value == null) {
-            return standard;
+            return defaultValue;
         }
         if (value instanceof Number number
                 && number.doubleValue() == number.longValue()

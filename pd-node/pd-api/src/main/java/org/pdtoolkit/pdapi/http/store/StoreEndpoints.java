@@ -37,19 +37,19 @@ public final class StoreEndpoints implements HttpEndpoints {
             Set.of("up", "offline", "tombstone", "down", "disconnected");
     private static final String ENGINE = "engine";
 
-    private final PdCluster founded;
+    private final PdCluster pdCluster;
     private final StoreQueries stores;
     private final StoreChanges changes;
 
-    public StoreEndpoints(PdCluster founded, StoreQueries stores, StoreChanges changes) {
-        this.founded = founded;
+    public StoreEndpoints(PdCluster pdCluster, StoreQueries stores, StoreChanges changes) {
+        this.pdCluster = pdCluster;
         this.stores = stores;
         this.changes = changes;
     }
 
     @Override
     public void addTo(Router router) {
-        new ClusterRoutes(router, founded)
+        new ClusterRoutes(router, pdCluster)
                 .add("GET", "/store/{id}", this::one)
                 .add("DELETE", "/store/{id}", this::remove)
                 .add("POST", "/store/{id}/state", this::setState)
