@@ -83,7 +83,10 @@ public sealed interface AuthChange {
         }
     }
 
-    /** Changes a password. Fails with USER_NOT_FOUND. A no-password user stays without one. */
+    /**
+     * Changes a user's password. Has no effect on the password of a user created with the
+     * no-password option. Fails with USER_NOT_FOUND.
+     */
     record UserPassword(String user, String passwordHash) implements AuthChange {
         @Override
         public Kind kind() {

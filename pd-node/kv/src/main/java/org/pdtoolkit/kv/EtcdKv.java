@@ -66,10 +66,10 @@ public interface EtcdKv extends ReplicatedKv {
     List<Long> leases();
 
     /**
-     * Requests a watch progress notification. The callback {@code then} receives a revision up to
-     * which all the given watches have received every event; this is at least the current revision.
-     * The callback receives 0 instead if any watch is catching up, starts at a future revision, or
-     * is closed. It runs on the "watch" thread, in order with the events.
+     * Requests a watch progress notification. The callback {@code then} receives a revision, at
+     * least the current one, up to which all the given watches have received every event. The
+     * callback receives 0 instead if any watch is catching up, starts at a future revision, or is
+     * closed. It runs on the "watch" thread, in order with the events.
      */
     void watchProgress(Collection<? extends Watch> watches, LongConsumer then);
 }

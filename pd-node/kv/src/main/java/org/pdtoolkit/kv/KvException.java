@@ -13,7 +13,7 @@ public final class KvException extends RuntimeException {
     }
 
     public KvException(KvError error, String message) {
-        // No stack trace: these errors are expected responses and are passed between threads.
+        // Omit the stack trace: these errors are expected responses and are passed between threads.
         super(message, null, false, false);
         this.error = error;
     }

@@ -35,8 +35,8 @@ public interface ReplicatedKv {
     }
 
     /**
-     * Returns the same store with a larger limit on the size of one request, for records that PD
-     * keeps in one value. An implementation without a limit returns itself.
+     * Returns a client of the same store with a larger request size limit, for large metadata that
+     * PD stores as a single value. An implementation without a limit returns itself.
      */
     default ReplicatedKv allowingRequestBytes(int bytesMax) {
         return this;

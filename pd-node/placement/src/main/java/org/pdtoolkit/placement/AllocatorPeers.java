@@ -10,7 +10,7 @@ import org.pdtoolkit.kv.group.Member;
  * always within a few seconds.
  */
 public interface AllocatorPeers {
-    /** Fails every call. For clusters without Local TSO. */
+    /** An implementation that fails every call, for clusters without Local TSO. */
     AllocatorPeers NONE =
             new AllocatorPeers() {
                 @Override
@@ -34,10 +34,16 @@ public interface AllocatorPeers {
                 }
             };
 
-    /** See {@link PdDatacentres#syncMaxTimestamp}. */
+    /**
+     * Asks {@code target} to advance its Local TSO allocators past {@code timestamp}; see {@link
+     * PdDatacentres#syncMaxTimestamp}.
+     */
     CompletableFuture<PdDatacentres.SyncResult> syncMaxTimestamp(Member target, long timestamp);
 
-    /** See {@link PdDatacentres#registerAllocator}. */
+    /**
+     * Registers a datacentre's allocator with the PD leader; see {@link
+     * PdDatacentres#registerAllocator}.
+     */
     CompletableFuture<PdDatacentres.Registration> registerAllocator(
             Member leader, String datacentre);
 }

@@ -8,9 +8,9 @@ import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.kv.group.Member;
 
 /**
- * Local TSO. Each datacentre has an allocator on one member, which allocates timestamps without
- * contacting other members. Also declares the calls between members that keep local and global
- * timestamps ordered.
+ * The Local TSO service. Each datacentre has an allocator on one member, which allocates timestamps
+ * without contacting other members. This interface also declares the calls between members that
+ * keep local and global timestamps ordered.
  *
  * <p>Thread-safe and non-blocking. Futures fail with {@link PlacementException}.
  */

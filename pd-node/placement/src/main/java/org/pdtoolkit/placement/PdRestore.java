@@ -8,7 +8,10 @@ import java.util.concurrent.CompletableFuture;
  * <p>Thread-safe and non-blocking. Futures fail with {@link PlacementException}.
  */
 public interface PdRestore {
-    /** Default number of ids to skip when PD's data may be older than the stores' data. */
+    /**
+     * Default number of ids to skip after a restore, when the TiKV stores may use ids that PD's
+     * restored data does not record.
+     */
     long ID_MARGIN = 1_000_000_000;
 
     /** Result of {@link #resetTimestamp}. */

@@ -30,7 +30,7 @@ public sealed interface PlacementEvent {
         @Override
         public String message() {
             return (created ? "created" : "joined")
-                    + " cluster id="
+                    + " the cluster: id="
                     + Long.toUnsignedString(clusterId);
         }
     }
@@ -44,14 +44,14 @@ public sealed interface PlacementEvent {
 
         @Override
         public String message() {
-            return "following pd leader member="
+            return "following the PD leader: member="
                     + Long.toHexString(memberId)
                     + " revision="
                     + revision;
         }
     }
 
-    /** The PD leader that this member followed was lost. */
+    /** The member that this member followed is no longer known to be PD leader. */
     record LeaderLost(long memberId) implements PlacementEvent {
         @Override
         public Severity severity() {
@@ -60,7 +60,8 @@ public sealed interface PlacementEvent {
 
         @Override
         public String message() {
-            return "lost pd leader member=" + Long.toHexString(memberId);
+            return "the PD leader that this member followed is gone: member="
+                    + Long.toHexString(memberId);
         }
     }
 
@@ -77,7 +78,7 @@ public sealed interface PlacementEvent {
 
         @Override
         public String message() {
-            return "removed stale leader key member="
+            return "deleted the leader key that a former PD leader left behind: member="
                     + Long.toHexString(memberId)
                     + " revision="
                     + revision;
@@ -93,7 +94,7 @@ public sealed interface PlacementEvent {
 
         @Override
         public String message() {
-            return "acquired the leader key lease="
+            return "acquired the PD leader key: lease="
                     + Long.toUnsignedString(lease)
                     + " revision="
                     + revision;
@@ -109,7 +110,7 @@ public sealed interface PlacementEvent {
 
         @Override
         public String message() {
-            return "campaign for pd leader failed reason=\"" + reason + '"';
+            return "campaign for PD leader failed: reason=\"" + reason + '"';
         }
     }
 
@@ -122,7 +123,11 @@ public sealed interface PlacementEvent {
 
         @Override
         public String message() {
-            return "serving as pd leader revision=" + revision + " took=" + tookMillis + "ms";
+            return "started serving as PD leader: revision="
+                    + revision
+                    + " took="
+                    + tookMillis
+                    + "ms";
         }
     }
 
@@ -144,7 +149,7 @@ public sealed interface PlacementEvent {
         @Override
         public String message() {
             return (renewed ? "renewed" : "failed to renew")
-                    + " the leader lease took="
+                    + " the PD leader lease: took="
                     + tookNanos / 1_000
                     + "us left="
                     + leftNanos / 1_000_000
@@ -161,7 +166,7 @@ public sealed interface PlacementEvent {
 
         @Override
         public String message() {
-            return "failed to initialize as pd leader step=" + step + " reason=\"" + reason + '"';
+            return "failed to initialize as PD leader: step=" + step + " reason=\"" + reason + '"';
         }
     }
 
@@ -176,7 +181,7 @@ public sealed interface PlacementEvent {
 
         @Override
         public String message() {
-            return "stepped down as pd leader reason=\"" + reason.text() + '"';
+            return "stepped down as PD leader: reason=\"" + reason.text() + '"';
         }
     }
 
@@ -189,7 +194,7 @@ public sealed interface PlacementEvent {
 
         @Override
         public String message() {
-            return "transferring leadership to member="
+            return "transferring PD leadership to another member: member="
                     + Long.toHexString(memberId)
                     + " reason=\""
                     + reason
@@ -206,7 +211,7 @@ public sealed interface PlacementEvent {
 
         @Override
         public String message() {
-            return "failed to transfer leadership to member="
+            return "failed to transfer PD leadership to another member: member="
                     + Long.toHexString(memberId)
                     + " reason=\""
                     + reason
@@ -223,7 +228,7 @@ public sealed interface PlacementEvent {
 
         @Override
         public String message() {
-            return what + " failed, retrying reason=\"" + reason + '"';
+            return what + " failed and will be retried: reason=\"" + reason + '"';
         }
     }
 
@@ -241,11 +246,12 @@ public sealed interface PlacementEvent {
 
         @Override
         public String message() {
-            return "wall clock jumped by="
+            return "wall clock jumped: by="
                     + jumpMillis
                     + "ms offset="
                     + offsetMillis
-                    + "ms, timestamps will converge on it gradually; check time synchronisation";
+                    + "ms; timestamps will adjust to the new time gradually. Check clock"
+                    + " synchronization (NTP)";
         }
     }
 
@@ -263,9 +269,10 @@ public sealed interface PlacementEvent {
 
         @Override
         public String message() {
-            return "wall clock is ahead of the previous leader's timestamps by="
+            return "wall clock is ahead of the previous PD leader's timestamps: by="
                     + aheadMillis
-                    + "ms, continuing from the previous leader's time; check time synchronisation";
+                    + "ms; timestamps continue from the previous leader's time. Check clock"
+                    + " synchronization (NTP)";
         }
     }
 
@@ -283,9 +290,9 @@ public sealed interface PlacementEvent {
 
         @Override
         public String message() {
-            return "wall clock is behind the saved timestamp by="
+            return "wall clock is behind the persisted upper bound of TSO timestamps: by="
                     + behindMillis
-                    + "ms, continuing from the saved timestamp; check time synchronisation";
+                    + "ms; timestamps continue from that bound. Check clock synchronization (NTP)";
         }
     }
 
@@ -298,7 +305,7 @@ public sealed interface PlacementEvent {
 
         @Override
         public String message() {
-            return "saved timestamp window end=" + endMillis;
+            return "persisted a new upper bound for TSO timestamps: end=" + endMillis;
         }
     }
 
@@ -311,7 +318,9 @@ public sealed interface PlacementEvent {
 
         @Override
         public String message() {
-            return "failed to save the timestamp window, retrying reason=\"" + reason + '"';
+            return "failed to persist a new upper bound for TSO timestamps; will retry: reason=\""
+                    + reason
+                    + '"';
         }
     }
 
@@ -324,13 +333,14 @@ public sealed interface PlacementEvent {
 
         @Override
         public String message() {
-            return "reserved ids last=" + Long.toUnsignedString(lastId);
+            return "reserved a new range of ids for allocation: last="
+                    + Long.toUnsignedString(lastId);
         }
     }
 
     /**
-     * A TiKV store or the persisted metadata uses an id above the last id that this cluster is
-     * known to have reserved.
+     * A TiKV store or the persisted metadata uses an id above the last id that PD has reserved, as
+     * can happen after a restore.
      */
     record UnreservedIdSeen(long seenId, long lastReservedId) implements PlacementEvent {
         @Override
@@ -342,10 +352,10 @@ public sealed interface PlacementEvent {
         public String message() {
             return "id "
                     + Long.toUnsignedString(seenId)
-                    + " is in use, but the last reserved id is "
+                    + " is already in use, but PD has only reserved ids up to "
                     + Long.toUnsignedString(lastReservedId)
-                    + "; allocation continues above it. If PD was restored or rebuilt, ids"
-                    + " allocated since then may be duplicates";
+                    + "; new ids will start above the id in use. If PD was restored or rebuilt,"
+                    + " the ids allocated since then may be duplicates";
         }
     }
 
@@ -358,7 +368,7 @@ public sealed interface PlacementEvent {
 
         @Override
         public String message() {
-            return "cluster bootstrapped store="
+            return "cluster bootstrapped: store="
                     + Long.toUnsignedString(storeId)
                     + " region="
                     + Long.toUnsignedString(regionId);
@@ -375,7 +385,7 @@ public sealed interface PlacementEvent {
 
         @Override
         public String message() {
-            return "serving as local tso allocator dc="
+            return "started serving as Local TSO allocator: dc="
                     + datacentre
                     + " revision="
                     + revision
@@ -395,7 +405,7 @@ public sealed interface PlacementEvent {
 
         @Override
         public String message() {
-            return "stepped down as local tso allocator dc="
+            return "stepped down as Local TSO allocator: dc="
                     + datacentre
                     + " reason=\""
                     + reason.text()
@@ -414,7 +424,7 @@ public sealed interface PlacementEvent {
 
         @Override
         public String message() {
-            return "local tso allocator is not ready dc="
+            return "Local TSO allocator is not ready: dc="
                     + datacentre
                     + " reason=\""
                     + reason
@@ -431,7 +441,10 @@ public sealed interface PlacementEvent {
 
         @Override
         public String message() {
-            return "assigned local tso suffix dc=" + datacentre + " suffix=" + suffix;
+            return "assigned a Local TSO timestamp suffix to a datacentre: dc="
+                    + datacentre
+                    + " suffix="
+                    + suffix;
         }
     }
 
@@ -444,7 +457,7 @@ public sealed interface PlacementEvent {
 
         @Override
         public String message() {
-            return "global tso timed out waiting for a local tso allocator reason=\""
+            return "global TSO requests timed out waiting for a Local TSO allocator: reason=\""
                     + reason
                     + '"';
         }

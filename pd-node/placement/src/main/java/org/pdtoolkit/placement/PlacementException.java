@@ -13,7 +13,7 @@ public final class PlacementException extends RuntimeException {
     }
 
     public PlacementException(PlacementError error, String message, Throwable cause) {
-        // No stack trace: these errors are expected responses and are passed between threads.
+        // Omit the stack trace: these errors are expected responses and are passed between threads.
         super(message, cause, false, false);
         this.error = error;
     }

@@ -20,8 +20,9 @@ public interface RecordReader {
     List<String> paths();
 
     /**
-     * Returns defaults for required records that are missing, as in a new cluster or one
-     * bootstrapped by an older version. They are persisted before the cluster starts.
+     * Returns default values for the required records that are missing, as happens in a new cluster
+     * or one bootstrapped by an older version. The defaults are persisted before the cluster
+     * starts.
      */
     default Map<String, Bytes> missing(Records records) {
         return Map.of();

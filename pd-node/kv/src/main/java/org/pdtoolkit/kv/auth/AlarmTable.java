@@ -14,8 +14,9 @@ import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.storage.StorageException;
 
 /**
- * The active alarms, persisted in the {@code META} space. A key is the prefix, the type (1 byte)
- * and the member id (8 bytes). A value is a format byte and the automatic flag.
+ * The active alarms, persisted in the storage's {@code META} key space. A key consists of a prefix,
+ * the alarm type (1 byte) and the member id (8 bytes). A value consists of a format byte and the
+ * {@link Alarm#automatic} flag.
  *
  * <p>{@link #alarms} and {@link #has} are thread-safe; call the other methods only on the "apply"
  * thread.
@@ -122,7 +123,10 @@ public final class AlarmTable {
             reader.expectEnd();
             if (format != FORMAT || automatic > 1) {
                 throw new IllegalArgumentException(
-                        "invalid header: format " + format + ", automatic flag " + automatic);
+                        "unsupported format version or invalid flag in an alarm record: format="
+                                + format
+                                + " automatic="
+                                + automatic);
             }
             return new Alarm(member, type(key[PREFIX.size()]), automatic == 1);
         } catch (IllegalArgumentException e) {

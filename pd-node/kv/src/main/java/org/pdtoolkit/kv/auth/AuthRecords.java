@@ -35,8 +35,8 @@ final class AuthRecords {
     private AuthRecords() {}
 
     /**
-     * Adds the writes that turn the stored auth state {@code before} into {@code after} to {@code
-     * batch}.
+     * Adds to {@code batch} the writes that change the stored auth state from {@code before} to
+     * {@code after}.
      */
     static void stage(Batch batch, AuthState before, AuthState after) {
         batch.put(
@@ -143,7 +143,7 @@ final class AuthRecords {
         ByteReader reader = new ByteReader(record);
         int format = reader.readByte();
         if (format != FORMAT) {
-            throw new IllegalArgumentException("unknown record format " + format);
+            throw new IllegalArgumentException("unknown auth record format version " + format);
         }
         return reader;
     }

@@ -38,7 +38,7 @@ public final class ByteReader {
             }
         }
         throw new IllegalArgumentException(
-                "varint exceeds 64 bits before byte " + input.position());
+                "varint is longer than 64 bits; decoding stopped at byte " + input.position());
     }
 
     public long readSigned() {

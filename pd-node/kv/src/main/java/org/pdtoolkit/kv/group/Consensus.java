@@ -28,8 +28,8 @@ public interface Consensus {
     boolean leading();
 
     /**
-     * Returns the Raft term in which this member is campaigning, or which it has won without being
-     * {@link #leading} yet. Returns 0 in all other states, or if the implementation does not track
+     * Returns the Raft term in which this member is a candidate, or has won the election but is not
+     * yet {@link #leading}. Returns 0 in all other states, or if the implementation does not track
      * this.
      */
     default long candidacy() {

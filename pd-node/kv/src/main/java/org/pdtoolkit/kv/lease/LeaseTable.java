@@ -38,7 +38,10 @@ public final class LeaseTable {
 
     private final Map<Long, Lease> leases = new HashMap<>();
 
-    /** Leases with a running timer, by due time. Remove a lease before changing its due time. */
+    /**
+     * Leases with a running timer, sorted by {@link Lease#dueNanos}. Remove a lease from this set
+     * before changing that field.
+     */
     private final TreeSet<Lease> due = new TreeSet<>(BY_DUE);
 
     /** Leases granted on the leader whose timers have not started. May contain revoked leases. */
@@ -143,7 +146,7 @@ public final class LeaseTable {
         if (lease == null) {
             return -1;
         }
-        // If the timer starts only now, count 1 ns as elapsed since the grant, so that the
+        // If the lease's timer starts only in this call, count 1 ns as elapsed, so that the
         // remaining TTL rounds down to less than the full TTL.
         long passed = lease.expiryNanos == Lease.UNTIMED ? 1 : 0;
         long now = advanceClock(nowNanos) + passed;
@@ -218,8 +221,8 @@ public final class LeaseTable {
     }
 
     /**
-     * Removes all leases. A table that tracks expiry as leader (see {@link #promote}) continues to
-     * do so.
+     * Removes all leases. If this member is leader (see {@link #promote}), expiry tracking stays
+     * enabled.
      */
     public synchronized void reset() {
         leases.clear();

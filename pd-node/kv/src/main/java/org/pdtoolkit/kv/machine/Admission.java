@@ -64,7 +64,9 @@ final class Admission {
             }
             case COMPACT, ALARM_SET, ALARM_CLEAR -> state.requireRoot(caller);
             case ON_BEHALF ->
-                    throw new IllegalArgumentException("ON_BEHALF commands cannot be nested");
+                    throw new IllegalArgumentException(
+                            "a command sent on behalf of a client (ON_BEHALF) cannot"
+                                    + " wrap another such command");
         }
     }
 

@@ -80,11 +80,16 @@ public sealed interface Command {
         }
     }
 
-    /** Wraps a command with the client that sent it. Unwrapped commands are internal. */
+    /**
+     * Wraps a command with the identity of the client that sent it. Commands without this wrapper
+     * are internal.
+     */
     record OnBehalf(Caller caller, Command command) implements Command {
         public OnBehalf {
             if (command instanceof OnBehalf) {
-                throw new IllegalArgumentException("ON_BEHALF commands cannot be nested");
+                throw new IllegalArgumentException(
+                        "a command sent on behalf of a client (ON_BEHALF) cannot wrap"
+                                + " another such command");
             }
         }
 

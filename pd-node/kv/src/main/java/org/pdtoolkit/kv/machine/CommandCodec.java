@@ -95,7 +95,7 @@ final class CommandCodec {
         ByteReader reader = new ByteReader(encoded);
         int format = reader.readByte();
         if (format != FORMAT) {
-            throw new IllegalArgumentException("unknown command format " + format);
+            throw new IllegalArgumentException("unknown KV command format version " + format);
         }
         Command command = read(reader, kind(reader.readByte()));
         reader.expectEnd();
@@ -112,7 +112,9 @@ final class CommandCodec {
                 Caller caller = new Caller(reader.readBytes().toUtf8(), reader.readVarint());
                 Command.Kind inner = kind(reader.readByte());
                 if (inner == Command.Kind.ON_BEHALF) {
-                    throw new IllegalArgumentException("ON_BEHALF commands cannot be nested");
+                    throw new IllegalArgumentException(
+                            "a command sent on behalf of a client (ON_BEHALF) cannot"
+                                    + " wrap another such command");
                 }
                 yield new Command.OnBehalf(caller, read(reader, inner));
             }
@@ -183,14 +185,16 @@ final class CommandCodec {
                 List<Op> success = readOps(reader, depth + 1);
                 yield new Op.Txn(compares, success, readOps(reader, depth + 1));
             }
-            default -> throw new IllegalArgumentException("unknown operation " + tag);
+            default ->
+                    throw new IllegalArgumentException(
+                            "unknown operation type in a KV command: " + tag);
         };
     }
 
     private static void requireDepth(int depth) {
         if (depth >= OpValidator.DEPTH_MAX) {
             throw new IllegalArgumentException(
-                    "transactions nest deeper than " + OpValidator.DEPTH_MAX);
+                    "transaction nesting exceeds the maximum depth of " + OpValidator.DEPTH_MAX);
         }
     }
 
@@ -286,7 +290,7 @@ final class CommandCodec {
     private static int readBits(ByteReader reader, int count) {
         int bits = reader.readByte();
         if (bits >= 1 << count) {
-            throw new IllegalArgumentException("unknown flags " + bits);
+            throw new IllegalArgumentException("unknown flag bits in a KV command: " + bits);
         }
         return bits;
     }

@@ -124,8 +124,8 @@ public final class KvMachine {
 
     /**
      * Advances the applied index for a Raft entry without a command, and runs one compaction step,
-     * as every command does. While {@link #compactionDue} is true, an idle node may also call this
-     * with the unchanged applied state, just to continue compaction.
+     * as every command does. An idle node may also call this with the unchanged applied state, to
+     * continue compaction while {@link #compactionDue} is true.
      */
     public void advance(AppliedState at) {
         commit(new Staging(mvcc), at);
@@ -153,7 +153,9 @@ public final class KvMachine {
             case ALARM_SET -> setAlarm(staging, ((Command.AlarmSet) command).alarm());
             case ALARM_CLEAR -> clearAlarm(staging, (Command.AlarmClear) command);
             case ON_BEHALF ->
-                    throw new IllegalArgumentException("ON_BEHALF commands cannot be nested");
+                    throw new IllegalArgumentException(
+                            "a command sent on behalf of a client (ON_BEHALF) cannot"
+                                    + " wrap another such command");
         };
     }
 
@@ -372,7 +374,7 @@ public final class KvMachine {
      * Replaces the store's content with a snapshot and loads it. Reads block meanwhile. Watches
      * continue from their next undelivered revision.
      *
-     * @param writes the full content of {@code HISTORY} and {@code META}
+     * @param writes the full content of the storage's {@code HISTORY} and {@code META} key spaces
      */
     public void install(Iterator<Batch.Write> writes, AppliedState at) {
         mvcc.replace(() -> store.replace(writes, at));

@@ -12,9 +12,9 @@ import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.storage.StorageException;
 
 /**
- * Persists leases in the {@code META} space. A key is the prefix and the 8-byte id. A value is a
- * format byte and the TTL in seconds. The keys attached to a lease are not stored here, because
- * each key's own record holds its lease id.
+ * Persists leases in the storage's {@code META} key space. A key consists of a prefix and the
+ * 8-byte lease id. A value consists of a format byte and the TTL in seconds. The keys attached to a
+ * lease are not stored here, because each key's own record holds its lease id.
  */
 final class LeaseRecords {
     private static final Bytes PREFIX = Bytes.utf8("kv/lease/");
@@ -58,7 +58,10 @@ final class LeaseRecords {
             reader.expectEnd();
             if (format != FORMAT || ttlSeconds < 1 || ttlSeconds > KvLimits.LEASE_TTL_SECONDS_MAX) {
                 throw new IllegalArgumentException(
-                        "unsupported format or TTL: format " + format + ", ttl " + ttlSeconds);
+                        "unsupported format version or TTL out of range in a lease record: format="
+                                + format
+                                + " ttl="
+                                + ttlSeconds);
             }
             table.grant(id, ttlSeconds);
         } catch (IllegalArgumentException e) {

@@ -34,7 +34,7 @@ final class Compactor {
         private long keyBytes;
         private KeyIndex index;
 
-        /** Returns the index without the removed keys. */
+        /** Returns the key index without the keys that this step removes. */
         KeyIndex index() {
             return index;
         }

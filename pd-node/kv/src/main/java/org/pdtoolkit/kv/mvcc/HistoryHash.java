@@ -9,9 +9,9 @@ import org.pdtoolkit.kv.StoreHash;
 import org.pdtoolkit.storage.OrderedStore;
 
 /**
- * Computes a CRC-32C over the string {@code key}, followed by the keys and values of history
- * records. Records that compaction has yet to delete are excluded, so members agree regardless of
- * their compaction progress.
+ * Computes a CRC-32C over the literal string "key", followed by the keys and values of the MVCC
+ * history records. Records that compaction has yet to delete are excluded, so members agree
+ * regardless of their compaction progress.
  *
  * <p>Runs on the reader's thread, in time linear in the store size and with memory for one record.
  */

@@ -6,8 +6,9 @@ import org.pdtoolkit.kv.codec.ByteReader;
 import org.pdtoolkit.kv.codec.ByteWriter;
 
 /**
- * Value format of the {@code HISTORY} space: a byte for the format and record type, then the key. A
- * put continues with the create revision, version, lease and value.
+ * Encodes one put or deletion as a value in the storage's {@code HISTORY} key space: a byte for the
+ * format and record type, then the key. A put continues with the create revision, version, lease
+ * and value.
  */
 final class HistoryRecord {
     private static final int PUT_1 = 0x10;
@@ -45,7 +46,7 @@ final class HistoryRecord {
             return new KeyValue(key, Bytes.EMPTY, 0, revision, 0, 0);
         }
         if (format != PUT_1) {
-            throw new IllegalArgumentException("unknown record format " + format);
+            throw new IllegalArgumentException("unknown MVCC history record format " + format);
         }
         long createRevision = reader.readVarint();
         long version = reader.readVarint();

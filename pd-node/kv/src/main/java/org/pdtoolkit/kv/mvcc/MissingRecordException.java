@@ -1,6 +1,9 @@
 package org.pdtoolkit.kv.mvcc;
 
-/** Thrown when a version's record is missing, because of concurrent compaction or corruption. */
+/**
+ * Thrown when the stored record of a key's version is missing, because of concurrent compaction or
+ * corruption.
+ */
 final class MissingRecordException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -24,7 +24,10 @@ import org.pdtoolkit.storage.StorageException;
  * methods only on the "apply" thread.
  */
 public final class MvccStore {
-    /** {@code META} key of the compact revision; absent before the first compaction. */
+    /**
+     * The key that stores the compact revision in the storage's {@code META} key space; absent
+     * before the first compaction.
+     */
     static final Bytes COMPACT_KEY = Bytes.utf8("kv/compact");
 
     /**

@@ -20,7 +20,7 @@ public interface ReadView {
 
     KeyIndex index();
 
-    /** Returns the value of a live {@code version}. */
+    /** Returns the value of {@code version}, which must not be a tombstone. */
     Bytes value(Version version);
 
     /**
@@ -31,7 +31,10 @@ public interface ReadView {
      */
     default void charge(long bytes) {}
 
-    /** Returns the key-value pair for a live {@code version} of {@code key}. */
+    /**
+     * Returns the key-value pair for a {@code version} of {@code key}, which must not be a
+     * tombstone.
+     */
     default KeyValue pair(Bytes key, Version version) {
         return pair(key, version, value(version));
     }

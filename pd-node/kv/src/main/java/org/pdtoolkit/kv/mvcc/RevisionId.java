@@ -24,7 +24,8 @@ record RevisionId(long revision, int sub) {
      */
     static RevisionId fromKey(Bytes key) {
         if (key.size() != SIZE_BYTES) {
-            throw new IllegalArgumentException("expected 12 bytes, got " + key.size());
+            throw new IllegalArgumentException(
+                    "expected a 12-byte revision key, got a key of length " + key.size());
         }
         ByteBuffer buffer = key.asByteBuffer();
         return new RevisionId(buffer.getLong(), buffer.getInt());

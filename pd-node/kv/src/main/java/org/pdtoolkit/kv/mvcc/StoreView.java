@@ -77,8 +77,8 @@ public final class StoreView implements ReadView, AutoCloseable {
     }
 
     /**
-     * Limits for {@link #history}, which stops at the first one reached but reads at least one
-     * revision.
+     * Limits on one {@link #history} read. The read stops when any limit is reached, but always
+     * covers at least one revision.
      */
     public record HistoryBounds(int revisionsMax, long bytesMax, int recordsMax) {
         boolean reached(int revisions, long bytes, int records) {
@@ -87,10 +87,10 @@ public final class StoreView implements ReadView, AutoCloseable {
     }
 
     /**
-     * Reads whole revisions in {@code [from, until)}.
+     * Reads the changes of the revisions in {@code [from, until)}, never splitting a revision.
      *
-     * @param from at least the compact revision
-     * @param until at most the current revision plus one
+     * @param from the first revision; at least the compact revision
+     * @param until the exclusive end; at most the current revision plus one
      * @param wanted selects the keys whose changes are returned
      * @param bounds limits on matching revisions, on the size of matching keys and values, and on
      *     all records scanned

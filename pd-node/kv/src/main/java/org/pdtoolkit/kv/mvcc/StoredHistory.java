@@ -25,14 +25,14 @@ public final class StoredHistory {
         return StoreView.decode(record, false);
     }
 
-    /** Returns the value that a record puts; empty for a deletion. */
+    /** Returns the value written by a put record; empty for a deletion. */
     public static Bytes value(OrderedStore.Pair record) {
         return StoreView.decode(record, true).value();
     }
 
     /** Returns a copy of a put record with a different value. */
     public static OrderedStore.Pair withValue(OrderedStore.Pair record, Bytes value) {
-        // The value is the last field of a record.
+        // Replace only the tail of the encoded record, because the value is its last field.
         byte[] bytes = record.value().toArray();
         Bytes head = Bytes.copyOf(bytes, 0, bytes.length - value(record).size());
         return new OrderedStore.Pair(record.key(), head.concat(value));

@@ -32,8 +32,8 @@ public final class OpExecutor {
      */
     public static OpResult execute(WriteTxn txn, Op op, LongPredicate leaseExists) {
         if (op instanceof Op.Put put) {
-            // As in etcd, a standalone put validates its lease before it looks up the key; a put in
-            // a transaction does so afterwards.
+            // As in etcd, a standalone put validates its lease before it looks up the key, whereas
+            // a put in a transaction looks up the key first.
             requireLease(put, leaseExists);
             requirePrevious(txn, put);
             return put(txn, put);

@@ -17,8 +17,9 @@ import org.pdtoolkit.kv.Op;
  */
 public final class OpValidator {
     /**
-     * The maximum nesting depth of transactions, however high the limit on operations per
-     * transaction is set. With its default value, that limit already restricts the depth to 129.
+     * Hard limit on the nesting depth of transactions. It matters only if the limit on operations
+     * per transaction is raised, because the default of that limit already restricts the depth to
+     * 129.
      */
     public static final int DEPTH_MAX = 256;
 

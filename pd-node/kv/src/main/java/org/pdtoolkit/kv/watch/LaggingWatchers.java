@@ -9,8 +9,9 @@ import java.util.TreeSet;
 
 /**
  * The watchers that must catch up from the history (etcd's unsynced watchers). They are served in
- * groups that share one history scan. A group consists of the next watcher in round-robin order and
- * those just ahead of it in revision, so watchers that start further back cannot starve the others.
+ * groups that share one history scan. A group consists of the next watcher in round-robin order,
+ * plus the watchers that need slightly later revisions. Watchers that are far behind therefore
+ * cannot starve the others.
  *
  * <p>Guarded by the monitor of {@link WatchHub}.
  */

@@ -68,9 +68,9 @@ public final class WatchHub {
     private long delivered;
 
     /**
-     * The last revision of the history read that is in progress for the synced watchers, or 0 if
-     * there is none. A new watcher that starts at or before this revision must catch up separately,
-     * because that read does not include its keys.
+     * The last revision of the history read that is in progress for the synced watchers, or 0 if no
+     * read is in progress. That read covers only the keys of existing watchers, so a new watcher
+     * that starts at or before this revision must catch up separately.
      */
     private long reading;
 
@@ -107,7 +107,7 @@ public final class WatchHub {
         return watcher;
     }
 
-    /** See {@link EtcdKv#watchProgress}. */
+    /** Requests a progress notification for the given watches; see {@link EtcdKv#watchProgress}. */
     public void progress(Collection<? extends ReplicatedKv.Watch> watches, LongConsumer then) {
         synchronized (this) {
             progress.add(new ProgressRequest(mvcc.state().revision(), List.copyOf(watches), then));

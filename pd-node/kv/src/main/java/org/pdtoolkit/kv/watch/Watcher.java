@@ -34,9 +34,9 @@ final class Watcher implements ReplicatedKv.Watch {
     final long number;
 
     /**
-     * The next revision to deliver. While the watcher is SYNCED, this is not advanced and only
-     * filters out earlier events. Guarded by the monitor of {@link WatchHub}; must not change while
-     * the watcher is in a set that is sorted by it.
+     * The next revision to deliver. While the watcher is SYNCED, this field is not advanced and
+     * only filters out earlier events. Guarded by the monitor of {@link WatchHub}. Must not change
+     * while the watcher is in a set that is sorted by this field.
      */
     long next;
 

@@ -163,7 +163,10 @@ class AuthRulesTest {
         return new KeyRange(Bytes.utf8(key), Bytes.utf8(end));
     }
 
-    /** Parses a change from words; two single quotes stand for an empty string. */
+    /**
+     * Parses an {@link AuthChange} from its operation name and arguments, separated by spaces. Two
+     * single quotes stand for an empty string.
+     */
     private static AuthChange parse(String text) {
         String[] words = text.replace("''", "").split(" ", -1);
         String first = words.length > 1 ? words[1] : "";

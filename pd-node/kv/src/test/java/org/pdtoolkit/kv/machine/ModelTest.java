@@ -90,7 +90,8 @@ class ModelTest {
             assertEquals(dump(first.store), dump(second.store), trace);
             read();
             if (random.nextInt(20) == 0) {
-                // Watches are not persisted, so restart only the member that has none.
+                // Restart only the member that has no watches, because watches do not survive a
+                // restart.
                 second.restart();
             }
             if (random.nextInt(15) == 0) {

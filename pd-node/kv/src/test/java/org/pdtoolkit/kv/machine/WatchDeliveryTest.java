@@ -26,9 +26,10 @@ import org.pdtoolkit.kv.WatchListener;
 import org.pdtoolkit.kv.WatchRequest;
 
 /**
- * Tests that every watch receives exactly its events, however far delivery lags. The member is
- * written to, compacted and restored from snapshots, delivery runs only occasionally, and listeners
- * are not ready half of the time. A plain list of all changes is the reference.
+ * Tests that every watch receives exactly its events, however far delivery lags. The test writes to
+ * the store, compacts it and restores it from snapshots. Delivery runs only occasionally, and
+ * listeners are not ready half of the time. The expected events come from a plain list of all
+ * changes.
  */
 @Tag("slow")
 class WatchDeliveryTest {

@@ -25,7 +25,10 @@ import org.pdtoolkit.kv.WatchRequest;
 class WatchTest {
     private final Machine machine = new Machine();
 
-    /** Records callbacks as {@code revision: key=value(previous) -key(previous)}. */
+    /**
+     * Records the events of each revision as a line such as {@code 6: a=2(1) -b}, meaning that
+     * revision 6 changed a from 1 to 2 and deleted b. Parentheses hold the previous value.
+     */
     private static class Log implements WatchListener {
         final List<String> lines = new ArrayList<>();
 

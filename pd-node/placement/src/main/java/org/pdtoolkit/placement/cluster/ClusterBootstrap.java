@@ -147,7 +147,10 @@ public final class ClusterBootstrap implements LeaderService {
                 });
     }
 
-    /** See {@link org.pdtoolkit.placement.PdCluster#bootstrap}. */
+    /**
+     * Persists the cluster metadata with the first store and region, and starts the cluster; see
+     * {@link org.pdtoolkit.placement.PdCluster#bootstrap}.
+     */
     public CompletableFuture<Void> bootstrap(
             Bytes cluster, long storeId, Bytes store, long regionId, Bytes region) {
         if (term == null) {

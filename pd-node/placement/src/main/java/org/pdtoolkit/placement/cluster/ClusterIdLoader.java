@@ -43,7 +43,9 @@ public final class ClusterIdLoader {
     private long nextTryNanos = Long.MIN_VALUE;
 
     /**
-     * @param known called once with the cluster id, which is never 0
+     * Creates a loader.
+     *
+     * @param known callback that is called once with the cluster id, which is never 0
      */
     public ClusterIdLoader(
             OwnerThreadKv kv,

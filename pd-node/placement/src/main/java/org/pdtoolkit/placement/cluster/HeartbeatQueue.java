@@ -39,7 +39,7 @@ final class HeartbeatQueue {
     private final Predicate<Region> routine;
     private final ArrayDeque<Region> waiting = new ArrayDeque<>();
 
-    /** Whether a drain is scheduled or running. */
+    /** Whether a task that drains this queue is scheduled or running. */
     private boolean drainScheduled;
 
     /** The time at which the queue last went from empty to non-empty. */
@@ -59,7 +59,7 @@ final class HeartbeatQueue {
         this.routine = routine;
     }
 
-    /** Adds a heartbeat. Returns true if the caller must schedule a drain. */
+    /** Adds a heartbeat. Returns true if the caller must schedule a task to drain the queue. */
     synchronized boolean add(Region region) {
         waiting.add(region);
         if (drainScheduled) {

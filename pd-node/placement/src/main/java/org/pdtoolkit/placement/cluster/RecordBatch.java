@@ -30,14 +30,17 @@ record RecordBatch(Map<String, Optional<Bytes>> writes) {
     static final int BYTES_MAX = 512 << 10;
 
     /**
-     * Size limit of a record, including its path. As in PD, a record is a single value and must fit
-     * in one Raft entry.
+     * Size limit of one metadata record, including its path. As in PD, a record is a single KV
+     * value and must fit in one Raft entry.
      */
     static final int RECORD_BYTES_MAX = 8 << 20;
 
     private static final int DELETED = -1;
 
-    /** Splits a change into as few batches as the limits allow, at least one. */
+    /**
+     * Splits the writes into as few batches as the size limits allow. Always returns at least one
+     * batch.
+     */
     static List<RecordBatch> split(Map<String, Optional<Bytes>> writes) {
         List<RecordBatch> batches = new ArrayList<>();
         Map<String, Optional<Bytes>> batch = new LinkedHashMap<>();
@@ -75,7 +78,8 @@ record RecordBatch(Map<String, Optional<Bytes>> writes) {
     }
 
     private static Bytes deflate(byte[] plain) {
-        // Allow for incompressible input, which deflating enlarges by far less than this margin.
+        // Leave room for incompressible input, which grows when deflated, though by far less than
+        // this margin.
         ByteBuffer out = ByteBuffer.allocate(plain.length + plain.length / 8 + 128);
         out.putInt(plain.length);
         Deflater deflater = new Deflater(Deflater.BEST_SPEED);
@@ -94,7 +98,8 @@ record RecordBatch(Map<String, Optional<Bytes>> writes) {
     private static ByteBuffer inflate(ByteBuffer in) throws DataFormatException {
         int length = in.getInt();
         if (length < 0 || length > RECORD_BYTES_MAX) {
-            throw new DataFormatException("invalid length " + length);
+            throw new DataFormatException(
+                    "invalid uncompressed length of a metadata batch: " + length);
         }
         byte[] plain = new byte[length + 1];
         Inflater inflater = new Inflater();
@@ -102,7 +107,8 @@ record RecordBatch(Map<String, Optional<Bytes>> writes) {
             inflater.setInput(in);
             if (inflater.inflate(plain) != length || !inflater.finished()) {
                 throw new DataFormatException(
-                        "the inflated length does not match the stored length");
+                        "the size of the decompressed metadata batch does not match the"
+                                + " length in its header");
             }
         } finally {
             inflater.end();
@@ -131,7 +137,8 @@ record RecordBatch(Map<String, Optional<Bytes>> writes) {
                         length == DELETED ? Optional.empty() : Optional.of(field(in, length)));
             }
         } catch (BufferUnderflowException | DataFormatException e) {
-            throw new IllegalArgumentException("a batch in the record journal is corrupt", e);
+            throw new IllegalArgumentException(
+                    "a batch of staged cluster metadata writes in the KV store is corrupt", e);
         }
         return new RecordBatch(writes);
     }

@@ -36,8 +36,8 @@ final class RecordReaders {
     private final Failures failures;
 
     /**
-     * The paths on which each reader failed. They are passed to the reader again the next time that
-     * one of its records changes.
+     * The paths of the metadata records that each reader failed to apply. They are retried the next
+     * time that any record of that reader changes.
      */
     private final Map<RecordReader, Set<String>> unapplied = new HashMap<>();
 
@@ -60,7 +60,7 @@ final class RecordReaders {
                 .toList();
     }
 
-    /** Returns defaults for the required records that are missing. */
+    /** Returns default values for the required metadata records that are missing. */
     Map<String, Optional<Bytes>> missing(Records records) {
         Map<String, Optional<Bytes>> missing = new TreeMap<>();
         for (RecordReader reader : readers) {

@@ -40,7 +40,10 @@ import org.pdtoolkit.schedule.Scheduling;
 final class RecordStore {
     static final int WAITING_MAX = 10_000;
 
-    /** Size limit of a transaction: the largest record plus its key and the compares. */
+    /**
+     * Size limit of a transaction: the largest allowed metadata record, plus room for its key and
+     * the transaction's compares.
+     */
     static final int TRANSACTION_BYTES_MAX = RecordBatch.RECORD_BYTES_MAX + (64 << 10);
 
     private final OwnerThreadKv kv;
@@ -113,9 +116,9 @@ final class RecordStore {
     }
 
     /**
-     * Loads the records, including any large change that is committed in the {@link RecordWriter}
-     * journal but not yet applied. Calls {@code loaded} without waiting for the journal replay;
-     * later changes wait for the replay.
+     * Loads the metadata records, including any large change that is committed in the {@link
+     * RecordWriter} journal but not yet applied. Calls {@code loaded} without waiting for the
+     * journal replay; later changes wait for the replay.
      */
     private void read(Consumer<String> loaded) {
         busy = true;
@@ -159,7 +162,7 @@ final class RecordStore {
             scheduling
                     .cluster()
                     .failures()
-                    .invalidRecord(path, "the key is not UTF-8; delete it with etcdctl");
+                    .invalidRecord(path, "the key is not valid UTF-8; delete it with etcdctl");
         }
     }
 
@@ -232,7 +235,8 @@ final class RecordStore {
             if (size > RecordBatch.RECORD_BYTES_MAX) {
                 throw new PlacementException(
                         PlacementError.STORE,
-                        "a record of %d bytes exceeds the limit of %d; split it into several"
+                        ("a cluster metadata record of %d bytes exceeds the limit of %d"
+                                        + " bytes; split it into smaller records")
                                 .formatted(size, RecordBatch.RECORD_BYTES_MAX));
             }
         }

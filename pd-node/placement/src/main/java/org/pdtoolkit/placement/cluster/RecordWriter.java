@@ -46,8 +46,7 @@ final class RecordWriter {
     private long fenceRevision;
 
     /**
-     * The journal of staged writes that an interrupted multi-transaction change left in the KV
-     * store.
+     * The writes that an interrupted multi-transaction change left staged in the KV store.
      *
      * @param batches the batches to apply; empty if the change was not committed
      */
@@ -63,8 +62,8 @@ final class RecordWriter {
     }
 
     /**
-     * Reads the journal of staged writes, and the revision of the fencing key that later
-     * transactions compare.
+     * Reads the journal of staged writes. Also reads the revision of the fencing key (see {@link
+     * #fence}), which later transactions compare.
      *
      * @param damaged receives the exception if a batch cannot be decoded; the journal is then
      *     discarded
@@ -91,7 +90,8 @@ final class RecordWriter {
     }
 
     /**
-     * Finishes an interrupted change if its journal was committed; otherwise discards the journal.
+     * Finishes an interrupted multi-transaction change if it was marked as committed; otherwise
+     * discards its staged writes.
      */
     void recover(Journal journal, Consumer<PlacementException> done) {
         run(journal.exists() ? applying(journal.batches()) : List.of(), 0, done);

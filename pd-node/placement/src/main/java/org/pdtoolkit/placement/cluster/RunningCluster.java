@@ -391,7 +391,8 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
             }
         }
         listener.onHeartbeatBatch(heartbeats, time.monotonicNanos() - begin);
-        // Do not wait for the next tick: advance operators now and refill freed operator slots.
+        // Advance operators and start new ones in the freed operator slots now, instead of waiting
+        // for the next tick.
         scheduling.resumeSchedulers(nowMillis());
         sendCommands();
     }

@@ -75,7 +75,8 @@ final class Allocators {
 
     /** Handles the registration of a Local TSO allocator, which may run on any member. */
     CompletableFuture<Registration> register(String datacentre) {
-        // Check leadership on completion: a newer leader would not know of this registration.
+        // Check again that this member is PD leader when the registration completes, because a
+        // newer leader would not know of it.
         return stillServing(global.register(datacentre));
     }
 
@@ -115,7 +116,9 @@ final class Allocators {
                         () ->
                                 failed(
                                         PlacementError.TSO_NOT_AGREED,
-                                        "the member that holds a Local TSO allocator is unknown"));
+                                        "cannot synchronize with a Local TSO"
+                                                + " allocator: the member that runs it is not in"
+                                                + " the member list"));
     }
 
     private Optional<Member> member(long id) {

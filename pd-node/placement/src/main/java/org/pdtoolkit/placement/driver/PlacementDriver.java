@@ -79,12 +79,15 @@ public final class PlacementDriver
 
     private boolean stopped;
 
-    /** Null until the cluster id is known. Written only by the "cluster" thread. */
+    /**
+     * The components that depend on the cluster id; null until the id is known. Written only by the
+     * "cluster" thread.
+     */
     private volatile Services services;
 
     /**
-     * Null unless this member is PD leader and has finished initializing. Written only by the
-     * "cluster" thread.
+     * The state for serving clients; null unless this member is PD leader and has finished
+     * initializing. Written only by the "cluster" thread.
      */
     private volatile ServingTerm servingTerm;
 

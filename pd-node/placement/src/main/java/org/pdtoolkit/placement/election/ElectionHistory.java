@@ -41,7 +41,7 @@ public final class ElectionHistory implements EventSink {
     private final KeyPath keys;
     private final EventSink next;
 
-    /** Id of the previous leader, or 0 if unknown. */
+    /** Member id of the previous PD leader, or 0 if unknown. */
     private long previous;
 
     /** Why the previous leader lost leadership; empty while it is believed to be leader. */

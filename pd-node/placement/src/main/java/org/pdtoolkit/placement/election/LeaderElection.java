@@ -86,7 +86,7 @@ public final class LeaderElection {
     /** Raft term in which the in-flight request was sent. */
     private long attemptRaftTerm;
 
-    /** The last Raft term in which this member ran for PD leader while still a Raft candidate. */
+    /** The last Raft term in which this member campaigned for PD leader as a Raft candidate. */
     private long candidacy;
 
     private long pauseUntilNanos;
@@ -94,7 +94,7 @@ public final class LeaderElection {
     /** Whether the current retry delay ends early if this member becomes Raft leader. */
     private boolean pauseAsFollower;
 
-    /** Non-null exactly in the states ENTERING and LEADING. */
+    /** This member's period as PD leader; non-null only while ENTERING or LEADING. */
     private LeaderTerm term;
 
     /** Whether this leader is persisting the reason for a leader transfer. */
@@ -169,7 +169,7 @@ public final class LeaderElection {
         }
         switch (state) {
             case STOPPED, HANDING_OVER -> {
-                // Nothing to do until the pending transfer, if any, completes.
+                // Nothing to do: the loop is stopped, or waits for a leader transfer.
             }
             case SEEKING, CLEARING -> retryIfTermChanged();
             case PAUSING -> pauseTick(now);
@@ -378,10 +378,10 @@ public final class LeaderElection {
 
     private void onLeaderKeyCreated(long holder, long revision) {
         boolean own = holder == consensus.memberId();
-        // Use the event even during a leader lookup: it is faster than the read, and clients wait.
+        // Use the watch event even while reading the leader key: the event is usually faster.
         boolean looking = state == State.SEEKING || state == State.HANDING_OVER;
         if (state == State.FOLLOWING && own) {
-            findLeader(); // An abandoned campaign was applied late.
+            findLeader(); // This member's abandoned campaign created the key late.
         } else if (state == State.FOLLOWING || (looking && !own)) {
             attempt++;
             follow(holder, revision);
@@ -392,7 +392,7 @@ public final class LeaderElection {
         if (state == State.FOLLOWING) {
             findLeader();
         } else {
-            // Watch only future changes: a leader's conditional writes detect a missed deletion.
+            // Watch only future changes: if the key was deleted, the leader's next write fails.
             watch.open(0);
         }
     }
@@ -433,7 +433,7 @@ public final class LeaderElection {
                 });
     }
 
-    /** Pipelines the stale key's delete, lease grant and put. Fails if a key read has changed. */
+    /** Pipelines the stale key's delete, lease grant and put. Fails if {@code found} is stale. */
     private void claim(OpResult.Txn found, List<LeaderService> writing) {
         OwnerThreadKv ballot = kv.asLeaderOf(attemptRaftTerm);
         KeyValue stale = pair(found, 0);
@@ -514,7 +514,7 @@ public final class LeaderElection {
         unready = duties.size();
         for (LeaderService duty : duties) {
             if (term != won) {
-                return; // A service failed at once; already stepped down.
+                return; // A service failed to start, so this member has stepped down.
             }
             entered.push(duty);
             duty.startTerm(won, reason -> ready(won, duty, reason));

@@ -34,9 +34,9 @@ public interface LeaderService {
     String name();
 
     /**
-     * Returns the key that this service writes whenever this member becomes PD leader, or {@code
-     * null}. The value from {@link #firstValue} is written in the transaction that acquires the
-     * leader key, which saves the new leader a Raft round trip.
+     * Returns the KV key that this service writes whenever this member becomes PD leader, or {@code
+     * null} if there is none. The value from {@link #firstValue} is written in the transaction that
+     * acquires the leader key, which saves the new leader a Raft round trip.
      */
     default Bytes firstKey() {
         return null;

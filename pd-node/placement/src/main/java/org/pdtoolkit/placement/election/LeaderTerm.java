@@ -74,8 +74,8 @@ public final class LeaderTerm {
     }
 
     /**
-     * Returns the compares that hold only while this leadership lasts. {@link LeaderWriter} adds
-     * them to every write.
+     * Returns the transaction conditions that are true only while this member still holds this
+     * leader key. {@link LeaderWriter} adds them to every write.
      */
     List<Compare> guard() {
         return guard;

@@ -197,7 +197,8 @@ public final class Leadership {
                     term.lease(),
                     (lease, error) -> {
                         if (error != null) {
-                            // Keep the deadline unchanged; the next renewal may succeed.
+                            // The renewal failed. Keep the lease deadline unchanged; the next
+                            // renewal may succeed.
                             notifyListener(false, nowNanos, sinceLast);
                         } else if (lease.ttl() <= 0) {
                             leaseGone.run();
@@ -235,9 +236,9 @@ public final class Leadership {
     }
 
     /**
-     * Gives up a leadership that a {@link LeaseReplacer} keeps alive. Invalidates {@code term}
-     * immediately and deletes the key. Revoking the lease would not suffice, because an in-flight
-     * replacement may attach the key to another lease.
+     * Gives up leadership when the key is kept alive by a {@link LeaseReplacer}. Invalidates {@code
+     * term} immediately and deletes the key. Revoking the lease would not suffice, because an
+     * in-flight replacement may attach the key to another lease.
      */
     public void release(LeaderTerm term) {
         term.reset();

@@ -23,8 +23,8 @@ public final class LeaseReplacer {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
     /**
-     * Lease replacements per lease period. Replacing several times lets the key survive a lost
-     * request.
+     * How many times per lease TTL the key is moved to a new lease. Moving it several times lets
+     * the key survive a lost request.
      */
     private static final int REPLACEMENTS_PER_LEASE = 3;
 
@@ -77,7 +77,8 @@ public final class LeaseReplacer {
         kv.leaseGrant(
                 leaseSeconds,
                 (lease, error) -> {
-                    // On error keep the deadline unchanged; the next replacement may succeed.
+                    // On error, keep the lease deadline unchanged; the next attempt to replace the
+                    // lease may succeed.
                     if (error == null) {
                         moveTo(lease, sentNanos);
                     }

@@ -33,7 +33,10 @@ public final class OwnerThreadKv {
         this.owner = owner;
     }
 
-    /** See {@link ReplicatedKv#asLeaderOf}. */
+    /**
+     * Returns a client whose writes succeed only if this member is leader in the given Raft term;
+     * see {@link ReplicatedKv#asLeaderOf}.
+     */
     OwnerThreadKv asLeaderOf(long term) {
         return new OwnerThreadKv(kv.asLeaderOf(term), owner);
     }
@@ -94,7 +97,10 @@ public final class OwnerThreadKv {
         deliver(new LeaderWriter(kv, term).txn(new Op.Txn(compares, success, failure)), then);
     }
 
-    /** See {@link LeaderWriter#commit}. The callback receives {@code null} or the failure. */
+    /**
+     * Executes the writes if this member still holds the leader key; see {@link
+     * LeaderWriter#commit}. The callback receives {@code null} on success, or the failure.
+     */
     public void commit(
             LeaderTerm term,
             List<Compare> fence,

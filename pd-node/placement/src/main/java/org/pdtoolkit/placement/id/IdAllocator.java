@@ -55,8 +55,8 @@ public final class IdAllocator implements LeaderService {
     private long margin;
 
     /**
-     * Suppresses the log event about an id beyond the reserved range. Set if such ids are expected,
-     * or once the current leader has logged one.
+     * Whether to suppress the warning that an id in use lies above the reserved range. True if such
+     * ids are expected, or once the current leader has logged the warning.
      */
     private boolean overtakingKnown;
 
@@ -132,7 +132,10 @@ public final class IdAllocator implements LeaderService {
                     }
                     KeyValue stored = read.first();
                     if (stored != null && stored.value().size() != Long.BYTES) {
-                        done.accept("the stored id is not 8 bytes: " + stored.value());
+                        done.accept(
+                                "the last reserved id in the KV store is invalid:"
+                                        + " expected 8 bytes, got "
+                                        + stored.value());
                         return;
                     }
                     open(stored == null ? 0 : stored.value().toLong());
@@ -226,7 +229,8 @@ public final class IdAllocator implements LeaderService {
         }
         return count < 0
                 ? new PlacementException(
-                        PlacementError.ID_EXHAUSTED, "id or id count is out of range: " + count)
+                        PlacementError.ID_EXHAUSTED,
+                        "the requested id or number of ids is out of range: " + count)
                 : new PlacementException(
                         PlacementError.STORE, "too many id requests are queued; retry later");
     }
@@ -321,9 +325,9 @@ public final class IdAllocator implements LeaderService {
     }
 
     /**
-     * Handles a failed compare of a reservation. If this member still holds the leader key, a
-     * larger stored value must come from its own earlier write, and is adopted. Otherwise the
-     * leader resigns.
+     * Handles a failed compare in the transaction that reserves ids. If this member still holds the
+     * leader key, a larger stored id must come from its own earlier write, and is adopted.
+     * Otherwise the leader resigns.
      */
     private void resolveConflict(
             LeaderTerm mine, OpResult.Txn result, Consumer<PlacementException> done) {
@@ -340,7 +344,8 @@ public final class IdAllocator implements LeaderService {
             done.accept(
                     new PlacementException(
                             PlacementError.TXN_CONFLICT,
-                            "failed to reserve ids: the leader or the stored id changed"));
+                            "failed to reserve ids: the PD leader changed, or another"
+                                    + " writer changed the last reserved id"));
             resign.accept(mine, StepDownReason.LEADER_KEY_LOST);
         }
     }

@@ -11,8 +11,8 @@ import org.pdtoolkit.schedule.cluster.PeerIds;
  */
 public final class IdPool implements PeerIds {
     /**
-     * The highest externally observed id that is accepted. One corrupt heartbeat must not exhaust
-     * the id space, so 2^60 ids always remain.
+     * The highest id that is accepted from heartbeats and other outside sources. The limit leaves
+     * 2^60 ids free, so that one corrupt heartbeat cannot exhaust the id space.
      */
     static final long OBSERVED_MAX = 0xf000_0000_0000_0000L;
 

@@ -23,16 +23,16 @@ public final class KeyPath {
     /** The cluster id, a u64. */
     public static final Bytes CLUSTER_ID = Bytes.utf8("/pd/cluster_id");
 
-    /** The metapb.Cluster, which exists once the cluster is bootstrapped. */
+    /** Path of the metapb.Cluster, which exists once the cluster is bootstrapped. */
     public static final String CLUSTER = "raft";
 
-    /** One metapb.Store per store; see {@link #storePath}. */
+    /** Path prefix of the metapb.Store of each store; see {@link #storePath}. */
     public static final String STORES = "raft/s/";
 
-    /** Leader and region weights of stores; see {@link #storeWeightPath}. */
+    /** Path prefix of the leader and region weights of stores; see {@link #storeWeightPath}. */
     public static final String STORE_WEIGHTS = "schedule/store_weight/";
 
-    /** One metapb.Region per region; see {@link #regionPath}. */
+    /** Path prefix of the metapb.Region of each region; see {@link #regionPath}. */
     public static final String REGIONS = "raft/r/";
 
     /** The min resolved TS of all stores, in lower-case hex. */
@@ -55,27 +55,29 @@ public final class KeyPath {
     /** All temporary settings with their expiry times, as JSON. */
     public static final String CONFIG_TTL = "config_ttl";
 
-    /** One JSON configuration per scheduler, by scheduler name. */
+    /** Path prefix of the scheduler configurations, stored as JSON by scheduler name. */
     public static final String SCHEDULER_CONFIGS = "scheduler_config/";
 
-    /** One JSON placement rule per path; see {@link #rulePath}. */
+    /** Path prefix of the placement rules, stored as JSON; see {@link #rulePath}. */
     public static final String RULES = "rules/";
 
-    /** One JSON rule group per group id. */
+    /** Path prefix of the placement rule groups, stored as JSON by group id. */
     public static final String RULE_GROUPS = "rule_group/";
 
-    /** One JSON region label rule per rule id. */
+    /** Path prefix of the region label rules, stored as JSON by rule id. */
     public static final String REGION_LABELS = "region_label/";
 
-    /** One JSON affinity group per group id. */
+    /** Path prefix of the affinity groups, stored as JSON by group id. */
     public static final String AFFINITY_GROUPS = "affinity_groups/";
 
     // Keyspaces and garbage collection
 
-    /** One keyspacepb.KeyspaceMeta per keyspace; see {@link #keyspaceMetaPath}. */
+    /**
+     * Path prefix of the keyspacepb.KeyspaceMeta of each keyspace; see {@link #keyspaceMetaPath}.
+     */
     public static final String KEYSPACE_METAS = "keyspaces/meta/";
 
-    /** One decimal keyspace id per keyspace name. */
+    /** Path prefix of the mapping from keyspace name to decimal keyspace id. */
     public static final String KEYSPACE_IDS = "keyspaces/id/";
 
     /** The last allocated keyspace id, a u64. */
@@ -90,36 +92,54 @@ public final class KeyPath {
     /** The GC safe point of unified GC, in lower-case hex. */
     public static final String GC_SAFE_POINT = "gc/safe_point";
 
-    /** One JSON GC barrier (service safe point) of unified GC per barrier id. */
+    /**
+     * Path prefix of the GC barriers (service safe points) of unified GC, stored as JSON by barrier
+     * id.
+     */
     public static final String GC_BARRIERS = "gc/safe_point/service/";
 
-    /** One JSON global GC barrier per barrier id. */
+    /** Path prefix of the global GC barriers, stored as JSON by barrier id. */
     public static final String GLOBAL_GC_BARRIERS = "gc/global_gc_barriers/";
 
     /** The decimal txn safe point of unified GC. TiDB and its clients read this key directly. */
     public static final Bytes TXN_SAFE_POINT = Bytes.utf8("/tidb/store/gcworker/saved_safe_point");
 
-    /** One decimal min start TS per TiDB instance. TiDB writes these keys; PD only reads them. */
+    /**
+     * Key prefix of each TiDB instance's min start TS, in decimal. TiDB writes these keys; PD only
+     * reads them.
+     */
     public static final Bytes MIN_START_TS = Bytes.utf8("/tidb/server/minstartts/");
 
     // Resource groups. TiDB watches the keys of the group settings and of the controller
     // configuration.
 
-    /** One resource_manager.ResourceGroup per group name, for groups without a keyspace. */
+    /**
+     * Key prefix of the resource groups without a keyspace, stored as
+     * resource_manager.ResourceGroup by group name.
+     */
     public static final Bytes RESOURCE_GROUP_SETTINGS = Bytes.utf8("resource_group/settings/");
 
-    /** One JSON token bucket state per group name, for groups without a keyspace. */
+    /**
+     * Key prefix of the token bucket states of resource groups without a keyspace, stored as JSON
+     * by group name.
+     */
     public static final Bytes RESOURCE_GROUP_STATES = Bytes.utf8("resource_group/states/");
 
-    /** One resource_manager.ResourceGroup per {@code <keyspace id>/<group name>}. */
+    /**
+     * Key prefix of the resource groups of keyspaces, stored as resource_manager.ResourceGroup
+     * under {@code <keyspace id>/<group name>}.
+     */
     public static final Bytes KEYSPACE_RESOURCE_GROUP_SETTINGS =
             Bytes.utf8("resource_group/keyspace/settings/");
 
-    /** One JSON token bucket state per {@code <keyspace id>/<group name>}. */
+    /**
+     * Key prefix of the token bucket states of resource groups, stored as JSON under {@code
+     * <keyspace id>/<group name>}.
+     */
     public static final Bytes KEYSPACE_RESOURCE_GROUP_STATES =
             Bytes.utf8("resource_group/keyspace/states/");
 
-    /** One JSON service limit per decimal keyspace id. */
+    /** Key prefix of the service limits of keyspaces, stored as JSON by decimal keyspace id. */
     public static final Bytes KEYSPACE_SERVICE_LIMITS =
             Bytes.utf8("resource_group/keyspace/service_limits/");
 
@@ -131,19 +151,27 @@ public final class KeyPath {
     /** The running maintenance task, as JSON. */
     public static final String MAINTENANCE_TASK = "maintenance/task";
 
-    /** "on" while stores are being restored from disk snapshots. */
+    /**
+     * Path of the marker whose value is "on" while stores are being restored from disk snapshots.
+     */
     public static final String SNAPSHOT_RECOVERING = "cluster/markers/snapshot-recovering";
 
-    /** "on" while a point-in-time restore is running. */
+    /** Path of the marker whose value is "on" while a point-in-time restore is running. */
     public static final String PITR_RESTORE_MODE = "cluster/markers/pitr-restore-mode";
 
     /** The audit and rate limit settings, as JSON. */
     public static final String SERVICE_MIDDLEWARE = "service_middleware";
 
-    /** The number and hash of the last audit entry, separated by a space. */
+    /**
+     * Path that stores the sequence number and hash of the last audit log entry, separated by a
+     * space.
+     */
     public static final String AUDIT_HEAD = "audit/head";
 
-    /** One JSON audit entry per entry number; see {@link #auditEntryPath}. */
+    /**
+     * Path prefix of the audit log entries, stored as JSON by sequence number; see {@link
+     * #auditEntryPath}.
+     */
     public static final String AUDIT_LOG = "audit/log/";
 
     /** Items that clients store through the global config calls. The values are opaque. */

@@ -49,8 +49,8 @@ public final class ClusterTime {
     private void changed(WatchListener.Event change) {
         Bytes end = change.pair().value();
         if (change.type() == WatchListener.EventType.PUT && end.size() == Long.BYTES) {
-            // Derive the leader's clock: it persists an upper bound one save interval ahead of its
-            // clock.
+            // Derive the leader's clock by subtracting one save interval, because the leader
+            // persists the timestamp upper bound that far ahead of its clock.
             long clockNanos = end.toLong() - saveIntervalNanos;
             offsetsNanos[(int) (sampleCount++ % SAMPLES_KEPT)] = clockNanos - time.monotonicNanos();
         }

@@ -17,8 +17,8 @@ final class SlewedClock {
     static final long NANOS_PER_MILLI = 1_000_000L;
 
     /**
-     * If the wall clock is further ahead of the TSO clock than this, it is assumed to be set
-     * wrongly rather than to have drifted.
+     * The largest lead of the wall clock over the TSO clock that counts as drift. A larger lead is
+     * assumed to mean that the wall clock is set wrongly.
      */
     static final long TRUSTED_AHEAD_NANOS = 5_000 * NANOS_PER_MILLI;
 

@@ -76,7 +76,10 @@ public final class TimestampOracle {
         if (count < 1 || count > countMax) {
             throw new PlacementException(
                     PlacementError.TSO_COUNT_INVALID,
-                    "tso count " + Long.toUnsignedString(count) + " is not in 1.." + countMax);
+                    "invalid timestamp count "
+                            + Long.toUnsignedString(count)
+                            + ": expected 1 to "
+                            + countMax);
         }
         long span = (count - 1) * (suffixMask + 1);
         while (true) {
@@ -87,7 +90,8 @@ public final class TimestampOracle {
             }
             if (Timestamps.physicalMillis(first) >= limitMillis) {
                 throw new PlacementException(
-                        PlacementError.TSO_EXHAUSTED, "the saved timestamp window is exhausted");
+                        PlacementError.TSO_EXHAUSTED,
+                        "cannot allocate timestamps until a higher TSO upper bound is persisted");
             }
             long after = first + span;
             if (LAST.compareAndSet(this, before, after)) {
@@ -127,7 +131,8 @@ public final class TimestampOracle {
     }
 
     /**
-     * Makes all future timestamps larger than {@code timestamp}, which must be below the limit.
+     * Makes all future timestamps larger than {@code timestamp}, which must be below the persisted
+     * upper bound.
      *
      * @return an upper bound of the timestamps allocated before this call
      */

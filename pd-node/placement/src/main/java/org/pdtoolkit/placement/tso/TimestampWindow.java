@@ -190,7 +190,9 @@ public final class TimestampWindow implements LeaderService {
                     if (error != null) {
                         done.accept(error.getMessage());
                     } else if (!result.succeeded()) {
-                        done.accept("the leader key or the stored timestamp changed");
+                        done.accept(
+                                "failed to persist the TSO upper bound: the leader key"
+                                        + " or the stored bound changed");
                     } else {
                         begin(startNanos, newEndNanos, result.revision());
                         done.accept(null);
@@ -205,11 +207,12 @@ public final class TimestampWindow implements LeaderService {
     /** Returns the error message if the stored timestamp is invalid, otherwise {@code null}. */
     private static String validationError(KeyValue saved) {
         if (saved != null && saved.value().size() != Long.BYTES) {
-            return "the stored timestamp is not 8 bytes: " + saved.value();
+            return "the persisted TSO upper bound is invalid: expected 8 bytes, got "
+                    + saved.value();
         }
         long nanos = savedNanos(saved);
         return nanos < 0 || nanos > SlewedClock.WALL_MILLIS_MAX * NANOS_PER_MILLI
-                ? "the stored timestamp is out of range: " + Long.toUnsignedString(nanos)
+                ? "the persisted TSO upper bound is out of range: " + Long.toUnsignedString(nanos)
                 : null;
     }
 
@@ -276,7 +279,10 @@ public final class TimestampWindow implements LeaderService {
         return new PlacementException(PlacementError.NOT_LEADER, "not leader");
     }
 
-    /** See {@link PdRestore#resetTimestamp}. */
+    /**
+     * Makes all future timestamps larger than {@code timestamp}, unless it is too far ahead; see
+     * {@link PdRestore#resetTimestamp}.
+     */
     public CompletableFuture<ResetResult> reset(long timestamp, long aheadMillis) {
         if (oracle == null) {
             return CompletableFuture.failedFuture(notLeading());
@@ -321,8 +327,8 @@ public final class TimestampWindow implements LeaderService {
         }
         long largest = pendingSyncs.stream().mapToLong(SyncRequest::timestamp).max().orElseThrow();
         long nanos = Timestamps.physicalMillis(largest) * NANOS_PER_MILLI;
-        // Add only half a save interval, because the next allocator has to start its timestamps at
-        // this upper bound.
+        // Extend the upper bound by only half a save interval beyond the timestamp, because the
+        // next leader of this allocator has to start its timestamps at that bound.
         extend(
                 Math.max(endNanos + NANOS_PER_MILLI, nanos + saveIntervalNanos / 2),
                 failure -> {
@@ -446,7 +452,8 @@ public final class TimestampWindow implements LeaderService {
                                     ? null
                                     : new PlacementException(
                                             PlacementError.STORE,
-                                            "failed to save the timestamp window"));
+                                            "failed to persist a new upper bound for"
+                                                    + " TSO timestamps"));
                 });
     }
 

@@ -18,10 +18,12 @@ import org.pdtoolkit.placement.sim.World;
 
 /**
  * Runs six members in three datacentres under random faults: crashes, pauses, partitions of a
- * member or datacentre, clock jumps, and leader and allocator transfers. Checks that timestamps are
- * unique, that each datacentre's timestamps increase, and that a global timestamp is larger than
- * all timestamps returned before its request and smaller than all requested after its response.
- * After the faults end, the leader and every datacentre must serve again.
+ * member or datacentre, clock jumps, and leader and allocator transfers.
+ *
+ * <p>Checks that timestamps are unique and that each datacentre's timestamps increase. A global
+ * timestamp must be larger than all timestamps returned before its request, and smaller than all
+ * requested after its response. After the faults end, the leader and every datacentre must serve
+ * again.
  */
 @Tag("slow")
 class LocalFaultsTest {

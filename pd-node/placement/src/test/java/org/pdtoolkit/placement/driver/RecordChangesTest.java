@@ -73,7 +73,7 @@ class RecordChangesTest {
         return node.regions().cluster.change(state -> writes.returning(true));
     }
 
-    /** Counts how many of the records that {@link #set} writes have each value. */
+    /** Returns, for each value, how many of the records written by {@link #set} have that value. */
     private static Map<String, Integer> count(Function<String, Bytes> byPath) {
         Map<String, Integer> counts = new TreeMap<>();
         for (int id = FIRST; id < FIRST + MANY; id++) {
@@ -139,7 +139,10 @@ class RecordChangesTest {
         return LongStream.rangeClosed(1, 4);
     }
 
-    /** Requests are lost, time out, or are applied seconds after they timed out. */
+    /**
+     * Runs against a KV store that loses requests, times them out, or applies them seconds after
+     * they timed out.
+     */
     @ParameterizedTest
     @MethodSource("seeds")
     void memoryNeverShowsPartOfAChangeOnAFaultyStore(long seed) {

@@ -27,7 +27,10 @@ final class SimKv implements ReplicatedKv {
     private final SimNode node;
     private final Deque<Runnable> news = new ArrayDeque<>();
 
-    /** Number of queued watch events whose delivery time has passed. */
+    /**
+     * Number of queued watch events that are due but not yet delivered, for example because the
+     * member is disconnected.
+     */
     private int newsDue;
 
     /** If non-zero, requests take effect only while the member is leader of this Raft term. */

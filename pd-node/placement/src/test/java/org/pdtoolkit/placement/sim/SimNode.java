@@ -270,8 +270,8 @@ public final class SimNode {
     }
 
     /**
-     * Stalls the call that makes the {@code reads}-th clock read from now on; 1 means the next
-     * read.
+     * Makes a future clock read stall its calling thread for {@code nanos}. {@code reads} selects
+     * the read: 1 is the next one, 2 the one after it.
      */
     public void stallAtClockRead(int reads, long nanos) {
         plannedReads = reads;

@@ -24,8 +24,8 @@ public final class SimRaft {
     static final long MARGIN_NANOS = 37 * World.MILLI;
 
     /**
-     * Minimum time from when a leader without a quorum must stop serving until it steps down in
-     * Raft.
+     * Minimum delay between the moment a leader without a quorum must stop serving and the moment
+     * it steps down as Raft leader.
      */
     static final long QUORUM_CHECK_NANOS = World.SECOND - ELECTION_NANOS + MARGIN_NANOS;
 
@@ -135,8 +135,8 @@ public final class SimRaft {
     }
 
     /**
-     * Makes {@code node} leader of a new term immediately. The voters must no longer be rejecting
-     * candidates because of a recent heartbeat.
+     * Makes {@code node} leader of a new Raft term immediately. Call only after the election
+     * timeout since the last heartbeat has passed, when voters accept a new candidate.
      */
     public void elect(SimNode node) {
         if (!transferring && world.now() < lastQuorumSendNanos + ELECTION_NANOS) {

@@ -30,7 +30,7 @@ import org.pdtoolkit.schedule.store.StoreInfo;
  * record of a TiKV store is just its address as a string.
  */
 public final class SimRegions implements RecordReader, ClusterListener {
-    /** The only value that fails validation. */
+    /** The only metadata value that {@link #validate} rejects. */
     public static final Bytes INVALID = Bytes.utf8("invalid");
 
     private final World world;
@@ -47,7 +47,7 @@ public final class SimRegions implements RecordReader, ClusterListener {
     /** All commands sent to stores. */
     public final List<Command> commands = new ArrayList<>();
 
-    /** Default records, which this node writes on becoming leader if they are missing. */
+    /** Default metadata records, which this node writes on becoming leader if they are missing. */
     public Map<String, Bytes> required = Map.of();
 
     /** Receives caught failures. If null, they fail the test. */

@@ -95,8 +95,8 @@ class TimestampOracleTest {
         for (Thread thread : running) {
             thread.join();
         }
-        // Each batch is encoded as (first timestamp << 2 | size), so that one sort orders the
-        // batches of all threads.
+        // Encode each batch as (first timestamp << 2 | size), so that the batches of all threads
+        // can be sorted as plain longs.
         long[] batches = new long[threads * calls];
         for (int t = 0; t < threads; t++) {
             for (int i = 0; i < calls; i++) {

@@ -67,7 +67,10 @@ record Datacentres(long revision, SortedMap<String, Datacentre> byName) {
                     });
         }
 
-        /** Like {@link #read}, but with a single range request that omits the members. */
+        /**
+         * Like {@link #read}, but uses a single range request and does not load the datacentres'
+         * member lists.
+         */
         void readAllocators(BiConsumer<Datacentres, KvException> then) {
             readAllocators(Op.Range.of(KeyRange.prefix(keys.localTso())), then);
         }

@@ -55,16 +55,17 @@ public final class GlobalAllocator implements LeaderService {
     private static final long WAIT_NANOS_MAX = 3_000 * NANOS_PER_MILLI;
 
     /**
-     * How far a retry starts above the timestamp of a local allocator that was ahead of the global
-     * one. Doubles with each retry.
+     * Initial margin for retrying a global allocation after a local allocator was found to be
+     * ahead: the retry starts this far above that allocator's timestamp. The margin doubles with
+     * each retry.
      */
     private static final long HEADROOM_MILLIS = 1;
 
     private static final int HEADROOM_DOUBLINGS_MAX = 9;
 
     /**
-     * Asks a member, possibly this one, to advance past a timestamp. Completes on the "cluster"
-     * thread.
+     * Asks a member, possibly this one, to advance its Local TSO allocators past a timestamp.
+     * Completes on the "cluster" thread.
      */
     public interface SyncClient {
         CompletableFuture<PdDatacentres.SyncResult> syncMaxTimestamp(long memberId, long timestamp);
@@ -80,7 +81,10 @@ public final class GlobalAllocator implements LeaderService {
 
     private LeaderTerm term;
 
-    /** The member to synchronize with, by datacentre. */
+    /**
+     * The id of the member that runs each datacentre's Local TSO allocator, by datacentre name.
+     * Global timestamps are synchronized with these members.
+     */
     private final SortedMap<String, Long> syncTargets = new TreeMap<>();
 
     /**
@@ -98,8 +102,8 @@ public final class GlobalAllocator implements LeaderService {
     private final Deque<Request> waiting = new ArrayDeque<>();
 
     /**
-     * The requests that the ongoing synchronization with the local allocators will serve; empty if
-     * none is running.
+     * The global timestamp requests that are currently being synchronized with the Local TSO
+     * allocators; empty if no synchronization is running.
      */
     private List<Request> round = List.of();
 
@@ -212,8 +216,8 @@ public final class GlobalAllocator implements LeaderService {
     }
 
     /**
-     * Updates the set of allocators to synchronize with. An allocator that no member runs stays in
-     * the set until global timestamps have passed its persisted upper bound.
+     * Updates the set of Local TSO allocators to synchronize with. An allocator that has no leader
+     * stays in the set until global timestamps have passed its persisted upper bound.
      */
     private CompletableFuture<Void> updateAllocators(Datacentres found) {
         if (found.revision() < appliedRevision) {
@@ -246,7 +250,10 @@ public final class GlobalAllocator implements LeaderService {
 
     // --- global timestamps
 
-    /** See {@link org.pdtoolkit.placement.PdTimestamps#allocateGlobalTimestamps}. */
+    /**
+     * Allocates global timestamps, synchronized with all Local TSO allocators; see {@link
+     * org.pdtoolkit.placement.PdTimestamps#allocateGlobalTimestamps}.
+     */
     public CompletableFuture<Long> allocate(long count) {
         if (term == null) {
             return failed(PlacementError.NOT_LEADER, "not leader");
@@ -254,7 +261,9 @@ public final class GlobalAllocator implements LeaderService {
         if (count < 1 || count > Timestamps.LOGICAL_MAX) {
             return failed(
                     PlacementError.TSO_COUNT_INVALID,
-                    "tso count " + Long.toUnsignedString(count) + " is not in 1..262144");
+                    "invalid timestamp count "
+                            + Long.toUnsignedString(count)
+                            + ": expected 1 to 262144");
         }
         long untilNanos = time.monotonicNanos() + WAIT_NANOS_MAX;
         Request request = new Request(count, untilNanos, new CompletableFuture<>());
@@ -355,7 +364,8 @@ public final class GlobalAllocator implements LeaderService {
         }
         if (!missing.isEmpty()) {
             retry(
-                    "the Local TSO allocator has moved or stopped in datacentres: "
+                    "the Local TSO allocators of these datacentres have moved to another"
+                            + " member or stopped: "
                             + String.join(", ", missing));
         } else if (largest >= first) {
             int doublings = Math.min(tries - 1, HEADROOM_DOUBLINGS_MAX);
@@ -410,7 +420,10 @@ public final class GlobalAllocator implements LeaderService {
 
     // --- datacentres
 
-    /** See {@link org.pdtoolkit.placement.PdDatacentres#registerAllocator}. */
+    /**
+     * Registers a datacentre's Local TSO allocator with this PD leader; see {@link
+     * org.pdtoolkit.placement.PdDatacentres#registerAllocator}.
+     */
     public CompletableFuture<Registration> register(String datacentre) {
         CompletableFuture<Registration> answer = new CompletableFuture<>();
         LeaderTerm mine = term;
@@ -434,8 +447,8 @@ public final class GlobalAllocator implements LeaderService {
         } else if (datacentre.suffix() == 0) {
             assignSuffix(found, name, answer);
         } else {
-            // Add the allocator to the synchronized set before reading the last global timestamp,
-            // which the allocator must start above.
+            // Start synchronizing with the new allocator before reading the last global timestamp,
+            // which that allocator must start above.
             var unused = updateAllocators(found);
             answer.complete(new Registration(datacentre.suffix(), window.oracle().last()));
         }
@@ -473,8 +486,8 @@ public final class GlobalAllocator implements LeaderService {
                         reject(
                                 answer,
                                 PlacementError.TXN_CONFLICT,
-                                "failed to assign a suffix: the leader changed or a"
-                                        + " suffix already exists");
+                                "failed to assign a Local TSO suffix: the PD leader"
+                                        + " changed, or the datacentre already has a suffix");
                     } else {
                         events.accept(new PlacementEvent.SuffixAssigned(name, suffix));
                         answer.complete(new Registration(suffix, 0));

@@ -68,7 +68,10 @@ final class LocalAllocator {
     private long freeSinceNanos = Long.MIN_VALUE;
     private long campaignStartNanos;
 
-    /** Non-null while this member holds the allocator key. */
+    /**
+     * This member's current period as the allocator's leader; null unless it holds the allocator's
+     * leader key.
+     */
     private LeaderTerm term;
 
     private LeaseReplacer keeper;
@@ -179,7 +182,9 @@ final class LocalAllocator {
                 || now - freeSinceNanos >= REMOTE_CAMPAIGN_DELAY_NANOS;
     }
 
-    /** Deletes an allocator key that this member left behind when it last led the allocator. */
+    /**
+     * Deletes the allocator's leader key if it is left over from this member's previous leadership.
+     */
     private void clear() {
         pause(RETRY_NANOS);
         Bytes key = tools.keys().allocator(name);
@@ -209,7 +214,8 @@ final class LocalAllocator {
         busy = true;
         campaignStartNanos = tools.time().monotonicNanos();
         Bytes next = tools.keys().nextAllocator(name);
-        // Compare the next-leader key too, because a transfer may be requested at any time.
+        // Make the campaign also conditional on the key that names the target of an allocator
+        // transfer, because a transfer may be requested at any time.
         Compare order =
                 known.next() == 0
                         ? Compare.absent(next)
@@ -296,7 +302,7 @@ final class LocalAllocator {
         tools.events()
                 .accept(new PlacementEvent.AllocatorElected(name, won.revision(), tookMillis));
         if (known.next() == tools.memberId()) {
-            // The transfer is complete, so delete the next-leader key.
+            // The allocator transfer is complete, so delete the key that names its target.
             Bytes next = tools.keys().nextAllocator(name);
             tools.kv()
                     .txn(

@@ -40,7 +40,10 @@ public final class LocalAllocators {
 
     private static final long RETRY_NANOS = 200 * NANOS_PER_MILLI;
 
-    /** How long an allocator stays in another datacentre before a local member requests it back. */
+    /**
+     * How long a member of another datacentre may run this datacentre's allocator before this
+     * member requests a transfer back.
+     */
     private static final long AWAY_NANOS = 10_000 * NANOS_PER_MILLI;
 
     /** TTL of a transfer request. Until it expires, only the target may take over the allocator. */
@@ -111,8 +114,8 @@ public final class LocalAllocators {
 
     private void changed(WatchListener.Event change) {
         boolean window = KeyPath.isAllocatorTimestamp(change.pair().key());
-        // Skip the reload if the allocator key was only moved to a new lease, which happens
-        // periodically.
+        // Skip reloading the datacentres if an allocator's leader key was only moved to a new
+        // lease, which happens periodically.
         boolean kept =
                 change.type() == WatchListener.EventType.PUT
                         && change.pair().createRevision() != change.pair().modRevision();
@@ -256,7 +259,10 @@ public final class LocalAllocators {
         return locations;
     }
 
-    /** See {@link org.pdtoolkit.placement.PdDatacentres#allocateTimestamps}. Thread-safe. */
+    /**
+     * Allocates local timestamps for a datacentre; see {@link
+     * org.pdtoolkit.placement.PdDatacentres#allocateTimestamps}. Thread-safe.
+     */
     public long allocate(String datacentre, long count) {
         LocalServingTerm office = servingTerms.get(datacentre);
         if (office != null) {
@@ -269,7 +275,10 @@ public final class LocalAllocators {
                 datacentre);
     }
 
-    /** See {@link org.pdtoolkit.placement.PdDatacentres#syncMaxTimestamp}. */
+    /**
+     * Advances all allocators on this member past {@code timestamp}; see {@link
+     * org.pdtoolkit.placement.PdDatacentres#syncMaxTimestamp}.
+     */
     public CompletableFuture<SyncResult> pass(long timestamp) {
         List<CompletableFuture<Long>> passed = new ArrayList<>();
         List<LocalAllocator> asked = new ArrayList<>();
@@ -306,7 +315,10 @@ public final class LocalAllocators {
 
     // --- transfers
 
-    /** See {@link org.pdtoolkit.placement.PdDatacentres#transferAllocator}. */
+    /**
+     * Requests a transfer of a datacentre's allocator to {@code target}; see {@link
+     * org.pdtoolkit.placement.PdDatacentres#transferAllocator}.
+     */
     public CompletableFuture<Void> transfer(String datacentre, Member target) {
         CompletableFuture<Void> answer = new CompletableFuture<>();
         reader.read(
@@ -372,8 +384,9 @@ public final class LocalAllocators {
                                                     answer.completeExceptionally(
                                                             new PlacementException(
                                                                     PlacementError.TXN_CONFLICT,
-                                                                    "an allocator"
-                                                                            + " transfer is"
+                                                                    "a transfer of"
+                                                                            + " this Local TSO"
+                                                                            + " allocator is"
                                                                             + " already in"
                                                                             + " progress"));
                                                 } else {
