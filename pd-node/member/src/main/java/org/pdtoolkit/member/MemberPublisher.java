@@ -40,8 +40,8 @@ final class MemberPublisher {
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
 
     /**
-     * Whether this process has proposed its name and client URLs. If so, a peer that knows them is
-     * no longer evidence of a wiped data dir.
+     * Whether this process has proposed its name and client URLs. Once it has, peers are expected
+     * to know them, so that no longer indicates a wiped data dir.
      */
     private volatile boolean published;
 
@@ -49,8 +49,8 @@ final class MemberPublisher {
     private volatile boolean serving;
 
     /**
-     * Whether a peer knows this member's name and client URLs from an earlier run although the data
-     * dir was empty, which means that the data was lost.
+     * Whether this member's data was lost: the data dir was empty, but a peer knows the member's
+     * name and client URLs from an earlier run.
      */
     private final AtomicBoolean knownBefore = new AtomicBoolean();
 
@@ -87,7 +87,8 @@ final class MemberPublisher {
                     known = peers.probePublished(URI.create(url), peer.id(), PROBE_TIMEOUT_MILLIS);
                 } catch (IOException e) {
                     LOG.debug(
-                            "peer did not respond to the probe: url={} cause={}",
+                            "peer did not respond to the startup check for a wiped data"
+                                    + " dir: url={} cause={}",
                             url,
                             e.toString());
                     continue;

@@ -70,7 +70,7 @@ final class NoLeaderWarning {
                     + present
                     + " of "
                     + voters
-                    + " members are connected and should elect one";
+                    + " members are connected, which is a quorum; waiting for an election";
         }
         return "no quorum: "
                 + present

@@ -194,7 +194,7 @@ public final class NodeRuntime implements AutoCloseable {
 
     /**
      * Creates the {@link VoterPromise}, which keeps this member from voting shortly after a
-     * leader's heartbeat. After a restart the promise is active at once, because the previous
+     * leader's heartbeat. After a restart this no-vote period begins at once, because the previous
      * process may have acknowledged a heartbeat just before it exited.
      */
     private VoterPromise promise() {
@@ -329,8 +329,8 @@ public final class NodeRuntime implements AutoCloseable {
     }
 
     /**
-     * Starts the timer. Periodic tasks share the wake-up of the Raft tick, unless the tick interval
-     * is too long for them and they need their own schedule.
+     * Starts the timer. The periodic tasks run together with the Raft tick to save wake-ups. If the
+     * tick interval is too long for them, they get their own schedule.
      */
     private void startTimer() {
         NoLeaderWarning notice =
@@ -496,7 +496,7 @@ public final class NodeRuntime implements AutoCloseable {
         }
     }
 
-    /** Runs several tasks together to save timer wake-ups. */
+    /** Runs the periodic maintenance tasks in one call, to save timer wake-ups. */
     private void runHousekeeping() {
         kv.expire();
         publication.publish();
@@ -617,8 +617,8 @@ public final class NodeRuntime implements AutoCloseable {
 
         @Override
         public boolean shouldRejectAsRemoved(long id) {
-            // A learner keeps accepting connections from a removed member. The learner cannot vote,
-            // so the cluster may still need the removed member's vote.
+            // If this member is a learner, keep accepting connections from a removed member. A
+            // learner cannot vote, so the cluster may still need the removed member's vote.
             Member self = membership.find(identity.memberId());
             return membership.isRemoved(id)
                     && !directory.isLeaving(id)

@@ -15,7 +15,7 @@ import org.pdtoolkit.member.peer.PeerNetwork;
  * that were forwarded to it. The grace period applies to every removed member, since the leader is
  * not reliably known when the removal is applied.
  *
- * <p>Use only on the apply thread, unless a method says otherwise.
+ * <p>Use only on the apply thread, unless a method's comment says otherwise.
  */
 final class PeerDirectory {
     private final NodeContext context;

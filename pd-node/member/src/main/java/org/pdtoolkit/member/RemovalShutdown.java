@@ -30,9 +30,9 @@ final class RemovalShutdown {
     private static final long UNTOLD_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     /**
-     * How many election timeouts a removed member waits, at most, after the first peer confirms the
-     * removal. That peer is a voter, and within this time it has either become leader or informed
-     * the others.
+     * The maximum number of election timeouts that a removed member waits after the first peer
+     * confirms the removal. That peer is a voter, and within this time it has either become leader
+     * or informed the others.
      */
     private static final int TOLD_ELECTIONS = 10;
 
@@ -51,8 +51,8 @@ final class RemovalShutdown {
     private final Set<Long> told = ConcurrentHashMap.newKeySet();
 
     /**
-     * Whether the wait for confirmations has been logged. Only the timer thread accesses this field
-     * and the next.
+     * Whether the wait for confirmations of the removal has been logged. Only the timer thread
+     * accesses this field and the next.
      */
     private boolean lingering;
 
@@ -124,8 +124,8 @@ final class RemovalShutdown {
         List<Member> voters =
                 membership.members().stream().filter(m -> !m.learner() && m.id() != self).toList();
         long know = voters.stream().filter(m -> told.contains(m.id())).count();
-        // A confirmation from an unknown member is enough on its own, because it shows that the
-        // cluster already uses a newer configuration.
+        // Do not wait for a majority if the removal was confirmed by a member that is not in the
+        // local list. That shows that the cluster already uses a newer configuration.
         boolean later = told.stream().anyMatch(id -> membership.find(id) == null);
         return later || know > voters.size() / 2;
     }

@@ -173,7 +173,7 @@ class NodeRestartTest {
                                     .noneMatch(m -> m.clientUrls().isEmpty()));
             List.of("m1", "m2", "m3").forEach(cluster::stop);
             delete(cluster.dataDir("m1"));
-            cluster.start("m1"); // no peer is up to respond to its probe
+            cluster.start("m1"); // starts because no peer is up to detect the data loss
             cluster.start("m2");
             Throwable reason = cluster.awaitFatal();
             assertTrue(reason instanceof NodeStartException, reason.toString());

@@ -70,8 +70,8 @@ class NodeRuntimeTest {
     }
 
     /**
-     * The time for which a leader may serve after a heartbeat depends on the voter with the
-     * shortest no-vote period ({@code VoterPromise}), not on the leader's own election timeout.
+     * How long a leader may serve after a heartbeat depends on the voter that refuses votes for the
+     * shortest time ({@code VoterPromise}), not on the leader's own election timeout.
      */
     @Test
     void theFenceEndsWithTheShortestPromise() throws Exception {

@@ -141,7 +141,8 @@ public record ConfChange(Transition transition, List<Change> changes, byte[] con
 
     private static <T> T constant(T[] values, long number) {
         if (number < 0 || number >= values.length) {
-            throw new IllegalArgumentException("unknown enum value " + number);
+            throw new IllegalArgumentException(
+                    "membership change has an unknown change type or transition: " + number);
         }
         return values[(int) number];
     }

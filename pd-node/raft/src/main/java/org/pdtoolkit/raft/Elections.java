@@ -229,7 +229,7 @@ final class Elections {
                 && raft.log().maybeCommit(answer.logTerm(), answer.commit())) {
             raft.note(
                     RaftEvent.Level.DEBUG,
-                    "%x [term %d] learns from %x that %d is committed",
+                    "%x [term %d] learned from the vote rejection of %x that index %d is committed",
                     raft.id(),
                     raft.term(),
                     answer.from(),

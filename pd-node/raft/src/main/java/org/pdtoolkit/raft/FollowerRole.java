@@ -80,7 +80,7 @@ final class FollowerRole {
             // who the leader is.
             raft.note(
                     RaftEvent.Level.WARN,
-                    "%x ignored a leader transfer forwarded by another node",
+                    "%x ignored a leader transfer request that another node had already forwarded",
                     raft.id());
         } else {
             raft.forward(message, raft.term());
@@ -98,7 +98,8 @@ final class FollowerRole {
 
     private void forgetLeader() {
         if (raft.config().readOnlyOption() == ReadOnlyOption.LEASE_BASED) {
-            // Lease-based reads rely on this node not forgetting its leader.
+            // Refuse to forget the leader. Lease-based reads are safe only if followers keep
+            // rejecting votes for the whole lease.
             raft.note(RaftEvent.Level.ERROR, "ignoring MsgForgetLeader due to ReadOnlyLeaseBased");
         } else if (raft.leader() != Raft.NONE) {
             raft.emit(new RaftEvent.LeaderForgotten(raft.id(), raft.leader(), raft.term()));

@@ -16,7 +16,8 @@ final class LeaderRole {
     private final Raft raft;
 
     /**
-     * Payload bytes of this leader's unapplied entries. May underestimate but never overestimates.
+     * Payload bytes of the entries that this leader has appended but not applied yet. The count may
+     * be too low, but never too high.
      */
     private long uncommittedBytes;
 
@@ -109,8 +110,8 @@ final class LeaderRole {
     }
 
     /**
-     * Assigns term and index and appends the entries. Returns false if the uncommitted limit is
-     * exceeded.
+     * Assigns term and index and appends the entries. Returns false if they would exceed the size
+     * limit for uncommitted entries.
      */
     boolean append(List<Entry> proposals) {
         if (!increaseUncommitted(Entry.payloadSize(proposals))) {
@@ -216,7 +217,7 @@ final class LeaderRole {
                         to);
                 return false;
             }
-            throw new InvariantViolation("cannot get a snapshot from storage", e);
+            throw new InvariantViolation("cannot get a snapshot from the Raft storage", e);
         }
         Invariant.check(
                 !snapshot.isEmpty(), "storage compacted its log but returned an empty snapshot");
@@ -268,7 +269,8 @@ final class LeaderRole {
             // nodes lost its log. Counting it could commit a missing entry.
             raft.note(
                     RaftEvent.Level.ERROR,
-                    "%x ignored MsgAppResp from %x for index %d beyond last index %d",
+                    "%x ignored MsgAppResp from %x: the acknowledged index %d is beyond"
+                            + " the last log index %d",
                     raft.id(),
                     from,
                     index,
@@ -334,7 +336,8 @@ final class LeaderRole {
                 message.index());
         long candidate = message.rejectHint();
         if (message.logTerm() > 0) {
-            // Probe once per conflicting term instead of once per entry.
+            // Skip back over whole terms, so that finding the follower's last matching entry takes
+            // one probe per conflicting term instead of one per entry.
             candidate = raft.log().findConflictByTerm(candidate, message.logTerm());
         }
         if (!progress.maybeDecrement(message.index(), candidate)) {
@@ -367,7 +370,8 @@ final class LeaderRole {
     private void handleHeartbeatResponse(Message message, Progress progress) {
         progress.setRecentActive(true);
         progress.resumeAppends();
-        // Recover from lost appends. If the inflight window is full, an empty append is enough.
+        // Send an append to a follower that is behind, in case earlier appends were lost. If the
+        // inflight window is full, an empty append is sent.
         if (progress.match() < raft.log().lastIndex() || progress.state() == ProgressState.PROBE) {
             sendAppend(message.from(), progress, true);
         }

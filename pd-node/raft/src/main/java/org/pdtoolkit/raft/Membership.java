@@ -74,7 +74,7 @@ final class Membership {
         } catch (IllegalArgumentException e) {
             raft.emit(
                     new RaftEvent.ProposalDropped(
-                            raft.id(), "unreadable conf change (" + e.getMessage() + ")"));
+                            raft.id(), "cannot decode the conf change (" + e.getMessage() + ")"));
             throw new RaftException(RaftException.Kind.PROPOSAL_DROPPED);
         }
     }
@@ -185,7 +185,8 @@ final class Membership {
     }
 
     /**
-     * Proposes to leave an auto-leave joint configuration. Called whenever entries were applied.
+     * Proposes to leave the joint configuration if its {@code autoLeave} flag is set. Called
+     * whenever entries were applied.
      */
     void leaveJointIfDue() {
         Configuration configuration = raft.tracker().configuration();

@@ -64,7 +64,10 @@ public final class MemoryStorage implements RaftStorage {
             throw new RaftStorageException(Kind.COMPACTED);
         }
         Invariant.check(
-                until <= lastIndex() + 1, "until %d is beyond last index %d", until, lastIndex());
+                until <= lastIndex() + 1,
+                "requested entries end at index %d (exclusive), beyond the last log index %d",
+                until,
+                lastIndex());
         if (entries.isEmpty()) {
             throw new RaftStorageException(Kind.UNAVAILABLE);
         }
@@ -118,7 +121,7 @@ public final class MemoryStorage implements RaftStorage {
         }
         Invariant.check(
                 index <= lastIndex(),
-                "compact index %d is beyond last index %d",
+                "cannot compact to index %d: the last log index is %d",
                 index,
                 lastIndex());
         baseTerm = term(index);
@@ -150,7 +153,7 @@ public final class MemoryStorage implements RaftStorage {
         }
         Invariant.check(
                 index <= lastIndex(),
-                "snapshot index %d is beyond last index %d",
+                "cannot create a snapshot at index %d: the last log index is %d",
                 index,
                 lastIndex());
         ConfState kept = confState == null ? snapshot.confState() : confState;

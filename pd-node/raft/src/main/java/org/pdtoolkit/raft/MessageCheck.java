@@ -9,15 +9,18 @@ final class MessageCheck {
     /** Returns why an incoming message is malformed, or null if it is valid. */
     static String validate(Message message) {
         return switch (message.type()) {
-            case APP -> message.term() == 0 ? "no term" : validateAppend(message);
+            case APP -> message.term() == 0 ? "the message has no term" : validateAppend(message);
             case SNAP ->
                     message.term() == 0
-                            ? "no term"
-                            : message.snapshot().isEmpty() ? "no snapshot" : null;
+                            ? "the message has no term"
+                            : message.snapshot().isEmpty() ? "the message has no snapshot" : null;
             case HEARTBEAT, VOTE, PRE_VOTE, VOTE_RESP, PRE_VOTE_RESP ->
-                    message.term() == 0 ? "no term" : null;
-            case PROP -> message.entries().isEmpty() ? "no entries" : null;
-            case READ_INDEX -> message.entries().size() != 1 ? "expected exactly one entry" : null;
+                    message.term() == 0 ? "the message has no term" : null;
+            case PROP -> message.entries().isEmpty() ? "the proposal has no entries" : null;
+            case READ_INDEX ->
+                    message.entries().size() != 1
+                            ? "a read-index request must have exactly one entry"
+                            : null;
             case HUP,
                     BEAT,
                     APP_RESP,
@@ -42,15 +45,21 @@ final class MessageCheck {
         List<Entry> entries = message.entries();
         long term = message.logTerm();
         if (message.index() < 0) {
-            return "index " + message.index();
+            return "the previous log index is negative: " + message.index();
         }
         for (int i = 0; i < entries.size(); i++) {
             Entry entry = entries.get(i);
             if (entry.index() != message.index() + i + 1) {
-                return "entry " + entry.index() + " at position " + i;
+                return "entry indexes are not consecutive: found index "
+                        + entry.index()
+                        + " at position "
+                        + i;
             }
             if (entry.term() < term || entry.term() > message.term()) {
-                return "entry of term " + entry.term() + " follows one of term " + term;
+                return "entry terms must not decrease or exceed the message's term: found term "
+                        + entry.term()
+                        + " after term "
+                        + term;
             }
             term = entry.term();
         }

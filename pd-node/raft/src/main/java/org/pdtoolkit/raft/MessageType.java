@@ -6,13 +6,18 @@ public enum MessageType {
     HUP("MsgHup", Kind.LOCAL),
     /** Heartbeat timeout at the leader. */
     BEAT("MsgBeat", Kind.LOCAL),
-    /** A proposal. It has no term and may be forwarded to the leader. */
+    /**
+     * A proposal to append entries. The message carries no term and may be forwarded to the leader.
+     */
     PROP("MsgProp", Kind.REQUEST),
     /** Leader to peer: the entries after (index, logTerm), and the leader's commit index. */
     APP("MsgApp", Kind.REQUEST),
     /** Peer to leader: the logs match up to index, or the append is rejected with a hint. */
     APP_RESP("MsgAppResp", Kind.RESPONSE),
-    /** Candidate to voter; (index, logTerm) is the candidate's last entry. */
+    /**
+     * Candidate to voter: a vote request. The index and logTerm fields identify the candidate's
+     * last entry.
+     */
     VOTE("MsgVote", Kind.REQUEST),
     VOTE_RESP("MsgVoteResp", Kind.RESPONSE),
     /** Leader to peer: a snapshot. */
@@ -32,11 +37,14 @@ public enum MessageType {
     SNAP_STATUS("MsgSnapStatus", Kind.LOCAL),
     /** Tells the leader to check its quorum, once per election timeout. */
     CHECK_QUORUM("MsgCheckQuorum", Kind.LOCAL),
-    /** Request to transfer leadership to {@code from}. */
+    /** Request to transfer leadership to the node named in the message's {@code from} field. */
     TRANSFER_LEADER("MsgTransferLeader", Kind.REQUEST),
     /** Leader to the transfer target: campaign immediately. */
     TIMEOUT_NOW("MsgTimeoutNow", Kind.REQUEST),
-    /** Request for the index at which a read is linearizable. It has no term. */
+    /**
+     * Request for the commit index that a linearizable read must wait for. The message carries no
+     * term.
+     */
     READ_INDEX("MsgReadIndex", Kind.REQUEST),
     READ_INDEX_RESP("MsgReadIndexResp", Kind.RESPONSE),
     PRE_VOTE("MsgPreVote", Kind.REQUEST),

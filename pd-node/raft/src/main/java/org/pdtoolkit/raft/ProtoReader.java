@@ -30,7 +30,7 @@ final class ProtoReader {
         wireType = (int) (tag & 7);
         long number = tag >>> 3;
         if (number == 0 || number > (1 << 29) - 1) {
-            throw new IllegalArgumentException("bad field number " + number);
+            throw new IllegalArgumentException("invalid protobuf field number " + number);
         }
         field = (int) number;
         return true;
@@ -59,28 +59,36 @@ final class ProtoReader {
             case FIXED64 -> advance(8);
             case LENGTH_DELIMITED -> advance(length());
             case FIXED32 -> advance(4);
-            default -> throw new IllegalArgumentException("bad wire type " + wireType);
+            default ->
+                    throw new IllegalArgumentException(
+                            "unsupported protobuf wire type " + wireType);
         }
     }
 
     private void require(int expected) {
         if (wireType != expected) {
             throw new IllegalArgumentException(
-                    "field " + field + " has wire type " + wireType + ", expected " + expected);
+                    "protobuf field "
+                            + field
+                            + " has wire type "
+                            + wireType
+                            + ", expected "
+                            + expected);
         }
     }
 
     private int length() {
         long length = varint();
         if (length < 0 || length > data.length - position) {
-            throw new IllegalArgumentException("length " + length + " exceeds the remaining input");
+            throw new IllegalArgumentException(
+                    "protobuf field length " + length + " exceeds the remaining input");
         }
         return (int) length;
     }
 
     private void advance(int bytes) {
         if (bytes > data.length - position) {
-            throw new IllegalArgumentException("field " + field + " is truncated");
+            throw new IllegalArgumentException("protobuf field " + field + " is truncated");
         }
         position += bytes;
     }
@@ -89,7 +97,7 @@ final class ProtoReader {
         long value = 0;
         for (int shift = 0; shift < 64; shift += 7) {
             if (position == data.length) {
-                throw new IllegalArgumentException("varint is truncated");
+                throw new IllegalArgumentException("protobuf varint is truncated");
             }
             byte next = data[position++];
             value |= (long) (next & 0x7f) << shift;
@@ -97,6 +105,6 @@ final class ProtoReader {
                 return value;
             }
         }
-        throw new IllegalArgumentException("varint is longer than ten bytes");
+        throw new IllegalArgumentException("protobuf varint is longer than ten bytes");
     }
 }

@@ -88,7 +88,7 @@ final class Raft {
     private void loadState(HardState hardState) {
         Invariant.check(
                 hardState.commit() >= log.committed() && hardState.commit() <= log.lastIndex(),
-                "stored commit %d is outside of [%d, %d]",
+                "the stored commit index %d is outside of the log's range [%d, %d]",
                 hardState.commit(),
                 log.committed(),
                 log.lastIndex());
@@ -236,8 +236,9 @@ final class Raft {
         MessageType type = message.type();
         if ((config.checkQuorum() || config.preVote())
                 && (type == MessageType.HEARTBEAT || type == MessageType.APP)) {
-            // This node raised its term while it was partitioned. Its vote requests may be ignored
-            // during the leader lease, so send a response that tells the leader the higher term.
+            // The sender is a leader of an older term, and this node raised its own term while it
+            // was partitioned. Respond so that the leader learns the higher term. This node's vote
+            // requests cannot do that, because they are ignored during the leader lease.
             send(Message.builder(MessageType.APP_RESP).to(message.from()));
         } else if (type == MessageType.PRE_VOTE) {
             // Reject a lower-term pre-vote instead of ignoring it. The sender must learn the
@@ -339,7 +340,7 @@ final class Raft {
         // new change is accepted until they are applied.
         membership.assumePendingUpTo(log.lastIndex());
         if (!leaderRole.append(List.of(Entry.emptyProposal()))) {
-            throw new InvariantViolation("the empty entry of a new leader was refused");
+            throw new InvariantViolation("a new leader failed to append its initial empty entry");
         }
         if (!electedProposals.isEmpty()) {
             // This cannot fail: the size limit does not apply while no payload is uncommitted.
@@ -358,7 +359,9 @@ final class Raft {
         electedProposals = entries;
     }
 
-    /** Forgets the leader without any other effect. */
+    /**
+     * Clears the id of the known leader, without changing the term, the role or the election timer.
+     */
     void forgetLeader() {
         leader = NONE;
     }
@@ -420,7 +423,10 @@ final class Raft {
             // 3.8, 10.2.1). This includes the responses that a node sends to itself.
             messagesAfterAppend.add(message);
         } else {
-            Invariant.check(message.to() != id(), "a message to self must wait for the disk write");
+            Invariant.check(
+                    message.to() != id(),
+                    "a message that a node sends to itself must not be delivered before"
+                            + " the disk write");
             messages.add(message);
         }
     }

@@ -68,11 +68,11 @@ public record RaftConfig(
             throw new IllegalArgumentException(
                     "id is "
                             + Long.toUnsignedString(id)
-                            + ", must be neither 0 nor reserved for a storage thread");
+                            + ", must not be 0 or one of the ids reserved for the storage threads");
         }
         atLeast("heartbeatTicks", heartbeatTicks, 1);
         atLeast("electionTicks", electionTicks, heartbeatTicks + 1L);
-        // Twice the timeout must fit in an int.
+        // The randomized timeout can be twice electionTicks, which must still fit in an int.
         atMost("electionTicks", electionTicks, 1 << 29);
         atLeast("maxBytesPerMessage", maxBytesPerMessage, 0);
         atLeast("maxCommittedBytesPerReady", maxCommittedBytesPerReady, 0);
@@ -244,7 +244,10 @@ public record RaftConfig(
         }
 
         /**
-         * @throws IllegalArgumentException with the field, its value and the violated limit
+         * Validates the settings and returns the configuration.
+         *
+         * @throws IllegalArgumentException if a setting is invalid; the message names the field,
+         *     its value and the violated limit
          */
         public RaftConfig build() {
             return new RaftConfig(

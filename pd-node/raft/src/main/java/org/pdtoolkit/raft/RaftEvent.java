@@ -81,7 +81,10 @@ public sealed interface RaftEvent {
         }
     }
 
-    /** The node entered a role, which may be the same as before. */
+    /**
+     * The node became follower, pre-candidate, candidate or leader. Also emitted if it already had
+     * that role.
+     */
     record RoleTaken(long node, Role role, long term) implements RaftEvent {
         @Override
         public String text() {
@@ -188,7 +191,7 @@ public sealed interface RaftEvent {
         }
     }
 
-    /** This node may not campaign. */
+    /** This node was asked to campaign, or timed out, but is not allowed to start an election. */
     record CampaignRefused(long node, String reason) implements RaftEvent {
         @Override
         public String text() {

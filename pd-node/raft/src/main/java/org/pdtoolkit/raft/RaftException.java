@@ -2,14 +2,15 @@ package org.pdtoolkit.raft;
 
 import java.util.Objects;
 
-/** Signals that the core rejected an input. Its state is unchanged. */
+/** Signals that the Raft core rejected an input. The core's state is unchanged. */
 public final class RaftException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     /** The reason for the rejection. */
     public enum Kind {
         /**
-         * There is no leader, a transfer is in progress, or too much is uncommitted. Retry later.
+         * There is no leader, a leader transfer is in progress, or the size limit for uncommitted
+         * entries is reached. Retry later.
          */
         PROPOSAL_DROPPED("raft proposal dropped"),
         /** A local-only message type arrived from the network. */

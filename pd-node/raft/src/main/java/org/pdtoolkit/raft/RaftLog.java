@@ -15,7 +15,7 @@ import org.pdtoolkit.raft.invariant.InvariantViolation;
  * applied.
  */
 final class RaftLog {
-    /** Term of an index that was compacted away or does not exist. */
+    /** The value returned as the term of an entry that was compacted or does not exist. */
     static final long UNKNOWN_TERM = -1;
 
     private final RaftStorage storage;
@@ -107,7 +107,10 @@ final class RaftLog {
 
     long lastTerm() {
         long term = term(lastIndex());
-        Invariant.check(term != UNKNOWN_TERM, "term of last entry %d is unknown", lastIndex());
+        Invariant.check(
+                term != UNKNOWN_TERM,
+                "the term of the last log entry (index %d) is unknown",
+                lastIndex());
         return term;
     }
 
@@ -130,7 +133,8 @@ final class RaftLog {
             long after = entries.get(0).index() - 1;
             Invariant.check(
                     after >= committed,
-                    "append after %d would overwrite committed entries up to %d",
+                    "appending after index %d would overwrite entries that are committed"
+                            + " up to index %d",
                     after,
                     committed);
             unstable.append(entries);
@@ -152,7 +156,7 @@ final class RaftLog {
         if (conflict != 0) {
             Invariant.check(
                     conflict > committed,
-                    "entry %d conflicts with a committed one, committed is %d",
+                    "entry %d conflicts with a committed entry (the commit index is %d)",
                     conflict,
                     committed);
             append(entries.subList((int) (conflict - prevIndex - 1), entries.size()));
@@ -197,7 +201,8 @@ final class RaftLog {
         if (index > committed) {
             Invariant.check(
                     index <= lastIndex(),
-                    "commit %d is beyond last index %d; was the log corrupted, truncated or lost?",
+                    "commit index %d is beyond last index %d; was the log corrupted,"
+                            + " truncated or lost?",
                     index,
                     lastIndex());
             committed = index;
@@ -236,13 +241,20 @@ final class RaftLog {
                         applying + 1,
                         appliableUntil(allowUnstable) + 1,
                         applyingBytesMax - applyingBytes);
-        Invariant.check(entries != null, "committed entry %d was compacted", applying + 1);
+        Invariant.check(
+                entries != null,
+                "cannot apply committed entry %d: it was already compacted",
+                applying + 1);
         return entries;
     }
 
     /** Records that the entries up to {@code index} were given to the application. */
     void acceptApplying(long index, long bytes, boolean allowUnstable) {
-        Invariant.check(index <= committed, "applying %d is beyond committed %d", index, committed);
+        Invariant.check(
+                index <= committed,
+                "cannot apply entries up to index %d: the commit index is only %d",
+                index,
+                committed);
         applying = index;
         applyingBytes += bytes;
         applyingPaused = applyingBytes >= applyingBytesMax || index < appliableUntil(allowUnstable);
@@ -252,7 +264,8 @@ final class RaftLog {
     void appliedTo(long index, long bytes) {
         Invariant.check(
                 index >= applied && index <= committed,
-                "applied %d is outside of [%d, %d]",
+                "the new applied index %d is not between the current applied index %d"
+                        + " and the commit index %d",
                 index,
                 applied,
                 committed);
@@ -291,7 +304,7 @@ final class RaftLog {
         }
         Invariant.check(
                 from <= until && until <= lastIndex() + 1,
-                "slice [%d, %d) is out of bounds, last index is %d",
+                "log range [%d, %d) is out of bounds: the last index is %d",
                 from,
                 until,
                 lastIndex());

@@ -33,8 +33,8 @@ public final class RaftNode {
     private boolean readyAccepted;
 
     /**
-     * Messages that {@link #advance} delivers to this node: its own acknowledgements and storage
-     * responses.
+     * Messages that {@link #advance} delivers to this node: the acknowledgements that the node sent
+     * to itself, and the responses that mark entries as persisted or applied.
      */
     private List<Message> onAdvance = new ArrayList<>();
 
@@ -61,11 +61,13 @@ public final class RaftNode {
      */
     public void bootstrap(List<Peer> peers) {
         if (peers.isEmpty()) {
-            throw new IllegalArgumentException("peers is empty, must name at least one");
+            throw new IllegalArgumentException(
+                    "cannot bootstrap a Raft group with an empty peer list");
         }
         if (raft.log().lastIndex() != 0) {
             throw new IllegalStateException(
-                    "cannot bootstrap: storage already reaches index " + raft.log().lastIndex());
+                    "cannot bootstrap: the log is not empty, its last index is "
+                            + raft.log().lastIndex());
         }
         // Make the first Ready include the hard state.
         lastHardState = HardState.EMPTY;
@@ -151,7 +153,8 @@ public final class RaftNode {
      */
     public void propose(List<byte[]> batch) {
         if (batch.isEmpty()) {
-            throw new IllegalArgumentException("batch is empty, must have at least one entry");
+            throw new IllegalArgumentException(
+                    "cannot propose an empty batch: at least one entry is required");
         }
         proposeEntries(entries(batch));
     }

@@ -43,6 +43,8 @@ public interface RaftStorage {
     Snapshot snapshot();
 
     /**
+     * The persisted state from which a node starts.
+     *
      * @param hardState {@link HardState#EMPTY} for a new node
      */
     record InitialState(HardState hardState, ConfState confState) {}

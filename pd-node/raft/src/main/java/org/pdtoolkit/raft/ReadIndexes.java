@@ -54,7 +54,11 @@ final class ReadIndexes {
     /** Handles a read-index request on the leader. */
     void request(Message request) {
         if (waiting.size() + parked.size() >= REQUESTS_MAX) {
-            raft.note(RaftEvent.Level.WARN, "%x too many reads; dropping one", raft.id());
+            raft.note(
+                    RaftEvent.Level.WARN,
+                    "%x dropped a read-index request: the limit of 65536 pending"
+                            + " requests is reached",
+                    raft.id());
             return;
         }
         if (!hasCommittedInTerm()) {
@@ -105,8 +109,8 @@ final class ReadIndexes {
     }
 
     /**
-     * Returns the context for the next heartbeat, which encodes the sequence number of the latest
-     * read request.
+     * Returns the context for the next heartbeat. The context encodes the sequence number of the
+     * latest read request.
      */
     byte[] heartbeatContext() {
         if (waiting.isEmpty()) {

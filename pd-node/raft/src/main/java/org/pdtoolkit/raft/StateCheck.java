@@ -25,14 +25,15 @@ final class StateCheck {
         RaftLog log = raft.log();
         Invariant.check(
                 log.applied() <= log.applying(),
-                "applied %d is beyond applying %d",
+                "applied index %d is beyond index %d, the last one given to the application",
                 log.applied(),
                 log.applying());
-        // The applying index may lag behind the commit index: a snapshot advances the commit index
-        // at once, but the applying index only when the snapshot is durable.
+        // The applying index (the last one given to the application) may lag behind the commit
+        // index. A snapshot advances the commit index at once, but advances the applying index only
+        // when the snapshot is durable.
         Invariant.check(
                 log.applying() <= log.committed() && log.committed() <= log.lastIndex(),
-                "applying %d, committed %d, last index %d are out of order",
+                "expected applying index (%d) <= commit index (%d) <= last index (%d)",
                 log.applying(),
                 log.committed(),
                 log.lastIndex());
@@ -40,18 +41,19 @@ final class StateCheck {
         Invariant.check(
                 unstable.offset() <= unstable.offsetInProgress()
                         && unstable.offsetInProgress() <= unstable.offset() + unstable.count(),
-                "unstable offset %d, in progress %d, count %d are out of order",
+                "inconsistent unstable log: expected offset (%d) <= offsetInProgress"
+                        + " (%d) <= offset + count (count is %d)",
                 unstable.offset(),
                 unstable.offsetInProgress(),
                 unstable.count());
         Invariant.check(
                 raft.term() == 0 || log.lastTerm() <= raft.term(),
-                "last term %d is above term %d",
+                "the last log entry has term %d, which is higher than the current term %d",
                 log.lastTerm(),
                 raft.term());
         Invariant.check(
                 raft.membership().pendingIndex() <= log.lastIndex(),
-                "pending change %d is beyond last index %d",
+                "the pending membership change at index %d is beyond the last log index %d",
                 raft.membership().pendingIndex(),
                 log.lastIndex());
     }
@@ -60,16 +62,22 @@ final class StateCheck {
         boolean leads = raft.role() == Role.LEADER;
         Invariant.check(
                 leads == (raft.leader() == raft.id()),
-                "role is inconsistent with leader id %x",
+                "the node's role is inconsistent with the id of its known leader, %x",
                 raft.leader());
         Invariant.check(
                 leads || raft.transferee() == Raft.NONE,
                 "leader transfer in progress on a non-leader");
         if (raft.role() == Role.CANDIDATE) {
-            Invariant.check(raft.vote() == raft.id(), "candidate voted for %x", raft.vote());
+            Invariant.check(
+                    raft.vote() == raft.id(),
+                    "a candidate must vote for itself, but voted for %x",
+                    raft.vote());
         }
         if (raft.role() == Role.CANDIDATE || raft.role() == Role.PRE_CANDIDATE) {
-            Invariant.check(raft.leader() == Raft.NONE, "candidate knows leader %x", raft.leader());
+            Invariant.check(
+                    raft.leader() == Raft.NONE,
+                    "a candidate must have no known leader, but has leader %x",
+                    raft.leader());
         }
         if (leads) {
             Invariant.check(
@@ -86,31 +94,32 @@ final class StateCheck {
         Configuration configuration = tracker.configuration();
         Invariant.check(
                 progress.match() < progress.next(),
-                "match %d of %x is not below next %d",
+                "match index %d of node %x must be less than its next index %d",
                 progress.match(),
                 id,
                 progress.next());
         Invariant.check(
                 progress.match() <= raft.log().lastIndex(),
-                "match %d of %x is beyond last index %d",
+                "match index %d of node %x is beyond the leader's last log index %d",
                 progress.match(),
                 id,
                 raft.log().lastIndex());
         Invariant.check(
                 (progress.state() == ProgressState.SNAPSHOT) == (progress.pendingSnapshot() > 0),
-                "pending snapshot %d of %x does not match the progress state",
+                "pending snapshot index %d of node %x is inconsistent with its progress state",
                 progress.pendingSnapshot(),
                 id);
         Invariant.check(
                 progress.isLearner() == configuration.learners().contains(id),
-                "learner flag of %x is wrong",
+                "the learner flag in the progress of node %x does not match the configuration",
                 id);
         long previous = progress.match();
         for (int i = 0; i < progress.inflights().count(); i++) {
             long index = progress.inflights().indexAt(i);
             Invariant.check(
                     index > previous && index < progress.next(),
-                    "inflight window of %x has invalid index %d after %d",
+                    "the inflight appends to node %x are out of order or were never"
+                            + " sent: index %d follows index %d",
                     id,
                     index,
                     previous);
@@ -118,7 +127,9 @@ final class StateCheck {
         }
         if (id == raft.id()) {
             Invariant.check(
-                    progress.state() == ProgressState.REPLICATE, "leader %x probes itself", id);
+                    progress.state() == ProgressState.REPLICATE,
+                    "the progress that leader %x tracks for itself must be in StateReplicate",
+                    id);
         }
     }
 }

@@ -52,9 +52,9 @@ final class StorageMessages {
     }
 
     /**
-     * Returns the response that marks the whole log as durable. It carries the current term, and is
-     * ignored after a term change because the entries may have been replaced. The term change
-     * causes another write with its own response.
+     * Returns the response that marks the whole log as durable. The response carries the current
+     * term. If the term changes first, the response is ignored because the entries may have been
+     * replaced; the term change then causes another write with its own response.
      */
     static Message appendResponse(Raft raft, Snapshot snapshot) {
         Message.Builder answer =

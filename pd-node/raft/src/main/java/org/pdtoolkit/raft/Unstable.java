@@ -21,7 +21,8 @@ final class Unstable {
     private boolean snapshotInProgress;
 
     /**
-     * Entries {@code offset .. offset + count - 1}, in {@code buffer[head .. head + count - 1]}.
+     * Holds the unstable entries. The {@code count} entries start at array position {@code head},
+     * and the first has log index {@code offset}.
      */
     private Entry[] buffer = new Entry[16];
 
@@ -88,7 +89,7 @@ final class Unstable {
     List<Entry> slice(long from, long until) {
         Invariant.check(
                 from >= offset && from <= until && until <= offset + count,
-                "unstable slice [%d, %d) is out of bounds, offset is %d",
+                "range [%d, %d) is outside of the unstable entries, which start at index %d",
                 from,
                 until,
                 offset);

@@ -28,8 +28,10 @@ import javax.tools.ToolProvider;
  */
 public final class PatchedClasses extends ClassLoader {
     /**
+     * A text replacement in one source file.
+     *
      * @param file the source file, relative to the working directory
-     * @param text must occur exactly once in the file
+     * @param text the text to replace, which must occur exactly once in the file
      */
     public record Patch(Path file, String text, String replacement) {}
 

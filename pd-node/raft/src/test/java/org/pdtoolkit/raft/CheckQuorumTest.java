@@ -93,8 +93,8 @@ class CheckQuorumTest {
 
     @Test
     void aRestartedGroupWithPreVoteElectsThoughOneNodeRanAhead() {
-        // One node has a higher term but a shorter log than the others (the third scenario in
-        // StuckNodes).
+        // Build a group in which one node has a higher term but a shorter log than the others, as
+        // in StuckNodes.preVoteSwitchedOnWithOneTermAhead.
         Group mixed = new Group(3, options -> options.preVote(false).checkQuorum(false));
         mixed.elect(1);
         mixed.isolate(3);

@@ -34,9 +34,9 @@ final class ClusterCheck {
     }
 
     /**
-     * Checks a leader after every call to a node: one leader per term (I1), it never removes its
-     * own entries (I2), it has all committed entries (I4), and at most one membership change is
-     * pending (I9).
+     * Checks a leader after every call to a node: one leader per term (invariant I1), it never
+     * removes its own entries (I2), it has all committed entries (I4), and at most one membership
+     * change is pending (I9).
      */
     void onState(RaftNode node) {
         if (node.role() != Role.LEADER) {
@@ -179,9 +179,9 @@ final class ClusterCheck {
 
     /**
      * Checks the configuration after the change at {@code index}: it is the same on all nodes
-     * (invariant I5), and its quorums intersect those of the previous configuration (I9). Skips
-     * changes up to the first recorded one, for which joining nodes legitimately differ from the
-     * initial nodes.
+     * (invariant I5), and its quorums intersect those of the previous configuration (I9). The
+     * changes up to the first recorded configuration are skipped, because nodes that join later
+     * replay them from a different starting configuration.
      */
     void onConfiguration(long index, ConfState confState) {
         if (!configurations.isEmpty() && index <= configurations.firstKey()) {

@@ -6,7 +6,10 @@ import org.pdtoolkit.raft.confchange.Changer;
 import org.pdtoolkit.raft.confchange.ConfChangeException;
 import org.pdtoolkit.raft.tracker.ProgressTracker;
 
-/** Runs the commands of a confchange script against a configuration, without a node. */
+/**
+ * Runs the commands of a test script for membership changes. The commands act directly on a
+ * configuration, without a Raft node.
+ */
 final class ConfChangeScript {
     private ProgressTracker tracker = ProgressTracker.empty();
     private long lastIndex;

@@ -3,7 +3,7 @@ package org.pdtoolkit.raft;
 import java.util.List;
 import org.pdtoolkit.raft.tracker.ProgressTracker;
 
-/** Formats values for script output. */
+/** Formats Raft values, such as messages and entries, for the output of the test scripts. */
 final class Describe {
     private Describe() {}
 

@@ -447,10 +447,10 @@ class ElectionTest {
      */
     @ParameterizedTest
     @CsvSource({
-        "true , 2, 1, 2", // committed on the voter, and in the candidate's log
+        "true , 2, 1, 2", // entry 2 is committed on the voter, and the candidate has it too
         "true , 3, 2, 3",
-        "true , 3, 1, 0", // a different entry at that index
-        "true , 4, 2, 0", // not in the candidate's log
+        "true , 3, 1, 0", // the candidate has a different entry at index 3
+        "true , 4, 2, 0", // index 4 is not in the candidate's log
         "true , 0, 0, 0",
         "false, 2, 1, 0",
     })

@@ -81,7 +81,10 @@ class FollowerTest {
         }
     }
 
-    /** Each row gives the follower's hint and the index at which the leader probes next. */
+    /**
+     * Each test case gives the follower's rejection hint and the index at which the leader probes
+     * next.
+     */
     @ParameterizedTest
     @CsvSource(
             useHeadersInDisplayName = true,

@@ -11,7 +11,10 @@ import java.util.function.UnaryOperator;
 
 /** A group of nodes with in-memory storage, on a network that drops only what the test selects. */
 final class Group {
-    /** Far more than any test needs. */
+    /**
+     * Limits the rounds of message delivery, to detect a group that never becomes idle. Far more
+     * than any test needs.
+     */
     private static final int ROUNDS_MAX = 1000;
 
     /** One member and its applied entries. */

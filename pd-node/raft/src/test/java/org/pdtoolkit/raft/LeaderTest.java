@@ -183,7 +183,7 @@ class LeaderTest {
             solo.node.propose(bytes(1000));
         }
         List<Message> sent = Solo.only(MessageType.APP, solo.drain());
-        // The message that crosses the limit is still sent.
+        // The append that exceeds the inflight byte limit is still sent.
         assertEquals(9, sent.size());
         solo.acknowledge(2, 4);
         // Acknowledging three messages frees 3,000 bytes of the inflight window. Two more are sent,

@@ -79,8 +79,8 @@ final class NodeHistory {
 
     /**
      * Checks after every call that the term, commit index and applied index never decrease
-     * (invariant N2), and that the uncommitted entries stay within their size limit (N10). The
-     * second check holds because no single proposal in the simulation exceeds that limit.
+     * (invariant N2), and that the uncommitted entries stay within their size limit (N10). Raft
+     * lets a single oversized proposal exceed that limit, but the simulation never makes one.
      */
     void onState(RaftNode node) {
         Raft raft = node.raft();

@@ -13,7 +13,9 @@ import org.pdtoolkit.raft.quorum.JointConfig;
 import org.pdtoolkit.raft.quorum.Majority;
 import org.pdtoolkit.raft.quorum.Vote;
 
-/** Runs the commands of a quorum script. Each block is independent. */
+/**
+ * Runs the commands of a test script for quorum calculations. No state is kept between commands.
+ */
 final class QuorumScript {
     private static final String MISSING = "_";
 

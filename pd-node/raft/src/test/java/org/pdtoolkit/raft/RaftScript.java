@@ -52,7 +52,7 @@ final class RaftScript {
     private void dispatch(Block block) {
         switch (block.command()) {
             case "_breakpoint" -> {
-                // A no-op on which to set a debugger breakpoint.
+                // This command does nothing. It provides a place for a debugger breakpoint.
             }
             case "add-nodes" -> addNodes(block);
             case "campaign" -> onFirst(block, RaftNode::campaign);

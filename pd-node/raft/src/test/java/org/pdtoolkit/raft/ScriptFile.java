@@ -5,7 +5,7 @@ import java.util.List;
 
 /** Parses a script file into blocks of commands and expected output. */
 final class ScriptFile {
-    /** A key with zero or more values. */
+    /** An argument of a script command: a key with zero or more values. */
     record Argument(String key, List<String> values) {
         String value() {
             if (values.size() != 1) {

@@ -5,7 +5,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A node in a script: the core, its storage, and the snapshots of its state machine. */
+/**
+ * A node in a Raft test script: the Raft core, its storage, and the snapshots of its state machine.
+ */
 class ScriptNode implements RaftStorage {
     final MemoryStorage storage = new MemoryStorage();
     final List<Snapshot> history = new ArrayList<>();

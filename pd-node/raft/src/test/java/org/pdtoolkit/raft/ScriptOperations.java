@@ -3,7 +3,10 @@ package org.pdtoolkit.raft;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Parses the notation {@code v1 l2 r3 u4} for membership operations. */
+/**
+ * Parses membership operations such as {@code v1 l2 r3 u4}: add voter 1, add learner 2, remove node
+ * 3, update node 4.
+ */
 final class ScriptOperations {
     private ScriptOperations() {}
 

@@ -472,8 +472,8 @@ final class Simulation {
     }
 
     /**
-     * Returns whether there is one leader, and all its members follow it and have applied its whole
-     * log.
+     * Returns whether there is one leader, and all members of its configuration follow it and have
+     * applied its whole log.
      */
     private boolean agreed() {
         RaftNode leader = null;

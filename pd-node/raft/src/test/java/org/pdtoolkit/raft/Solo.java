@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** One node whose peers the test simulates. */
+/**
+ * A test fixture with a single Raft node. The test plays the peers by passing messages to the node.
+ */
 final class Solo {
     final MemoryStorage storage = new MemoryStorage();
     final List<ReadState> reads = new ArrayList<>();
@@ -12,7 +14,10 @@ final class Solo {
     final List<RaftEvent> events = new ArrayList<>();
     RaftNode node;
 
-    /** Returns voter 1 of voters 1..size, with an empty log and term 0. */
+    /**
+     * Returns a fixture for node 1 in a group of voters 1 to {@code size}, with an empty log and
+     * term 0.
+     */
     static Solo of(int size) {
         return of(size, options -> options);
     }
@@ -124,7 +129,10 @@ final class Solo {
         return this;
     }
 
-    /** Steps an acknowledgement of {@code index} from {@code from}. */
+    /**
+     * Delivers a MsgAppResp in which node {@code from} acknowledges the entries up to {@code
+     * index}.
+     */
     Solo acknowledge(long from, long index) {
         return step(Message.builder(MessageType.APP_RESP).index(index), from);
     }

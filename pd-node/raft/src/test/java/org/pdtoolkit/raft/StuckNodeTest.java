@@ -44,8 +44,8 @@ class StuckNodeTest {
     }
 
     /**
-     * Removes the response to a lower-term leader's messages. That leader then never learns the
-     * higher term of the node that ignores it.
+     * Runs against a patched core that does not respond to a leader with a lower term. That leader
+     * then never learns the higher term of the node that ignores it.
      */
     @Nested
     class WithoutTheReplyToALeaderOfALowerTerm {
@@ -68,8 +68,8 @@ class StuckNodeTest {
     }
 
     /**
-     * Removes the response to a lower-term pre-vote. The candidate then never learns the higher
-     * term of the node that ignores it.
+     * Runs against a patched core that does not respond to a pre-vote with a lower term. The
+     * candidate then never learns the higher term of the node that ignores it.
      */
     @Nested
     class WithoutTheReplyToAPreVoteOfALowerTerm {

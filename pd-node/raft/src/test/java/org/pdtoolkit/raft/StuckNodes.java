@@ -7,7 +7,7 @@ import java.util.function.UnaryOperator;
  * the number of ticks until the group has recovered.
  */
 final class StuckNodes {
-    /** The longest election timeout. */
+    /** The longest randomized election timeout, in ticks. */
     static final int TIMEOUT_TICKS = 19;
 
     static final int NEVER = -1;

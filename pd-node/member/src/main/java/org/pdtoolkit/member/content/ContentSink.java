@@ -18,7 +18,7 @@ import org.pdtoolkit.storage.Space;
  */
 public interface ContentSink {
     /**
-     * The state of a Raft log apart from its entries.
+     * The header of a Raft log: all of its state except the entries.
      *
      * @param metadata the member identity, empty in a new log
      * @param regions whether region records follow later in the stream

@@ -69,7 +69,9 @@ public final class ConfStateCodec {
         int count = buffer.getInt();
         if (count < 0 || count > MEMBERS_MAX) {
             throw new IllegalArgumentException(
-                    "invalid membership configuration with " + count + " members");
+                    "invalid membership configuration: a count of "
+                            + count
+                            + " members is out of range");
         }
         List<Long> ids = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {

@@ -38,8 +38,9 @@ public final class GroupState {
     /** Publishes the current leader, role and term. Called only on the consensus thread. */
     public void softState(SoftState now, long nowNanos) {
         if (now.role() != Role.LEADER || now.term() != softState.term()) {
-            // The role or term has changed, so clear the time until which a quorum has confirmed
-            // this leader. A confirmation is only valid in the term in which it was given.
+            // The role or term has changed, so clear the deadline until which this member may serve
+            // as leader. The quorum acknowledgement behind that deadline is valid only in its own
+            // term.
             quorumDeadlineNanos = Long.MIN_VALUE;
         }
         if (now.leader() != 0 && now.leader() != lastLeader) {
@@ -69,9 +70,9 @@ public final class GroupState {
     }
 
     /**
-     * Returns whether this member is the leader and has applied the first entry of its term.
-     * Compares terms instead of keeping a flag, so that an earlier term cannot be mistaken for this
-     * one.
+     * Returns whether this member is the leader and has applied the first entry of its term. The
+     * check compares term numbers instead of reading a flag, so that state left from an earlier
+     * term cannot make it true.
      */
     public boolean leading() {
         return leadingTerm() != 0;
@@ -84,8 +85,9 @@ public final class GroupState {
     }
 
     /**
-     * Returns the term in which this member is a candidate, or has won but is not {@link #leading}
-     * yet; otherwise 0. See {@link org.pdtoolkit.kv.group.Consensus#candidacy}.
+     * Returns the Raft term of this member's current campaign, or 0 if there is none. A campaign
+     * lasts from becoming a candidate until {@link #leading} is true. See {@link
+     * org.pdtoolkit.kv.group.Consensus#candidacy}.
      */
     public long candidacy() {
         SoftState now = softState;

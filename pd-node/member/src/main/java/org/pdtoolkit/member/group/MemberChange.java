@@ -65,11 +65,13 @@ public record MemberChange(long request, int learnersMax, Member member) {
                     one.type() == ChangeType.UPDATE_NODE
                             || one.type() == ChangeType.ADD_LEARNER_NODE;
             if (needed && decoded.member == null) {
-                throw new IllegalArgumentException(one.type() + " without a member record");
+                throw new IllegalArgumentException(
+                        one.type() + " membership change lacks the required member record");
             }
             if (decoded.member != null && decoded.member.id() != one.nodeId()) {
                 throw new IllegalArgumentException(
-                        "the member id of the change does not match its member record");
+                        "the node id of the membership change differs from the id in"
+                                + " its member record");
             }
         }
         return decoded;

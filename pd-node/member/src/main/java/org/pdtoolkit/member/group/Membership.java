@@ -120,8 +120,8 @@ public final class Membership {
     }
 
     /**
-     * Returns the record to store for an added member. Keeps the client URLs of an initial member
-     * that has already published them.
+     * Returns the record to store for an added member. If the member is an initial member that has
+     * already published its client URLs, those URLs are kept.
      */
     private static Member added(Member added, Member known) {
         List<String> clients = known == null ? List.of() : known.clientUrls();

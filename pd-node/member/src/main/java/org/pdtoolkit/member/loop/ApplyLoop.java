@@ -52,7 +52,7 @@ public final class ApplyLoop implements Worker {
     private static final int QUEUE_MAX = 4_096;
     private static final int EXPIRED_LEASES_MAX = 500;
 
-    /** An entry that takes longer is counted as slow, as in etcd. */
+    /** An entry that takes longer than this to apply is counted as slow, as in etcd. */
     private static final long SLOW_NANOS = 100_000_000;
 
     /**
@@ -103,8 +103,8 @@ public final class ApplyLoop implements Worker {
     private long leasesTerm;
 
     /**
-     * Completes when the deletion of compacted revisions most recently started by {@link
-     * #continueCompaction} is done.
+     * Completes when the background deletion of compacted revisions is done. Refers to the latest
+     * deletion that {@link #continueCompaction} started.
      */
     private CompletableFuture<Void> compaction = CompletableFuture.completedFuture(null);
 
@@ -217,15 +217,15 @@ public final class ApplyLoop implements Worker {
         return slow.sum();
     }
 
-    /**
-     * Replaces the member list in {@code rules} with the one from the snapshot that {@link
-     * #install} installed.
-     */
+    /** Reloads the member list in {@code rules} after {@link #install} has installed a snapshot. */
     void resetRules(MembershipRules rules) {
         rules.reset(membership.members(), membership.removed());
     }
 
-    /** Fails a pending request whose entry will certainly never be appended. */
+    /**
+     * Fails a pending request with {@code error}. Call only if the request's entry will never be
+     * appended.
+     */
     void refuse(long request, KvError error) {
         CompletableFuture<Outcome> waiting = pending.remove(request);
         if (waiting != null) {

@@ -203,7 +203,7 @@ public final class ConsensusLoop implements Worker {
         return mailbox.offer(task);
     }
 
-    /** Records how long a peer refuses to vote after a heartbeat; members may differ. */
+    /** Records how long the peer refuses to vote after a heartbeat; each member has its own. */
     public void setPeerPromise(long peer, int millis) {
         promises.put(peer, millis);
     }
@@ -221,7 +221,7 @@ public final class ConsensusLoop implements Worker {
     }
 
     public void reportSnapshot(long peer, boolean success) {
-        // Bypass the lossy mailbox: without this result, replication to the peer would stay paused.
+        // Bypass the mailbox, which may drop tasks: replication stays paused without this report.
         snapshotReports.add(new SnapshotReport(peer, success));
         mailbox.offer(WAKE);
     }
@@ -355,8 +355,8 @@ public final class ConsensusLoop implements Worker {
             return;
         }
         if (removed && message.type() == MessageType.PROP) {
-            // Send the proposal back: its sender will learn the next leader; this removed node
-            // won't.
+            // Return the proposal to its sender, which will learn who the next leader is. This
+            // removed member never will.
             transport.send(List.of(message.toBuilder().to(message.from()).build()));
             transport.flush();
             return;
@@ -398,14 +398,14 @@ public final class ConsensusLoop implements Worker {
         try {
             raft.step(message);
         } catch (RaftException e) {
-            LOG.debug("message ignored: type={} cause={}", message.type(), e.kind());
+            LOG.debug("ignored a Raft message: type={} cause={}", message.type(), e.kind());
         }
         noteLostLeadership(led);
     }
 
     /**
-     * Refuses votes for a while after stepping down, as a follower does after a heartbeat ({@link
-     * VoterPromise}), because the leader counted itself in the quorum that confirmed it.
+     * Starts a no-vote period ({@link VoterPromise}) if this member has just stepped down. As
+     * leader it counted itself in its quorum, so it must wait like the followers in that quorum.
      */
     private void noteLostLeadership(boolean led) {
         if (led && raft.role() != Role.LEADER) {
@@ -510,8 +510,8 @@ public final class ConsensusLoop implements Worker {
         }
         leaving = false;
         if (alone && raft.leader() == 0) {
-            // The only voter can campaign at once. It need not wait for its VoterPromise to expire,
-            // because a removed leader stops serving before it announces its removal.
+            // The only voter can campaign at once. It need not wait out its no-vote period
+            // (VoterPromise): a removed leader stops serving before it announces its removal.
             raft.campaign();
         }
         alone = false;
@@ -626,9 +626,8 @@ public final class ConsensusLoop implements Worker {
     }
 
     /**
-     * Returns how long after sending a quorum-acknowledged heartbeat this leader may keep serving.
-     * This is the shortest {@link VoterPromise} of all members, since any of them may be part of
-     * the quorum.
+     * Returns how long this leader may keep serving after it sent a heartbeat that a quorum
+     * acknowledged: the shortest no-vote period ({@link VoterPromise}) of any member.
      */
     private long fenceNanos() {
         int millis = options.promiseMillis();
@@ -665,9 +664,8 @@ public final class ConsensusLoop implements Worker {
     private void onChanged(ConfChange change, ConfState members) {
         for (Change one : change.changes()) {
             if (one.type() == ChangeType.REMOVE_NODE) {
-                // Forget a peer's VoterPromise duration only when that peer is removed. Do not
-                // prune by the member list, because a peer can report its duration before it is
-                // added.
+                // Forget a peer's no-vote period only when that peer is removed. Do not prune by
+                // the member list, because a peer can report its period before it is added.
                 promises.remove(one.nodeId());
             }
         }

@@ -58,7 +58,9 @@ public final class CorruptionCheck implements Worker {
         public static Report decode(Bytes encoded) {
             if (encoded.size() != BYTES) {
                 throw new IllegalArgumentException(
-                        "invalid checksum report of " + encoded.size() + " bytes");
+                        "a corruption check's checksum entry has an invalid size of "
+                                + encoded.size()
+                                + " bytes");
             }
             ByteBuffer bytes = encoded.asByteBuffer();
             return new Report(
@@ -93,7 +95,9 @@ public final class CorruptionCheck implements Worker {
     private volatile KvService kv;
     private volatile boolean running = true;
 
-    /** Only the timer thread accesses this field and the next. */
+    /**
+     * When a corruption check was last due. Only the timer thread accesses this field and the next.
+     */
     private long lookedNanos;
 
     private boolean asksFirst;
@@ -225,12 +229,13 @@ public final class CorruptionCheck implements Worker {
             kv.propose(Envelope.Kind.HASH_TELL, report.encode());
         } catch (KvException compactedMeanwhile) {
             LOG.debug(
-                    "checksum skipped, the revision was compacted: revision={}",
+                    "corruption check skipped because its revision was already"
+                            + " compacted: revision={}",
                     question.revision());
         } catch (StorageException e) {
             // Only log the read error. A client request that reads the same data will stop the
             // node.
-            LOG.error("checksum failed, cannot read the store: {}", e.getMessage());
+            LOG.error("corruption check failed to read the store: {}", e.getMessage());
         }
     }
 

@@ -11,10 +11,12 @@ final class EarlyMessages {
      * Returns whether a message may be sent before the disk write.
      *
      * <p>A leader may send appends and heartbeats, because it counts its own entries only once they
-     * are durable. A candidate may request votes while it persists its own vote, which also counts
-     * only once it is durable. After a crash it may vote for another member in that term or
-     * campaign again, and may then receive responses to the first request. The log advertised in
-     * that request must therefore already be durable.
+     * are durable.
+     *
+     * <p>A candidate may request votes while it persists its own vote, because that vote also
+     * counts only once it is durable. Its log must already be durable, however: after a crash the
+     * member may campaign again in the same term and receive votes that were granted for the log
+     * advertised before the crash.
      *
      * @param logWritten whether the member's whole log is on disk
      */

@@ -10,13 +10,14 @@ import org.pdtoolkit.raft.RaftNode;
 import org.pdtoolkit.raft.Role;
 
 /**
- * Fast failover: when the leader's process has exited, this voter campaigns before the full
- * election timeout. It waits only until its {@link VoterPromise}, the period after a heartbeat in
- * which it must not vote, has expired (ADR 0002).
+ * Starts an election before the full election timeout when the leader's process has exited. This
+ * voter waits only for the end of its no-vote period after the last heartbeat ({@link
+ * VoterPromise}, ADR 0002).
  *
- * <p>The signal is that the connection to the leader is closed and cannot be reopened. A firewall
- * can cause the same with a healthy leader, so the signal only shortens this voter's own timeout.
- * No member votes before its promise expires, so a leader that reaches a quorum stays in place.
+ * <p>The exit is detected when the connection to the leader is closed and cannot be reopened. A
+ * firewall can cause the same with a healthy leader, so detection only shortens this voter's own
+ * timeout. No member votes during its no-vote period, so a leader that reaches a quorum stays in
+ * place.
  *
  * <p>Not thread-safe; use only on the consensus thread.
  */
@@ -39,7 +40,10 @@ public final class FastFailover {
     private final Runnable wake;
     private final long tickNanos;
 
-    /** When this voter may campaign. Only valid while {@link #turnTerm} is the current term. */
+    /**
+     * The time at which this voter may start its scheduled campaign. Valid only while the Raft term
+     * is still {@link #turnTerm}.
+     */
     private long turnNanos;
 
     private long turnTerm = NONE;

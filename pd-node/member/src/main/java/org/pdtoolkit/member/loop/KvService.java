@@ -72,8 +72,8 @@ public final class KvService implements EtcdKv {
     private final AtomicReference<StoreQuota> quota;
 
     /**
-     * Writes succeed only while this member is the leader of this Raft term. {@link
-     * Proposal#ANY_TERM} disables the check.
+     * The Raft term in which this member must be the leader for a write to succeed, or {@link
+     * Proposal#ANY_TERM} for no such condition.
      */
     private final long term;
 

@@ -35,7 +35,7 @@ public final class NodeMaintenance implements Maintenance {
     @Override
     public Progress progress() {
         OrderedStore.Usage usage = store.usage();
-        long applied = state.appliedIndex(); // read first, so it stays <= the commit index
+        long applied = state.appliedIndex(); // read before the commit index, to never exceed it
         return new Progress(
                 usage.totalBytes(),
                 usage.liveBytes(),

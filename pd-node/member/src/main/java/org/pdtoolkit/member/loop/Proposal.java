@@ -64,7 +64,8 @@ final class Proposal extends CompletableFuture<Outcome> {
     }
 
     /**
-     * Returns whether this proposal is for the term in which this member is currently a candidate.
+     * Returns whether this proposal must wait for the election result: it is bound to the Raft term
+     * in which this member is currently a candidate.
      */
     boolean waitsForVotes(RaftNode raft) {
         return term != ANY_TERM && raft.role() == Role.CANDIDATE && raft.term() == term;

@@ -53,7 +53,7 @@ final class ReadRounds {
     }
 
     /**
-     * Sends a read-index request that no read waits for, only to have a quorum confirm this
+     * Sends a read-index request even though no read is waiting, so that a quorum confirms this
      * member's leadership.
      */
     void confirmLeadership() {

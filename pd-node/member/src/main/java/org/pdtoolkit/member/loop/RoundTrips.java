@@ -6,7 +6,8 @@ import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.MessageType;
 
 /**
- * Measures the heartbeat round-trip time to each peer, from the oldest unacknowledged heartbeat.
+ * Measures the heartbeat round-trip time to each peer: the time from sending the oldest
+ * unacknowledged heartbeat to receiving a response.
  *
  * <p>Thread-safe.
  */

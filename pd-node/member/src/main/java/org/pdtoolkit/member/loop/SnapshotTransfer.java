@@ -63,7 +63,9 @@ public final class SnapshotTransfer {
     void installInto(KvMachine target, AppliedState at) {
         SnapshotStore.SnapshotId id = received.remove(at.index());
         if (id == null) {
-            throw new IllegalStateException("no snapshot was received at index " + at.index());
+            throw new IllegalStateException(
+                    "cannot install the snapshot: no snapshot data was received for index "
+                            + at.index());
         }
         try (DataInputStream in =
                 new DataInputStream(new BufferedInputStream(files.read(id), 1 << 16))) {
@@ -205,7 +207,7 @@ public final class SnapshotTransfer {
             }
             byte[] bytes = in.readNBytes(length);
             if (bytes.length < length) {
-                throw new EOFException("snapshot ends inside a record");
+                throw new EOFException("snapshot is truncated in the middle of a record");
             }
             return Bytes.wrap(bytes);
         }
@@ -216,7 +218,8 @@ public final class SnapshotTransfer {
                     return space;
                 }
             }
-            throw new IOException("snapshot has a record in unknown space " + id);
+            throw new IOException(
+                    "snapshot has a record with an unknown storage partition id: " + id);
         }
     }
 }

@@ -28,7 +28,8 @@ import org.pdtoolkit.storage.OrderedStore;
 public final class StoreQuota {
     private static final Logger LOG = LogManager.getLogger(StoreQuota.class);
     private static final String LARGER_HEAP =
-            "delete and compact, or restart with a larger heap: PD_NODE_JAVA_OPTS='-Xmx...'";
+            "delete keys and compact the history, or restart with a larger heap:"
+                    + " PD_NODE_JAVA_OPTS='-Xmx...'";
 
     /** A warning is logged at startup if a small heap lowers the default quota below this size. */
     private static final long SMALL_STORE_BYTES = 16L << 20;
@@ -36,12 +37,15 @@ public final class StoreQuota {
     /** The alarm is cleared below this percentage of the quota. The margin prevents flapping. */
     private static final int CLEAR_PERCENT = 90;
 
-    /** Percentage of the quota up to which PD may still update existing records. */
+    /**
+     * The limit for PD's own updates of existing records, as a percentage of the quota. It is above
+     * 100 so that PD keeps working when the store is full.
+     */
     private static final int RESERVE_PERCENT = 125;
 
     /**
-     * When the store is full, a write by PD counts as an update, and may exceed the quota, only if
-     * it grows existing records by at most this many bytes.
+     * The most bytes by which one of PD's own writes may grow existing records and still be
+     * accepted when the store is full.
      */
     private static final long UPDATE_GROWTH_BYTES_MAX = 1_024;
 
@@ -78,8 +82,9 @@ public final class StoreQuota {
         quotaBytes = bounds.chosen() ? bounds.quotaBytes() : Math.min(bounds.quotaBytes(), fitting);
         if (quotaBytes > fitting) {
             LOG.warn(
-                    "the heap may be full before the quota is reached: quota-backend-bytes={}"
-                            + " heap-holds={}; lower the quota to that, or set {}",
+                    "the heap may be full before the quota is reached:"
+                            + " quota-backend-bytes={} heap-holds={}; lower quota-backend-bytes to"
+                            + " the heap-holds value, or set {}",
                     quotaBytes,
                     fitting,
                     heapFor(bounds, quotaBytes));
@@ -206,7 +211,9 @@ public final class StoreQuota {
     private void clear() {
         Alarm alarm = alarm();
         if (alarm != null && alarm.automatic() && changing.compareAndSet(false, true)) {
-            LOG.info("the store has space again: alarm=NOSPACE {}", describeUsage());
+            LOG.info(
+                    "the store has space again, clearing the alarm: alarm=NOSPACE {}",
+                    describeUsage());
             propose(new Command.AlarmClear(memberId, Alarm.Type.NOSPACE, true));
         }
     }

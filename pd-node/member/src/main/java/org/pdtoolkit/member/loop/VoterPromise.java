@@ -31,6 +31,8 @@ public final class VoterPromise {
     private boolean renew;
 
     /**
+     * Creates the no-vote timer of one voter.
+     *
      * @param timeoutNanos how long the voter refuses to vote after hearing from its leader
      * @param timeoutTicks the number of ticks that must also pass. Time alone is not enough,
      *     because a stalled voter could not have received heartbeats during the stall
@@ -76,8 +78,8 @@ public final class VoterPromise {
     }
 
     /**
-     * Returns the earliest time at which this voter may vote again. Ignores the additional
-     * condition on the number of ticks.
+     * Returns the earliest time at which this voter may vote again. Voting may resume later than
+     * that, because a minimum number of ticks must also pass.
      */
     long endNanos() {
         return heardNanos + timeoutNanos;

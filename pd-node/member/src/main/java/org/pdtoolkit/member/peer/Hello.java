@@ -49,7 +49,9 @@ record Hello(
     static Hello decode(ByteBuf in) {
         if (in.readableBytes() < FIXED_BYTES) {
             throw new IllegalArgumentException(
-                    "truncated HELLO of " + in.readableBytes() + " bytes");
+                    "the peer's HELLO frame is truncated: it has only "
+                            + in.readableBytes()
+                            + " bytes");
         }
         PeerFrame.Stream stream = PeerFrame.Stream.of(in.readUnsignedByte());
         Hello hello =
@@ -63,10 +65,12 @@ record Hello(
                         urls(in));
         if (hello.promiseMillis() < 0) {
             throw new IllegalArgumentException(
-                    "invalid peer HELLO: the vote-withholding period is " + hello.promiseMillis() + " ms, expected 0 or more");
+                    "invalid peer HELLO: the vote-withholding period is "
+                            + hello.promiseMillis()
+                            + " ms, expected 0 or more");
         }
         if (in.isReadable()) {
-            throw new IllegalArgumentException("HELLO has trailing bytes");
+            throw new IllegalArgumentException("the peer's HELLO frame has trailing bytes");
         }
         return hello;
     }
@@ -77,7 +81,8 @@ record Hello(
         for (int i = 0; i < count; i++) {
             if (in.readableBytes() < Short.BYTES
                     || in.readableBytes() < Short.BYTES + in.getUnsignedShort(in.readerIndex())) {
-                throw new IllegalArgumentException("HELLO has a truncated URL list");
+                throw new IllegalArgumentException(
+                        "the peer's HELLO frame has a truncated URL list");
             }
             urls.add(
                     in.readCharSequence(in.readUnsignedShort(), StandardCharsets.UTF_8).toString());

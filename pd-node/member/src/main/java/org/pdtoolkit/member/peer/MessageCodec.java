@@ -77,11 +77,11 @@ final class MessageCodec {
             }
             if (in.isReadable()) {
                 throw new IllegalArgumentException(
-                        in.readableBytes() + " trailing bytes after the message");
+                        in.readableBytes() + " trailing bytes after the Raft message");
             }
             return m.build();
         } catch (IndexOutOfBoundsException e) {
-            throw new IllegalArgumentException("message is truncated", e);
+            throw new IllegalArgumentException("Raft message is truncated", e);
         }
     }
 
@@ -89,7 +89,10 @@ final class MessageCodec {
         int count = in.readInt();
         if (count < 0 || count > in.readableBytes() / ENTRY_BYTES_MIN) {
             throw new IllegalArgumentException(
-                    count + " entries do not fit in " + in.readableBytes() + " bytes");
+                    count
+                            + " entries are declared, but the rest of the Raft message has only "
+                            + in.readableBytes()
+                            + " bytes");
         }
         List<Entry> entries = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {

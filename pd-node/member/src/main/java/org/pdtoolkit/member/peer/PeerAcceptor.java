@@ -232,7 +232,7 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
                                 + handler.nameOf(message.from())
                                 + " to "
                                 + handler.nameOf(message.to())
-                                + " on the stream of "
+                                + " on a connection opened by "
                                 + handler.nameOf(hello.from()));
             }
         }
@@ -254,7 +254,9 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
                     "peer connection closed: remote={} cause=\"{}\"",
                     context.channel().remoteAddress(),
                     root instanceof ReadTimeoutException
-                            ? "no HELLO within " + timeouts.handshakeMillis() + " ms"
+                            ? "the peer sent no HELLO frame within "
+                                    + timeouts.handshakeMillis()
+                                    + " ms"
                             : root.toString());
         }
         context.close();

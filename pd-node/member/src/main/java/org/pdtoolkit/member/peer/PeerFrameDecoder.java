@@ -24,8 +24,8 @@ final class PeerFrameDecoder extends ByteToMessageDecoder {
     private boolean prefaceSeen;
 
     /**
-     * The maximum payload size. Until the first frame arrives it is the size of a HELLO, so that an
-     * unidentified client cannot make this member buffer much data.
+     * The maximum payload size of the next frame. The first frame is limited to the size of a
+     * HELLO, so that an unidentified client cannot make this member buffer much data.
      */
     private int payloadBytesMax;
 

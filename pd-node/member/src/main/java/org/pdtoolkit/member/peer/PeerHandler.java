@@ -49,8 +49,8 @@ public interface PeerHandler {
 
     /**
      * Returns whether connections from member {@code id} should be rejected because it was removed.
-     * Always false if this member is a learner. On a voter it becomes true only after a grace
-     * period, during which the removed member may still be needed.
+     * Always false if the local member is a learner. On a voter, the result becomes true only after
+     * a grace period, during which the removed member may still be needed.
      */
     boolean shouldRejectAsRemoved(long id);
 

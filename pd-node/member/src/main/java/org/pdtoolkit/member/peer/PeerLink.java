@@ -68,7 +68,8 @@ final class PeerLink {
     private String failure = CLOSED;
 
     /**
-     * Whether to log the next successful connection: true at first and after a logged disconnect.
+     * Whether to log the next successful connection. True initially, and again after a disconnect
+     * was logged.
      */
     private boolean logNextConnect = true;
 

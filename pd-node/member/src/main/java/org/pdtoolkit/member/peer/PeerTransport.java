@@ -384,7 +384,7 @@ public final class PeerTransport implements PeerNetwork {
         names.close();
         requests.shutdownNow();
         ExecutorService snapshotSenders = snapshots.close();
-        // Waiting here also waits for the outgoing links closed above, because the single event
+        // This wait also covers the outgoing connections closed above, because the single event
         // loop runs tasks in order.
         callers.close().awaitUninterruptibly(STOP_SECONDS, TimeUnit.SECONDS);
         group.shutdownGracefully(0, STOP_SECONDS, TimeUnit.SECONDS)

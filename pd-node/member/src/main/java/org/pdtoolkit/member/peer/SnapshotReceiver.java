@@ -73,7 +73,8 @@ final class SnapshotReceiver extends SimpleChannelInboundHandler<PeerFrame> {
                 || message.from() != hello.from()
                 || message.to() != hello.to()) {
             throw new IllegalArgumentException(
-                    "a snapshot stream must begin with one SNAP message of its sender, got "
+                    "a snapshot stream must begin with a single SNAP message from the"
+                            + " connecting member, got "
                             + message.type());
         }
         sink = handler.receiveSnapshot(message);

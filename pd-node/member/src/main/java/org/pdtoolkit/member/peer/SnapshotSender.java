@@ -85,7 +85,7 @@ final class SnapshotSender {
             return true;
         } catch (IOException | RuntimeException e) {
             LOG.warn(
-                    "snapshot not sent: peer={} cause=\"{}\"",
+                    "failed to send a snapshot: peer={} cause=\"{}\"",
                     handler.nameOf(message.to()),
                     e.toString());
             return false;

@@ -68,7 +68,8 @@ public record ClusterIdentity(long clusterId, long memberId) {
         ByteBuffer buffer = bytes.asByteBuffer();
         if (buffer.remaining() != 1 + 2 * Long.BYTES || buffer.get() != VERSION) {
             throw new NodeStartException(
-                    "the log's first record is not an identity of version "
+                    "the first record of the Raft log does not hold a cluster id and"
+                            + " member id in format version "
                             + VERSION
                             + ": it was written by another program or a newer version");
         }

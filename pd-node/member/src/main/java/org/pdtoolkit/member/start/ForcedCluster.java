@@ -68,9 +68,10 @@ public final class ForcedCluster {
                 }
             } else if (Files.exists(marker)) {
                 LOG.warn(
-                        "force-new-cluster is ignored because it has already acted on this data"
-                                + " directory; remove the setting. If the cluster has lost its"
-                                + " quorum for good again, delete {} and restart with it",
+                        "force-new-cluster is ignored because it was already applied to"
+                                + " this data directory; remove the setting. If the cluster has"
+                                + " permanently lost its quorum again, delete {} and restart with"
+                                + " force-new-cluster",
                         marker);
             } else {
                 // Remove the others first, then write the marker file. After a crash between the
@@ -118,7 +119,9 @@ public final class ForcedCluster {
                 members.all.size() - 1);
     }
 
-    /** The member ids as of the end of the log. */
+    /**
+     * Computes the set of member ids by replaying the membership changes up to the end of the log.
+     */
     private static final class Members {
         final Set<Long> all = new LinkedHashSet<>();
         final Set<Long> learners = new LinkedHashSet<>();

@@ -44,9 +44,9 @@ public record RuntimeOptions(
     }
 
     /**
-     * Returns how long after sending a heartbeat a leader can be sure that this member, having
-     * acknowledged it, will not vote for another candidate: {@link #voteWithheldNanos} less 5% for
-     * clock drift.
+     * Returns the no-vote period that this member advertises to its peers: {@link
+     * #voteWithheldNanos} less 5% for clock drift. After acknowledging a heartbeat, this member
+     * will not vote for another candidate for at least this long.
      */
     public int promiseMillis() {
         return (int) (voteWithheldNanos() / 1_000_000L * 95 / 100);

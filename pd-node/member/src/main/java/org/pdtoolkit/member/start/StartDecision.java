@@ -122,9 +122,9 @@ public record StartDecision(Kind kind, ClusterIdentity identity, List<Member> me
     public static AppliedState repairLog(LogStore log, AppliedState applied) {
         if (applied.index() < log.firstIndex() - 1) {
             throw new NodeStartException(
-                    "the data dir's state ends at index "
+                    "the data dir's key-value store has applied entries up to index "
                             + applied.index()
-                            + " but its log begins at "
+                            + " but its Raft log begins at "
                             + log.firstIndex()
                             + ": some files are missing or out of date. Restore the whole data"
                             + " dir, or remove this member and add it again with an empty one");

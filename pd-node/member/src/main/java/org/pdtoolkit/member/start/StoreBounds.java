@@ -23,8 +23,8 @@ public record StoreBounds(
     private static final int ANSWER_SHARE = 8;
 
     /**
-     * The store gets half the heap. The rest is for garbage and old versions held by rewrites and
-     * readers.
+     * The divisor for the store's share of the heap: the store gets half. The rest is for garbage,
+     * and for old versions of the data that rewrites and readers still hold.
      */
     private static final int SHARE = 2;
 

@@ -76,7 +76,7 @@ class SlowHandshakeTest {
             ByteBuffer sent = ByteBuffer.wrap(accepted.getInputStream().readAllBytes());
             while (sent.hasRemaining()) {
                 recordTypes.add((int) sent.get());
-                sent.getShort(); // version
+                sent.getShort(); // skip the TLS record version
                 sent.get(new byte[sent.getShort()]);
             }
         }

@@ -55,7 +55,8 @@ public final class Changer {
             throw new ConfChangeException("config is already joint");
         }
         if (base.configuration().voters().incoming().isEmpty()) {
-            // The outgoing voter set would be empty, so the result would not be joint.
+            // Reject a configuration without voters: the outgoing voter set would be empty, so the
+            // result would not be joint.
             throw new ConfChangeException("can't make a zero-voter config joint");
         }
         ConfigurationDraft draft =

@@ -109,8 +109,8 @@ public final class IdSet {
     }
 
     /**
-     * Returns the position of {@code id}, or {@code -insertion - 1}. A linear scan is fastest for
-     * small sets.
+     * Returns the position of {@code id}, or {@code -(insertion point) - 1} if it is absent. A
+     * linear scan is fastest for small sets.
      */
     private int positionOf(long id) {
         for (int i = 0; i < ids.length; i++) {

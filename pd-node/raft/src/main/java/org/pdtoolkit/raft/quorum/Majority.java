@@ -2,7 +2,10 @@ package org.pdtoolkit.raft.quorum;
 
 import java.util.Arrays;
 
-/** Quorum decisions for one set of voters. An empty set agrees to everything. */
+/**
+ * Quorum decisions for one set of voters. An empty set counts as having granted every vote and
+ * acknowledged every index.
+ */
 public final class Majority {
     /**
      * The committed index returned for an empty voter set. It is the maximum value, so that only

@@ -33,7 +33,11 @@ public final class Inflights {
      * @param size payload bytes
      */
     public void add(long lastIndex, long size) {
-        Invariant.check(!isFull(), "cannot add to a full window (index %d)", lastIndex);
+        Invariant.check(
+                !isFull(),
+                "cannot send the append ending at index %d: the limit on inflight"
+                        + " appends is reached",
+                lastIndex);
         if (count == indexes.length) {
             grow();
         }

@@ -57,7 +57,10 @@ public final class Progress {
         readPosition = other.readPosition;
     }
 
-    /** Returns a copy that replaces this object if a configuration change is accepted. */
+    /**
+     * Returns a copy for use in a configuration change. The copy replaces this object if the change
+     * is accepted.
+     */
     Progress copy() {
         return new Progress(this);
     }
@@ -128,7 +131,9 @@ public final class Progress {
             }
             appendsPaused = inflights.isFull();
         } else {
-            Invariant.check(state == ProgressState.PROBE, "append sent in snapshot state");
+            Invariant.check(
+                    state == ProgressState.PROBE,
+                    "an append was sent to a follower that is waiting for a snapshot");
             if (entries > 0) {
                 appendsPaused = true;
             }

@@ -19,7 +19,8 @@ public final class ProgressTracker {
     private final IdSet ids;
     private final Progress[] progress;
 
-    // Allocated once, because these functions are used for every acknowledgement.
+    // Looks up a node's match index. Kept in a field to avoid allocating a lambda for every
+    // acknowledgement.
     private final AckedIndex matches = id -> required(id).match();
     private final AckedIndex readPositions = id -> required(id).readPosition();
     private final Ballot votes = id -> required(id).vote();
@@ -123,7 +124,7 @@ public final class ProgressTracker {
 
     private Progress required(long id) {
         Progress found = get(id);
-        Invariant.check(found != null, "voter %x is not tracked", id);
+        Invariant.check(found != null, "no replication progress is tracked for voter %x", id);
         return found;
     }
 
@@ -188,15 +189,21 @@ public final class ProgressTracker {
         private void check(Configuration configuration) {
             IdSet outgoing = configuration.voters().outgoing();
             IdSet named = configuration.voters().all().union(configuration.learners());
-            Invariant.check(named.equals(ids), "tracked nodes differ from the configuration");
+            Invariant.check(
+                    named.equals(ids),
+                    "the nodes with replication progress differ from the nodes in the"
+                            + " configuration");
             for (int i = 0; i < ids.size(); i++) {
                 long id = ids.get(i);
                 boolean learner = configuration.learners().contains(id);
                 Invariant.check(
-                        learner == progress[i].isLearner(), "learner flag of %x is wrong", id);
+                        learner == progress[i].isLearner(),
+                        "the learner flag in the progress of node %x does not match the"
+                                + " configuration",
+                        id);
                 Invariant.check(
                         !learner || !configuration.voters().contains(id),
-                        "learner %x is a voter",
+                        "node %x is both a learner and a voter",
                         id);
             }
             for (int i = 0; i < configuration.learnersNext().size(); i++) {
@@ -217,7 +224,8 @@ public final class ProgressTracker {
                     return i;
                 }
             }
-            throw new IllegalArgumentException("not tracked: " + Long.toUnsignedString(id));
+            throw new IllegalArgumentException(
+                    "no replication progress is tracked for node " + Long.toUnsignedString(id));
         }
     }
 }

@@ -47,7 +47,7 @@ class ChangerTest {
                     simple = changer.simple(simple, operation);
                 }
             } catch (ConfChangeException e) {
-                // One of the steps would have removed the last voter.
+                // Skip this case: applied one by one, the changes would remove the last voter.
                 continue;
             }
             ProgressTracker joint =

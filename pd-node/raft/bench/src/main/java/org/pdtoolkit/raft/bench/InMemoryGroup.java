@@ -42,7 +42,8 @@ final class InMemoryGroup {
         nodes.get(0).campaign();
         settle();
         if (nodes.get(0).role() != Role.LEADER) {
-            throw new IllegalStateException("node 1 was not elected");
+            throw new IllegalStateException(
+                    "benchmark setup failed: node 1 was not elected leader");
         }
     }
 

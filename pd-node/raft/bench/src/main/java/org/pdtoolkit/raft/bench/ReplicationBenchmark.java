@@ -16,8 +16,9 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Measures the core alone: three nodes on one thread, with in-memory storage and no network. One
- * operation is one 256-byte entry applied by all three nodes. All entries share one payload array.
+ * Measures the Raft core alone: three nodes on one thread, with in-memory storage and no network.
+ * One operation is one 256-byte entry applied by all three nodes. All entries share one payload
+ * array.
  */
 @BenchmarkMode(Mode.Throughput)
 @OutputTimeUnit(TimeUnit.SECONDS)
