@@ -26,7 +26,8 @@ public final class Main {
         }
         int exit = run(args, console);
         if (shellRan) {
-            // Run the shutdown hooks, because JLine has temporary files to delete.
+            // Exit through System.exit so that the shutdown hooks run, because JLine has temporary
+            // files to delete.
             System.exit(exit);
         }
         // Halt directly, since all output is already flushed. System.exit would be slower, because

@@ -50,9 +50,9 @@ final class ProcessStreams {
     }
 
     /**
-     * Opens standard output. If it is a pipe, a write error always means a broken pipe (EPIPE). The
-     * system's message for that is localized, so it is replaced with the fixed {@link
-     * Console#BROKEN_PIPE}.
+     * Opens standard output. If standard output is a pipe, a write error always means a broken pipe
+     * (EPIPE). The operating system localizes that error message, so the returned stream replaces
+     * it with the fixed text {@link Console#BROKEN_PIPE}.
      */
     private static OutputStream output(String target) {
         FileOutputStream out = new FileOutputStream(FileDescriptor.out);
@@ -128,7 +128,7 @@ final class ProcessStreams {
                 console.resize(Integer.parseInt(size[1]), Integer.parseInt(size[0]));
             }
         } catch (IOException | NumberFormatException e) {
-            // Keep the size that was set at startup.
+            // The size could not be read, so keep the terminal size that was set at startup.
         }
     }
 

@@ -5,8 +5,8 @@ public final class Bodies {
     private Bodies() {}
 
     /**
-     * Returns a member list in which the given member is both PD and Raft leader; "" means no
-     * leader.
+     * Returns a member list in which the given member is both PD leader and Raft leader. An empty
+     * name gives a list without a leader.
      */
     public static String members(String leader) {
         return members(leader, 0, "pd1", "pd2", "pd3");

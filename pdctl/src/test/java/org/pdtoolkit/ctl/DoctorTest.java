@@ -18,7 +18,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.ctl.client.Json;
 
-/** Injects faults into a healthy cluster and checks that {@code doctor} reports exactly those. */
+/**
+ * Injects faults into a healthy mock cluster and checks that {@code doctor} reports those faults
+ * and nothing else.
+ */
 class DoctorTest {
     private static final String API = "GET /pd/api/v1/";
     private static final String HEALTHY = "[{\"name\":\"pd1\",\"health\":true}]";

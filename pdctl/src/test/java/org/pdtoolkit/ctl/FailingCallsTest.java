@@ -12,12 +12,12 @@ import org.pdtoolkit.ctl.cli.ShellWords;
 
 /**
  * Checks that each failing command sets its exit code, prints an error and a hint to standard
- * error, and leaves standard output empty. The error responses are PD's.
+ * error, and leaves standard output empty. The mock server returns the same error responses as PD.
  */
 class FailingCallsTest {
     /**
-     * The mock responses to the read requests that some commands send before the request that PD
-     * rejects.
+     * Mock responses for preliminary read requests. Some commands send these reads before the
+     * request that the test makes fail.
      */
     private static final Map<String, String> BEFORE =
             Map.of(

@@ -28,8 +28,8 @@ final class GrpcFrames {
     static final String OK_TRAILERS = "40889acac8b21234da8f013040899acac8b5254207317f00";
 
     /**
-     * A GCState for the null keyspace without keyspace-level GC: txn safe point 100, GC safe point
-     * 90, barrier b at 120, and expired barrier a at 110.
+     * An encoded GCState message for the null keyspace, without keyspace-level GC. It has txn safe
+     * point 100, GC safe point 90, a barrier "b" at 120, and an expired barrier "a" at 110.
      */
     static final String STATE =
             "0a0608ffffffff0f 1864 205a 2a07 0a0162 1078 1805 2a05 0a0161 106e".replace(" ", "");

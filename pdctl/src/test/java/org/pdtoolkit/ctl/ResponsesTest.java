@@ -232,7 +232,10 @@ class ResponsesTest {
         }
     }
 
-    /** PD returns status 500 for some missing objects, which must not cause a retry. */
+    /**
+     * Checks that a "not found" error is not retried, even though PD returns it with status 500 for
+     * some objects.
+     */
     @Test
     void notFoundIsNotRetried() {
         try (PdServer second = PdServer.start()) {

@@ -110,7 +110,7 @@ class RuleFilesTest {
                     """
                     LINE                 | FILE        | SAYS
                     save --in            | {not json   | is not valid JSON: Unexpected character
-                    save --in            | {}          | is not a list of rules
+                    save --in            | {}          | does not contain a JSON list of rules
                     save --in            | [1]         | an entry that is not a rule: 1
                     save --in            | [{"count":"x"}] | an entry that is not a rule
                     rule-bundle set --in | [1]         | it has no group_id

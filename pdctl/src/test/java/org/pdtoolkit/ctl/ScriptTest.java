@@ -101,7 +101,9 @@ class ScriptTest {
         Cli cli = Cli.script("-f other\n");
 
         assertEquals(2, cli.exit());
-        assertTrue(cli.err().contains("is only valid when starting pdctl"), cli.err());
+        assertTrue(
+                cli.err().contains("is only valid on the command line that starts pdctl"),
+                cli.err());
         assertEquals(2, Cli.script("-o json\n").exit());
     }
 

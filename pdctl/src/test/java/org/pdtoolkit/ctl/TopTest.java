@@ -78,7 +78,8 @@ class TopTest {
         assertTrue(out.contains("  1,234,567 regions  "), out);
         assertTrue(out.contains("\npd1           healthy    leader "), out);
         assertTrue(out.contains("\npd\\u001b[5m2  healthy    follower "), out);
-        // Stores that are not Up come first, so that a small screen shows them.
+        // Stores in a state other than Up must be listed first, so that they are visible on a small
+        // screen.
         assertTrue(out.contains("READ/s\n29    Down "), out);
         assertTrue(out.contains(" 75%  2.0 KiB"), out);
         assertTrue(out.contains("77            4          write    1.0 MiB/s\n"), out);

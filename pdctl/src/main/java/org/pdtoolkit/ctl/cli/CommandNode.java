@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A command in the command tree, with its help, flags, arguments and subcommands. Each command is
- * defined only once, in this form; {@code PicocliModel} converts the definition for picocli.
+ * The definition of one command: its help, flags, arguments and subcommands. This is the only
+ * definition of a command; {@code PicocliModel} derives picocli's model from it.
  */
 public final class CommandNode {
     /**

@@ -5,9 +5,9 @@ import java.util.Iterator;
 import java.util.Locale;
 
 /**
- * A kind of tab-completion candidate that is looked up at run time, usually from the cluster. A
- * constant can be passed in place of a fixed list of candidates; it is only a marker, and its
- * iterator is empty.
+ * A kind of tab-completion candidate that is looked up at run time, usually from the cluster. The
+ * enum implements {@code Iterable} only so that a constant can be passed where a fixed list of
+ * candidates is expected; its iterator is empty.
  */
 public enum CompletionSource implements Iterable<String> {
     MEMBERS,
@@ -41,8 +41,8 @@ public enum CompletionSource implements Iterable<String> {
     NOW;
 
     /**
-     * Returns the name of this source as an argument of the hidden {@code __names} command, which
-     * the completion scripts call.
+     * Returns the name of this source, such as {@code stores}. Completion scripts pass this name to
+     * the hidden {@code __names} command to get the candidates.
      */
     public String word() {
         return name().toLowerCase(Locale.ROOT);

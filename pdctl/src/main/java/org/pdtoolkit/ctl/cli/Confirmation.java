@@ -5,8 +5,8 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.render.Console;
 
 /**
- * Asks the user to confirm a destructive command on a terminal. Scripts are never prompted, because
- * pd-ctl does not prompt.
+ * Asks the user to confirm a destructive command on a terminal. Scripts are never prompted, so that
+ * scripts written for pd-ctl, which has no prompts, keep working.
  */
 public final class Confirmation {
     private Confirmation() {}

@@ -29,7 +29,7 @@ public final class GlobalOptions {
                 new CommandNode.Flag(
                         List.of("--context"),
                         "NAME",
-                        "use a cluster listed by 'pdctl context'",
+                        "use a named cluster; see 'pdctl context'",
                         CompletionSource.CONTEXTS,
                         true));
         value(root, "FILE", "PEM file of trusted CA certificates", "--cacert");
@@ -71,7 +71,8 @@ public final class GlobalOptions {
         String jq = line.last("--jq");
         Connection connection = base.connection();
         // Create a new Connection only if a flag changes it. Session can then usually compare
-        // connections by identity and avoid the record's equals, whose first call is slow.
+        // connections by identity. That avoids the record's generated equals method, which is slow
+        // on its first call.
         if (pd != null || cacert != null || cert != null || key != null || timeout != null) {
             connection =
                     new Connection(

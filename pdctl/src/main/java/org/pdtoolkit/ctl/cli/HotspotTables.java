@@ -20,7 +20,10 @@ public final class HotspotTables {
 
     private HotspotTables() {}
 
-    /** Returns one row per hot region, hottest first. The response lists a region once per peer. */
+    /**
+     * Returns a table with one row per hot region, hottest first, although PD's response lists a
+     * region once for each of its peers.
+     */
     public static Table hotRegions(Object page) {
         Map<String, Object> regions = new LinkedHashMap<>();
         for (String role : List.of("as_leader", "as_peer")) {

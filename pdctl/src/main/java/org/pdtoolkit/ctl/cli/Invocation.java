@@ -39,8 +39,8 @@ public final class Invocation {
     }
 
     /**
-     * Returns a client for a slow request. The timeout is raised to {@code least} unless the user
-     * passed {@code --timeout}.
+     * Returns a client for a slow request. Its timeout is at least the given duration, unless the
+     * user passed {@code --timeout}.
      */
     public PdClient client(Duration least) {
         Connection usual = settings.connection();

@@ -5,7 +5,8 @@ import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.PdClient;
 
 /**
- * Creates a client for one specific member, for requests whose response differs between members.
+ * Creates a client that connects to one specific PD member. Used for requests to which each member
+ * gives a different response.
  */
 public final class MemberClient {
     private MemberClient() {}

@@ -53,7 +53,7 @@ public record OperatorText(String region, String description) {
                 : new OperatorText("", text);
     }
 
-    /** Returns a short description for a table column. */
+    /** Returns the region id and the operator's description as one string for a table cell. */
     public String brief() {
         return region.isEmpty() ? description : "region " + region + "  " + description;
     }

@@ -40,7 +40,8 @@ public final class Script {
     /**
      * Runs the commands read from a stream.
      *
-     * @param name the prefix of line numbers in error messages; empty for standard input
+     * @param name the text that error messages put before a line number to identify the script;
+     *     empty for standard input
      */
     public ExitCode run(InputStream in, String name) throws IOException {
         BufferedReader lines = BomText.reader(in);

@@ -53,7 +53,8 @@ public final class Session {
     }
 
     /**
-     * Increments the nesting depth of script files. Returns false if the nesting limit is reached.
+     * Records that a nested script file starts. Returns false if {@code filesMax} script files are
+     * already running.
      */
     public boolean enterFile(int filesMax) {
         if (files == filesMax) {

@@ -7,7 +7,10 @@ import org.pdtoolkit.ctl.client.Json;
 
 /** Converts setting values from the command line to JSON values. */
 public final class Values {
-    /** The number of digits above which pd-ctl writes a number in exponent notation. */
+    /**
+     * The maximum number of digits that pd-ctl writes in plain notation. Longer numbers are written
+     * with an exponent.
+     */
     private static final int DIGITS_MAX = 21;
 
     private static final List<String> TRUE = List.of("1", "t", "T", "true", "TRUE", "True");

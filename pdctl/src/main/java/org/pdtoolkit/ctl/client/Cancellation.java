@@ -7,11 +7,11 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Lets Ctrl-C abort the blocking I/O and sleeps of a running command. The instance is held in a
- * thread-local, so every client that the command creates shares it, and other threads are not
+ * thread-local, so all clients that the command creates share it, and other threads are not
  * affected.
  *
- * <p>Use only on the thread that runs commands, except for {@link #cancel}, which any thread may
- * call.
+ * <p>Any thread may call {@link #cancel}. Call the other methods only on the thread that runs
+ * commands.
  */
 public final class Cancellation {
     private static final ThreadLocal<Cancellation> OF_THREAD = new ThreadLocal<>();

@@ -46,8 +46,9 @@ public record ClusterState(
     private static final String REGION_COUNT = API + "regions/count";
 
     /**
-     * The endpoints that are read in parallel, each with its description for error messages. The
-     * member list is not among them, because the command's own thread reads it.
+     * The endpoints that background threads read in parallel, each mapped to its description for
+     * error messages. The member list is not included, because the calling thread reads it
+     * directly.
      */
     private static final Map<String, String> PARTS =
             Map.of(
@@ -149,7 +150,7 @@ public record ClusterState(
         try {
             return text.isEmpty() ? 0 : Double.parseDouble(text);
         } catch (NumberFormatException e) {
-            // One malformed number should not fail the whole snapshot.
+            // Treat a malformed number as 0, so that it does not fail the whole snapshot.
             return 0;
         }
     }

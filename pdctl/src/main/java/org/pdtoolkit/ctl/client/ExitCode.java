@@ -5,8 +5,8 @@ import java.util.Locale;
 /**
  * The exit codes of pdctl. Scripts depend on the numbers, so their meanings never change.
  *
- * <p>{@link #UNKNOWN_OUTCOME} is separate from {@link #CANNOT_CONNECT} because only the latter is
- * always safe to retry.
+ * <p>A command that fails with {@link #CANNOT_CONNECT} is always safe to retry. A command that
+ * fails with {@link #UNKNOWN_OUTCOME} may already have taken effect.
  */
 public enum ExitCode {
     OK(0, "the command succeeded"),

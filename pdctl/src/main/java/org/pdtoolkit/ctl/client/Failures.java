@@ -188,7 +188,7 @@ final class Failures {
             return "check that this is a PD client URL, not a peer URL";
         }
         if (isUnsafeChange(said)) {
-            return "the remaining members must be up and connected for 5 s; check 'pdctl health'";
+            return "the remaining members must have been connected for 5 s; check 'pdctl health'";
         }
         if (said.contains("ErrNotBootstrapped")) {
             return "the cluster is not bootstrapped yet; start a TiKV store that uses this PD";
@@ -207,7 +207,7 @@ final class Failures {
             case PERMISSION -> "check the client certificate given with --cert and --key";
             case FAILED ->
                     status >= 500
-                            ? "see the log of that PD member for details"
+                            ? "see the log of the PD member that returned the error"
                             : ListCommandHints.hint(said);
             default -> ListCommandHints.hint(said);
         };

@@ -198,8 +198,9 @@ public final class GrpcCall {
                     throw new IOException(
                             "the server reset the stream with HTTP/2 error " + frame.int32(0));
             case GO_AWAY -> {
-                // GOAWAY names the last stream that the server will still finish during a graceful
-                // shutdown.
+                // A GOAWAY frame carries the id of the last stream that the server will still
+                // finish. Keep reading only if the shutdown is graceful and that id covers this
+                // call.
                 int lastStreamId = frame.int32(0) & Integer.MAX_VALUE;
                 if (lastStreamId < STREAM_ID || frame.int32(Integer.BYTES) != 0) {
                     throw new IOException("the server closed the connection (GOAWAY)");

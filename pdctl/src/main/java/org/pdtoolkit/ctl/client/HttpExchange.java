@@ -11,8 +11,8 @@ import java.nio.charset.StandardCharsets;
  * A minimal HTTP/1.1 client. The JDK's clients load too slowly: {@code HttpURLConnection} doubles
  * the run time of a short command, and {@code HttpClient} takes half a second.
  *
- * <p>Each request uses a new connection. After a failure on a stale pooled connection, pdctl could
- * not know whether a write request had reached PD.
+ * <p>Each request uses a new connection. Connections are not pooled, because if a stale pooled
+ * connection failed, pdctl could not tell whether a write request had reached PD.
  */
 final class HttpExchange {
     private static final int BODY_BYTES_MAX = 256 << 20;
@@ -79,7 +79,8 @@ final class HttpExchange {
     private static String encoded(String path) {
         for (int i = 0; i < path.length(); i++) {
             if (path.charAt(i) <= ' ') {
-                throw new IllegalArgumentException("not percent-encoded: " + path);
+                throw new IllegalArgumentException(
+                        "the request path is not percent-encoded: " + path);
             }
         }
         return path;

@@ -30,7 +30,8 @@ final class HttpResponseStream extends InputStream {
      * Reads the status line and headers.
      *
      * @param deadline the {@link System#nanoTime} by which the whole response, including the body,
-     *     must arrive; a timeout per read would never expire while the body trickles in
+     *     must arrive. Unlike a timeout per read, a deadline also stops a body that trickles in
+     *     slowly.
      */
     HttpResponseStream(Socket socket, long deadline) throws IOException {
         this.socket = socket;

@@ -24,7 +24,7 @@ import java.util.Map;
 public final class Json {
     private static final JsonFactory FACTORY = new JsonFactory();
 
-    /** A number kept as text, because PD's ids do not fit into a double. */
+    /** A JSON number, kept as text because a double cannot represent PD's 64-bit ids exactly. */
     public record Num(String text) {
         @Override
         public String toString() {
@@ -55,7 +55,7 @@ public final class Json {
     }
 
     /**
-     * Parses a document in another format, such as TOML, with the given Jackson factory.
+     * Parses a document in a format other than JSON, such as TOML, with the given Jackson factory.
      *
      * @throws IOException if the document is malformed
      */
@@ -69,7 +69,7 @@ public final class Json {
         return new CtlException(
                 ExitCode.FAILED,
                 "the response is not valid JSON: " + why,
-                "check that this address is a PD; -o raw prints the response unparsed",
+                "check that the address is a PD client URL; -o raw prints the response unparsed",
                 cause);
     }
 
@@ -126,7 +126,7 @@ public final class Json {
         return field(tree, name) instanceof List<?> list ? list : List.of();
     }
 
-    /** Formats with an indent of two spaces, like PD, and a trailing newline. */
+    /** Formats a value as JSON with a two-space indent, as PD does, and a trailing newline. */
     public static String pretty(Object tree) {
         DefaultIndenter indenter = new DefaultIndenter("  ", "\n");
         Separators separators =
@@ -141,12 +141,14 @@ public final class Json {
         return text(tree, FACTORY, printer) + "\n";
     }
 
-    /** Formats on one line, without a trailing newline. */
+    /** Formats a value as JSON on one line, without a trailing newline. */
     public static String compact(Object tree) {
         return text(tree, FACTORY, null);
     }
 
-    /** Formats in another format, such as YAML, with the given Jackson factory. */
+    /**
+     * Formats a value in a format other than JSON, such as YAML, with the given Jackson factory.
+     */
     public static String text(Object tree, JsonFactory notation) {
         return text(tree, notation, null);
     }

@@ -7,7 +7,10 @@ import java.util.Locale;
  * found".
  */
 final class ListCommandHints {
-    /** Pairs of a keyword in PD's error message and the listing command. The first match wins. */
+    /**
+     * Each entry pairs a keyword of PD's error message with the pdctl command that lists such
+     * objects. The first matching entry wins.
+     */
     private static final String[][] BY_WORD = {
         {"meta-service", "meta-service-group list"},
         {"keyspace", "keyspace list"},
@@ -34,7 +37,7 @@ final class ListCommandHints {
         String text = message.toLowerCase(Locale.ROOT);
         for (String[] row : BY_WORD) {
             if (text.contains(row[0])) {
-                return "run 'pdctl " + row[1] + "' to see what exists";
+                return "run 'pdctl " + row[1] + "' to list the existing ones";
             }
         }
         return "";

@@ -37,8 +37,8 @@ public final class PdClient {
     }
 
     /**
-     * Returns a copy of this client for use on another thread. If this client waits for a leader,
-     * so does the copy, but without printing a note about the wait.
+     * Returns a copy of this client for use on another thread. The copy has the same setting for
+     * waiting for a leader, but does not print a note while it waits.
      */
     PdClient copyForThread() {
         PdClient other = new PdClient(connection, exchange);
@@ -95,9 +95,10 @@ public final class PdClient {
     }
 
     /**
-     * Makes read requests retry until the timeout while the cluster has no leader.
+     * Makes read requests retry while the cluster has no leader, until the request timeout expires.
      *
-     * @param onWait a callback that runs once per request, if the first retry also finds no leader
+     * @param onWait a callback that runs at most once per request, when the first retry also finds
+     *     no leader
      */
     public PdClient waitingForLeader(Runnable onWait) {
         this.onWait = onWait;
@@ -114,8 +115,8 @@ public final class PdClient {
     }
 
     /**
-     * Enables dry-run mode: the first write is passed to the consumer instead of being sent. Null
-     * disables it.
+     * Enables dry-run mode, in which the first write request is passed to {@code instead} and not
+     * sent. Pass {@code null} to disable dry-run mode.
      */
     public PdClient dryRun(Consumer<Request> instead) {
         this.dryRunListener = instead;

@@ -31,7 +31,10 @@ final class PemText {
 
     private static final byte[] VERSION = {2, 1, 0};
 
-    /** The DER algorithm identifier of rsaEncryption. {@link #EC} is the OID of ecPublicKey. */
+    /**
+     * The DER-encoded algorithm identifier of an RSA key (rsaEncryption). {@link #EC} holds the
+     * corresponding OID for an EC key (ecPublicKey).
+     */
     private static final byte[] RSA = {
         0x30, 13, 6, 9, 0x2a, (byte) 0x86, 0x48, (byte) 0x86, (byte) 0xf7, 13, 1, 1, 1, 5, 0
     };
@@ -149,7 +152,8 @@ final class PemText {
         }
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.write(tag);
-        // DER requires the shortest length encoding. Two bytes are enough for any key.
+        // Use the shortest encoding of the length, as DER requires. Two length bytes are enough for
+        // any key.
         if (content.size() > 0xFF) {
             out.write(0x82);
             out.write(content.size() >>> 8);

@@ -19,8 +19,8 @@ import javax.net.ssl.HttpsURLConnection;
  */
 public record Probe(long skewMillis, Instant certificateExpiry) {
     private static final int MILLIS_MAX = 3_000;
-    // Added to the time in the HTTP Date header, because that time is rounded down to whole
-    // seconds.
+    // Half a second in milliseconds. It is added to the time in the HTTP Date header, to compensate
+    // for that time being rounded down to whole seconds.
     private static final long HALF_SECOND = 500;
 
     /**

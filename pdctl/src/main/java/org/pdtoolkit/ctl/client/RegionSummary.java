@@ -26,7 +26,8 @@ public record RegionSummary(
     /** Reads all regions, sorted by start key. */
     public static List<RegionSummary> readAll(PdClient client) {
         List<RegionSummary> regions = new ArrayList<>();
-        // Share the store lists: even a million regions use only a few store combinations.
+        // Let regions on the same stores share one list of store ids, to save memory. Even a
+        // million regions use only a few store combinations.
         Map<List<Long>, List<Long>> combinations = new HashMap<>();
         client.read(
                 "get the regions",

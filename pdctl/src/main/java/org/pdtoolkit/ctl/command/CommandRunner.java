@@ -86,7 +86,7 @@ public final class CommandRunner implements Session.Runner {
             for (String name : new String[] {"--file", "--interact", "--continue-on-error"}) {
                 if (line.has(name)) {
                     throw CtlException.usage(
-                            name + " is only valid when starting pdctl",
+                            name + " is only valid on the command line that starts pdctl",
                             "remove the flag from this line");
                 }
             }

@@ -24,11 +24,11 @@ public final class Completion {
     private Completion() {}
 
     /**
-     * Returns the candidates for the word under the cursor.
+     * Returns the candidates for the word under the cursor. The candidates are not filtered by
+     * prefix.
      *
-     * @param before the complete words to its left
-     * @param begun the part of the word typed so far; it decides whether flags or other words are
-     *     suggested, but the result is not filtered by it
+     * @param before the complete words to the left of the cursor
+     * @param begun the part of the word typed so far, used only to decide whether to suggest flags
      * @param names looks up dynamic candidates; called only when they are needed
      */
     public static List<Suggestion> of(
@@ -148,8 +148,8 @@ public final class Completion {
             }
         }
         for (PositionalParamSpec positional : spec.positionalParameters()) {
-            // If the argument's label lists keywords, such as "a | b", suggest them only for the
-            // first word of the argument. They are not valid later.
+            // An argument label such as "show | set KEY VALUE" lists keywords that are valid only
+            // as the first word of the argument, so suggest them only there.
             boolean begins = positional.paramLabel().contains(" | ");
             boolean here = !begins || positional.index().min() == arguments;
             if (here && positional.index().contains(arguments)) {

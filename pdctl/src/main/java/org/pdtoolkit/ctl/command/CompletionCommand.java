@@ -99,8 +99,9 @@ final class CompletionCommand {
     }
 
     /**
-     * Appends a shell {@code case} statement that completes the values of the command's flags. It
-     * is separate because flag values do not count as positional arguments.
+     * Appends a shell {@code case} statement that completes the values of the command's flags. Flag
+     * values need a statement of their own, because the script does not count them as positional
+     * arguments.
      */
     private static void addOptions(
             StringBuilder text, CommandSpec spec, List<OptionSpec> options, String indent) {

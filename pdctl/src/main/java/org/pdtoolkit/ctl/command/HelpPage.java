@@ -96,7 +96,7 @@ public final class HelpPage {
     private enum Density {
         /** Keeps all paragraphs and lists one subcommand per line. */
         LOOSE,
-        /** Joins all paragraphs after the summary into one. */
+        /** Keeps the summary as its own paragraph, and joins all other paragraphs into one. */
         CLOSE,
         /** Like {@link #CLOSE}, but lists the subcommands in columns, without their summaries. */
         TIGHT

@@ -9,8 +9,9 @@ import org.pdtoolkit.ctl.cli.GlobalOptions;
 import org.pdtoolkit.ctl.cli.ParsedCommand;
 
 /**
- * A fast parser for common, unambiguous command lines. Other lines go to {@link FullParser}, which
- * handles all syntax and reports errors, but takes longer to load than a request to PD takes.
+ * A fast parser for common, unambiguous command lines. All other lines go to {@link FullParser},
+ * which handles the full syntax and reports errors. This class exists because loading the full
+ * parser takes longer than a request to PD.
  */
 final class PlainParser {
     private final List<String> path = new ArrayList<>();

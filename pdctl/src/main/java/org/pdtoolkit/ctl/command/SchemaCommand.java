@@ -25,7 +25,7 @@ final class SchemaCommand {
     static CommandNode node() {
         return CommandNode.command(
                         "schema", "Shows the JSON schema of pdctl's output.", SchemaCommand::run)
-                .varargs("COMMAND", "a command, or success, error or dry-run; default: all")
+                .varargs("COMMAND", "a command name, 'success', 'error' or 'dry-run'; default: all")
                 .about(
                         "The schema describes -o json. Later versions may add fields but"
                                 + " never remove them. Other commands print PD's JSON unchanged,"

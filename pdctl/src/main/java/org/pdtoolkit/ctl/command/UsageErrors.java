@@ -81,7 +81,8 @@ final class UsageErrors {
                                 + nearest
                                 + "'?";
         if (path.isEmpty()) {
-            // Refer to help, because listing all top-level commands would fill the screen.
+            // Point the user to 'pdctl help' instead of listing all top-level commands, which would
+            // fill the screen.
             String more = hint.startsWith("did you") ? " 'pdctl help' lists the commands" : "";
             return CtlException.usage("unknown command '" + word + "'", hint + more);
         }

@@ -4,8 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 /**
- * Formats a region key for a table column: in {@link KeyText} notation if possible, otherwise as
- * ASCII or hex.
+ * Formats a region key for a table column: in table notation such as {@code t45_r7} (see {@link
+ * KeyText}) if possible, otherwise as ASCII or hex.
  */
 public final class KeyLabel {
     private KeyLabel() {}

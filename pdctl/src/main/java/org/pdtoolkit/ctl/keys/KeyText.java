@@ -26,7 +26,10 @@ public final class KeyText {
 
     private KeyText() {}
 
-    /** Formats an encoded region key. */
+    /**
+     * Formats an encoded region key in table notation, such as {@code t45_r7}, or else with
+     * backslash escapes.
+     */
     public static String of(byte[] key) {
         byte[] inner = Memcomparable.decode(key);
         String text = inner == null ? null : named(inner);
@@ -45,7 +48,8 @@ public final class KeyText {
     }
 
     /**
-     * Parses the notation into an encoded key.
+     * Parses text such as {@code t45_r7} into an encoded region key. This is the inverse of {@link
+     * #of}.
      *
      * @throws org.pdtoolkit.ctl.client.CtlException if the text is invalid
      */
@@ -64,7 +68,10 @@ public final class KeyText {
         return Memcomparable.encode(key.toByteArray());
     }
 
-    /** Escapes a key so that it cannot be mistaken for table or keyspace notation. */
+    /**
+     * Escapes a key with backslashes, so that the result cannot be mistaken for a table key such as
+     * {@code t45} or a keyspace prefix such as {@code x3/}.
+     */
     private static String plain(byte[] key) {
         String text = Keys.escape(key);
         boolean taken = TABLE.matcher(text).matches() || SPACE.matcher(text).matches();
@@ -89,7 +96,10 @@ public final class KeyText {
         return name + "/" + plain(rest);
     }
 
-    /** Formats a table key, or returns {@code null} if the key is not one. */
+    /**
+     * Formats a TiDB table key as text such as {@code t45_r7}. Returns {@code null} for any other
+     * key.
+     */
     private static String ofTable(byte[] key) {
         if (key.length < TABLE_BYTES || key[0] != 't' || isText(key, 1, TABLE_BYTES)) {
             return null;
@@ -115,7 +125,10 @@ public final class KeyText {
         return bytes.hasRemaining() ? head + "(" + KeyValues.of(bytes) + ")" : head;
     }
 
-    /** Parses table notation, or returns {@code null} if the text is not in that notation. */
+    /**
+     * Parses a TiDB table key such as {@code t45_r7}. Returns {@code null} if the text does not
+     * have that form.
+     */
     private static byte[] table(String text) {
         Matcher parts = TABLE.matcher(text);
         if (!parts.matches()) {

@@ -16,11 +16,11 @@ public final class Keys {
     private Keys() {}
 
     /**
-     * Parses a key.
+     * Parses a key from the command line.
      *
-     * @param format {@code hex} (also for {@code null}), {@code raw} for literal text, {@code
-     *     encode} for backslash escapes as in TiKV's logs, or {@code table} for {@link KeyText}
-     *     notation
+     * @param format {@code hex} (the default if {@code null}), {@code raw} for literal text, {@code
+     *     encode} for backslash escapes as in TiKV's logs, or {@code table} for a TiDB key such as
+     *     {@code t45_r7} (see {@link KeyText})
      */
     public static byte[] parse(String text, String format) {
         return switch (format == null ? "hex" : format) {

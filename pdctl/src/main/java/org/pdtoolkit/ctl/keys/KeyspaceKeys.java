@@ -22,8 +22,8 @@ public record KeyspaceKeys(String start, String end) {
      * @param raw true for the raw KV range, false for the transactional range
      */
     public static KeyspaceKeys of(int id, boolean raw) {
-        // For the highest id, adding 1 carries into the prefix byte, which gives the correct end
-        // key.
+        // Pack the prefix byte and the keyspace id into one int, so that adding 1 gives the end key
+        // even for the highest id, where the addition carries into the prefix byte.
         int first = (raw ? 'r' : 'x') << PREFIX_SHIFT | id;
         return new KeyspaceKeys(
                 hex(ByteBuffer.allocate(4).putInt(first)),

@@ -21,7 +21,7 @@ public final class Colors {
         WARNING("33"),
         HEADING("1"),
         FAINT("2"),
-        /** White on red, for a production context. */
+        /** White on red. Marks a cluster that is configured as a production cluster. */
         PRODUCTION("1;97;41"),
         CHANGED("7"),
         BAR("36");
@@ -87,8 +87,8 @@ public final class Colors {
     }
 
     /**
-     * Returns the text in xterm 256-colour background and foreground colours. Requires {@link
-     * #has256}.
+     * Returns the text with the given background and foreground colours from xterm's 256-colour
+     * palette. Call only if {@link #has256} is true.
      */
     public String on(int background, int foreground, String text) {
         return "\033[48;5;" + background + ";38;5;" + foreground + "m" + text + RESET;

@@ -30,7 +30,7 @@ public final class Console {
      */
     public record Tty(
             boolean in, boolean out, boolean err, int columns, int rows, boolean unicode) {
-        /** No stream is a terminal. */
+        /** The value to use when none of the standard streams is a terminal. */
         public static final Tty NONE = new Tty(false, false, false, 0);
 
         public Tty(boolean in, boolean out, boolean err, int columns) {
@@ -103,8 +103,8 @@ public final class Console {
     }
 
     /**
-     * Runs an action and returns its output and error text instead of printing it. Prompts get an
-     * empty reply.
+     * Runs an action and returns its output and error text instead of printing it. If the action
+     * prompts the user, it gets an empty reply.
      */
     public String captured(Runnable action) {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
@@ -202,7 +202,7 @@ public final class Console {
         return capturing ? "" : asking.ask(question);
     }
 
-    /** Replaces the way in which the user is prompted. */
+    /** Sets the {@link Prompter} that {@link #ask} uses. */
     public void setPrompter(Prompter other) {
         asking = other;
     }

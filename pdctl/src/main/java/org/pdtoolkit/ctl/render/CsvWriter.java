@@ -24,8 +24,8 @@ final class CsvWriter {
     }
 
     /**
-     * Formats the records as lines. Writes a header line first, unless the header from an earlier
-     * call already names all their fields.
+     * Formats the records, one per line. A header line comes first, unless the header written by an
+     * earlier call already names all fields of these records.
      */
     String text(List<?> items) {
         List<Map<String, Object>> records = new ArrayList<>();
@@ -66,8 +66,8 @@ final class CsvWriter {
             if (FORMULA_STARTS.indexOf(c) >= 0) {
                 return cell.matches(NUMBER) ? cell : "'" + cell;
             }
-            // Look past leading spaces and quotes for a formula character, because programs that
-            // import TSV strip them.
+            // Skip leading spaces and quotes when looking for a formula character, because programs
+            // that import TSV strip those spaces and quotes.
             if (c != ' ' && c != '"') {
                 return cell;
             }

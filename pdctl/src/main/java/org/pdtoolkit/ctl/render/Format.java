@@ -8,7 +8,9 @@ import org.pdtoolkit.ctl.client.CtlException;
 public enum Format {
     /** A human-readable table. */
     TABLE("table"),
-    /** One indented JSON document, also for the results of writes. */
+    /**
+     * One indented JSON document. Write commands also print their result as JSON in this format.
+     */
     JSON("json"),
     /** One JSON document per record, each on its own line. */
     JSONL("jsonl"),

@@ -12,10 +12,10 @@ import net.thisptr.jackson.jq.Scope;
 /**
  * Finds undefined functions and variables in a jq expression before the command sends any request.
  * jackson-jq would report them only when the expression runs, by which time the command may have
- * changed the cluster. Its syntax tree is not public, so this class scans the tokens of an
- * expression that has already compiled.
+ * changed the cluster. The library's syntax tree is not public, so this class scans the tokens of
+ * an expression that has already compiled.
  *
- * <p>Scoping is left to the library: a name counts as defined if the expression binds it anywhere.
+ * <p>This class ignores scopes: a name counts as defined if the expression binds it anywhere.
  */
 final class JqNames {
     private static final String NAME = "[A-Za-z_]\\w*";

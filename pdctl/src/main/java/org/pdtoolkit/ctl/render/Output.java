@@ -17,10 +17,11 @@ public final class Output {
     /**
      * Creates the output.
      *
-     * @param format the output format; if {@code null}, a terminal gets a table where the result
-     *     prefers one, and everything else is printed as pd-ctl prints it
+     * @param format the output format, or {@code null} for the default. The default is pd-ctl's
+     *     output, except that some results are shown as a table on a terminal.
      * @param jq a filter for each result, or {@code null}
-     * @throws CtlException if the filter is invalid, before the command sends any request
+     * @throws CtlException if the filter is invalid; this is detected before the command sends any
+     *     request
      */
     public Output(Console console, Format format, String jq) {
         this.console = console;
@@ -60,8 +61,8 @@ public final class Output {
     }
 
     /**
-     * Formats the results of the jq filter. In a line-based format, a single list result is printed
-     * item by item.
+     * Formats the results of the jq filter. If the only result is a list, a line-based format such
+     * as CSV prints one item per line.
      */
     private String filtered(List<Object> results) {
         if (format == null) {

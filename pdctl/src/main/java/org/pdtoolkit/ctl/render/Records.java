@@ -11,8 +11,9 @@ import org.pdtoolkit.ctl.client.Json;
 /** Flattens a JSON value into records with flat fields, for tables and CSV. */
 final class Records {
     /**
-     * The maximum number of fields in an object that merely wraps a list, such as the list plus a
-     * count and a page token. A larger object is treated as a single record.
+     * The maximum number of fields that a JSON object may have and still count as a wrapper around
+     * a list, as in {@code {"count":2,"regions":[...]}}. A larger object is treated as a single
+     * record.
      */
     private static final int WRAPPER_FIELDS_MAX = 5;
 

@@ -26,7 +26,7 @@ final class Yaml {
 
     /**
      * Quotes field names that do not start with a letter. Some PD responses use ids as field names,
-     * which would be read as numbers.
+     * and a YAML parser would read an unquoted id as a number.
      */
     private static final class NamesInQuotes extends StringQuotingChecker.Default {
         private static final long serialVersionUID = 1L;

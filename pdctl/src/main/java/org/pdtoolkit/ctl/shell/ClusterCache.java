@@ -8,8 +8,9 @@ import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.client.PdClient;
 
 /**
- * Caches the member list for the shell's prompt and completion. An entry is refreshed after two
- * seconds, but a caller waits only briefly for the refresh and then gets the stale entry.
+ * Caches the member list for the shell's prompt and completion. The cached list expires after two
+ * seconds. A caller waits only briefly for the refresh, and gets the stale list if the refresh
+ * takes longer.
  *
  * <p>Thread-safe. At most one daemon thread queries PD at a time.
  */
@@ -20,7 +21,7 @@ final class ClusterCache {
     /**
      * The result of the last refresh.
      *
-     * @param members the last member list that was read; {@code null} before the first
+     * @param members the last member list that was read; {@code null} until a refresh has succeeded
      * @param reachable whether the last refresh succeeded
      */
     record Snapshot(Members members, boolean reachable) {}
@@ -54,8 +55,8 @@ final class ClusterCache {
     }
 
     /**
-     * Sets a callback that runs on the refresh thread if a refresh finishes after a caller stopped
-     * waiting.
+     * Sets a callback for a refresh that finishes after its caller has stopped waiting. The
+     * callback runs on the refresh thread.
      */
     synchronized void onLateRefresh(Runnable action) {
         onLateRefresh = action;

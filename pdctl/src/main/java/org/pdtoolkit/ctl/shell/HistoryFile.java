@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.pdtoolkit.ctl.render.Console;
 
-/** Prepares the shell's history file, which only its owner can read. */
+/** Creates the shell's history file with permissions that let only the current user read it. */
 final class HistoryFile {
     private HistoryFile() {}
 

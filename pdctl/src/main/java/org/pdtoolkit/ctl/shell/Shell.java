@@ -151,8 +151,9 @@ public final class Shell {
 
     /**
      * Handles Ctrl-C on a dumb terminal. At the prompt, the tty driver has already discarded the
-     * typed line, so this only prints a new prompt. Interrupting the line reader as well could lose
-     * the start of the next line, which may arrive before the signal.
+     * typed line, so this method only prints a new prompt. It does not interrupt the line reader,
+     * because the next line may arrive before the signal, and an interrupt could lose the start of
+     * that line.
      */
     private void interruptDumb() {
         boolean quoteOpen = reader.getBuffer().toString().contains("\n");

@@ -13,8 +13,8 @@ import org.pdtoolkit.ctl.command.Completion;
 /** Supplies JLine with completion candidates from the command tree and the cluster. */
 final class ShellCompleter implements Completer {
     /**
-     * The name of the JLine variable that stores the input line for which completion candidates are
-     * currently displayed.
+     * The name of a JLine variable. The variable holds the input line whose completion candidates
+     * are currently displayed.
      */
     static final String SHOWN_FOR = "pdctl-completions-shown-for";
 

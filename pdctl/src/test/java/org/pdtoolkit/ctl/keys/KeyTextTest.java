@@ -130,7 +130,8 @@ class KeyTextTest {
         } else if (flag >= 3 && flag <= 7 && flag != 6) {
             number(key);
         } else if (flag != 0 && flag != 250) {
-            // Random bytes stand for decimals, JSON and the zero padding of a short primary key.
+            // Append random bytes to simulate a decimal, a JSON value, or the zero padding of a
+            // short primary key.
             key.writeBytes(bytes(random.nextInt(9)));
             key.writeBytes(new byte[random.nextInt(4)]);
         }

@@ -206,7 +206,8 @@ class TerminalTest {
         run("dumb", List.of("respawn-pane", "-k"));
         await("(pd2)>");
         type("half a li", "C-c");
-        // Wait until the signal is handled, or it would cancel the next command.
+        // Wait until pdctl has handled the signal. Otherwise the signal could cancel the next
+        // command.
         await("^C\n127.0.0.1:");
         type("scheduler show", "Enter");
         pd.awaitRequest("GET /pd/api/v1/schedulers");

@@ -98,9 +98,10 @@ public final class AuditCommand {
                     broken.size()
                             + " of "
                             + all.size()
-                            + " audit records do not match their hash; the newest is "
+                            + " audit records do not match their hash; the newest mismatch is"
+                            + " record "
                             + broken.get(0),
-                    "compare them with the 'audit:' lines in the members' logs");
+                    "compare these records with the 'audit:' lines in the members' logs");
         }
         call.show(new WriteResults.Done("Intact records: " + all.size() + "."));
     }

@@ -31,7 +31,7 @@ public final class UnsafeCommand {
                 Confirmation.flag(
                                 CommandNode.command(
                                         GlobalOptions.RECOVERY,
-                                        "Recovers regions that lost their quorum to failed stores.",
+                                        "Recovers regions whose quorum was on failed stores.",
                                         UnsafeCommand::run))
                         .optional(
                                 "ID,ID...",
@@ -42,7 +42,7 @@ public final class UnsafeCommand {
                                 "SECONDS",
                                 "timeout for each recovery step")
                         .flag("--auto-detect", "detect the failed stores")
-                        .flag("--disable-paranoid-check", "skip the final check")
+                        .flag("--disable-paranoid-check", "let new empty regions overlap old peers")
                         .about(
                                 "Use it when a region has lost most of its replicas."
                                         + " Data that only the failed stores had is lost.",
@@ -64,7 +64,8 @@ public final class UnsafeCommand {
                                                 "Aborts the recovery.",
                                                 UnsafeCommand::abort)
                                         .example("pdctl unsafe remove-failed-stores abort"));
-        return CommandNode.group("unsafe", "Recovers from lost stores and invalid records.")
+        return CommandNode.group(
+                        "unsafe", "Recovers the cluster from lost stores or invalid records.")
                 .with(recovery)
                 .with(deleteRecordNode());
     }

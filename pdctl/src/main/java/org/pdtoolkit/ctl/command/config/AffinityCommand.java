@@ -73,7 +73,7 @@ final class AffinityCommand {
             return Long.parseUnsignedLong(text.strip());
         } catch (NumberFormatException e) {
             throw CtlException.usage(
-                    "'" + text + "' is not a valid id; " + flag + " takes numbers",
+                    "'" + text + "' is not a valid id; " + flag + " accepts only numeric ids",
                     "for example: " + UPDATE);
         }
     }

@@ -145,7 +145,10 @@ final class ConfigChange {
                         ConfigChange::setMiddleware)
                 .argument("SERVICE", "audit, rate-limit or grpc-rate-limit", SERVICES)
                 .argument("KEY", "the setting, or the name of the API to limit")
-                .argument("VALUE", "the value of the setting, or qps or concurrency", LIMITS)
+                .argument(
+                        "VALUE",
+                        "the setting's value, or the limit type: qps or concurrency",
+                        LIMITS)
                 .optional("LIMIT", "the limit; 0 for unlimited", List.of())
                 .example(
                         "pdctl config set service-middleware audit enable-audit true",

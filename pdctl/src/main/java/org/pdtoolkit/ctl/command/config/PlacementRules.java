@@ -135,7 +135,7 @@ final class PlacementRules {
         String file = fileOr(call, "--in", "rules.json");
         if (!(Json.parse(UserFiles.json(file)) instanceof List<?> rules)) {
             throw CtlException.usage(
-                    file + " is not a list of rules",
+                    file + " does not contain a JSON list of rules",
                     "'pdctl config placement-rules load --out FILE' writes a valid file");
         }
         List<Object> changes = new ArrayList<>();

@@ -19,10 +19,10 @@ final class RuleDeletionPrompt {
     private RuleDeletionPrompt() {}
 
     /**
-     * Asks for confirmation if replacing the groups would delete existing rules.
+     * Asks for confirmation if replacing the rule groups would delete existing rules.
      *
-     * @param groups the rule bundles from the file
-     * @param others whether groups that are not in the file are kept
+     * @param groups the rule groups in the file, each with its rules
+     * @param others true if existing groups that are not in the file are kept
      */
     static void ask(Invocation call, List<?> groups, boolean others) {
         if (!Confirmation.isRequired(call)) {

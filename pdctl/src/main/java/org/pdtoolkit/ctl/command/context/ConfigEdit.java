@@ -36,7 +36,8 @@ final class ConfigEdit {
         int until = from + 1;
         for (int i = until; i < lines.size() && !lines.get(i).strip().startsWith("["); i++) {
             String line = lines.get(i).strip();
-            // Keep comments after the last key, because they belong to the next table.
+            // Remove lines only up to the table's last key. Comments after that key describe the
+            // next table and must stay.
             until = line.isEmpty() || line.startsWith("#") ? until : i + 1;
         }
         if (until < lines.size() && lines.get(until).isBlank()) {

@@ -127,8 +127,13 @@ public final class ContextCommand {
         }
         if (!removed) {
             throw CtlException.usage(
-                    "'" + name + "' has no table [contexts." + name + "] in " + file,
-                    "edit the file that defines it, such as /etc/pdctl/config.toml");
+                    "'"
+                            + name
+                            + "' cannot be removed: there is no [contexts."
+                            + name
+                            + "] section in "
+                            + file,
+                    "edit the file that defines the context, such as /etc/pdctl/config.toml");
         }
         // Print the address of the removed context, so that the user can add it again if needed.
         call.success(Map.of("context", name, "pd", config.text(name, "pd")));
@@ -153,7 +158,7 @@ public final class ContextCommand {
 
     private static void add(StringBuilder text, String key, String value) {
         if (!value.isEmpty()) {
-            // A JSON string is also a valid TOML string.
+            // Quote the value as a JSON string, which is also a valid TOML string.
             text.append(key).append(" = ").append(Json.compact(value)).append('\n');
         }
     }

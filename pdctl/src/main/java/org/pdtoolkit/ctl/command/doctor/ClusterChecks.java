@@ -26,7 +26,7 @@ final class ClusterChecks {
 
     void run() {
         if (!quorum()) {
-            // The remaining checks need a leader.
+            // Skip the remaining checks, because they need a leader.
             return;
         }
         priorities();
@@ -94,8 +94,8 @@ final class ClusterChecks {
                                 + " has a higher leader priority, but "
                                 + members.leader()
                                 + " is the leader",
-                        "wait a minute for the transfer; if none happens, check that"
-                                + " member for lag or write errors");
+                        "wait a minute for the leader transfer; if none happens, check"
+                                + " the higher-priority member for lag or write errors");
                 return;
             }
         }

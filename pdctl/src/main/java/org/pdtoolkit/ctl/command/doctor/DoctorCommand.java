@@ -42,7 +42,7 @@ public final class DoctorCommand {
             throw new CtlException(
                     ExitCode.PARTIAL,
                     failed + " of " + checkup.size() + " checks failed",
-                    "fix the first failure first, because it may cause the others");
+                    "start with the first failed check, because it may be the cause of the others");
         }
     }
 }

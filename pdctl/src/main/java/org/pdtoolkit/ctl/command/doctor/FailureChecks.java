@@ -17,8 +17,8 @@ final class FailureChecks {
     private static final String RECORDS = "records";
 
     /**
-     * The maximum age of an internal error that still causes a warning. Older errors can be found
-     * in the member's log.
+     * An internal error causes a warning only if it occurred within this period. Older errors can
+     * be found in the member's log.
      */
     private static final Duration RECENT = Duration.ofHours(1);
 
@@ -69,9 +69,10 @@ final class FailureChecks {
             String finding = "invalid record " + path + ": " + Json.text(record, "reason");
             String step =
                     Json.text(record, "deletable").equals("true")
-                            ? "set it again, or delete it: pdctl unsafe delete-record "
+                            ? "rewrite the record through its API, or delete it: pdctl"
+                                    + " unsafe delete-record "
                                     + quoted(path)
-                            : "correct it as the finding describes";
+                            : "correct the record as the finding describes";
             if (blocks(record)) {
                 checkup.failed(RECORDS, "scheduling is stopped by " + finding, step);
             } else {
@@ -108,8 +109,8 @@ final class FailureChecks {
                                         Json.text(error, "count"),
                                         time,
                                         Json.text(error, "last_error")),
-                        "this is a bug; report it with the stack trace after 'internal error' in"
-                                + " the log of "
+                        "this is a bug; report it with the stack trace that follows"
+                                + " 'internal error' in the log of "
                                 + member);
             }
         }

@@ -140,8 +140,7 @@ final class MemberChecks {
             checkup.warning(
                     "certificates",
                     "the certificate of " + whose + " expires on " + day,
-                    "replace the certificate file on that member; it is reloaded"
-                            + " without a restart");
+                    "replace that member's certificate file; PD reloads it without a restart");
         } else {
             checkup.ok("certificates", "all certificates are valid until at least " + day);
         }
@@ -166,7 +165,7 @@ final class MemberChecks {
                                 + " has used "
                                 + Math.round(100 * size / quota)
                                 + "% of its storage quota",
-                        "compact and defragment, or raise quota-backend-bytes");
+                        "compact and defragment the member's data, or raise quota-backend-bytes");
             }
         }
         if (worst < 0) {

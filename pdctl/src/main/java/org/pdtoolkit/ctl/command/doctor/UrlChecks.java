@@ -50,7 +50,7 @@ final class UrlChecks {
             checkup.warning(
                     CHECK,
                     String.join("; ", wrong),
-                    "correct advertise-client-urls of that member and restart it");
+                    "correct advertise-client-urls on the affected member and restart it");
         } else if (asked > 0) {
             checkup.ok(CHECK, "the members' client URLs match the member list");
         }

@@ -46,7 +46,7 @@ public final class GcCommand {
                                 .argument("SERVICE", "the service_id from the list")
                                 .about(
                                         "Use this only if the service is permanently"
-                                                + " gone, because GC may then delete data that the"
+                                                + " gone. Afterwards, GC may delete data that the"
                                                 + " service needs.")
                                 .example("pdctl service-gc-safepoint delete ticdc"));
     }

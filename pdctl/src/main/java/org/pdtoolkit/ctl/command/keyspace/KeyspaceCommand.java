@@ -78,8 +78,8 @@ public final class KeyspaceCommand {
     }
 
     /**
-     * A subcommand action. {@code named} is true if the argument is a keyspace name, and false if
-     * it is an id.
+     * The action of a subcommand that selects a keyspace by name or by id. {@code named} is true if
+     * the argument is a name.
      */
     private interface KeyspaceAction {
         void run(Invocation call, boolean named);
@@ -93,7 +93,9 @@ public final class KeyspaceCommand {
             String name, String summary, KeyspaceAction action, Flags flags) {
         CommandNode id =
                 CommandNode.command(
-                                "id", "Selects the keyspace by id.", call -> action.run(call, false))
+                                "id",
+                                "Selects the keyspace by id.",
+                                call -> action.run(call, false))
                         .argument("ID", "the keyspace id")
                         .example("pdctl keyspace " + name + " id 1");
         CommandNode named =

@@ -10,8 +10,8 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 
 /**
- * Polls PD for finished operators and returns each one once. PD keeps them for ten minutes, so an
- * operator that starts and ends between two polls is still reported.
+ * Polls PD for finished operators and returns each operator only once. PD keeps finished operators
+ * for ten minutes, so an operator that starts and ends between two polls is still reported.
  */
 final class EndedOperators {
     private static final String PATH = "/pd/api/v1/operators/records";

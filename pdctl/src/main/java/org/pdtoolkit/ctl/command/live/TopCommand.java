@@ -88,8 +88,8 @@ public final class TopCommand {
                 try {
                     return meter.rate(member.clientUrls());
                 } catch (CtlException e) {
-                    // The leader's URL may be reachable only inside the cluster. Show the rate as
-                    // unknown.
+                    // Show the TSO rate as unknown. The leader's URL may be reachable only from
+                    // inside the cluster's network.
                     return -1;
                 }
             }

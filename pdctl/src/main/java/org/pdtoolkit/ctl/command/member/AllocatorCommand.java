@@ -89,7 +89,7 @@ final class AllocatorCommand {
         if (!new AllocatorView(before).membersIn(datacentre).contains(name)) {
             call.note(
                     name
-                            + " is not in "
+                            + " is not in datacentre "
                             + datacentre
                             + ": a member in that datacentre will take the allocator back after"
                             + " ten seconds");

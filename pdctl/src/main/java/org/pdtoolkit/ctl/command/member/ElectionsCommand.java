@@ -31,10 +31,10 @@ final class ElectionsCommand {
                         "Shows the recent leader elections and their causes.",
                         ElectionsCommand::show)
                 .about(
-                        "The durations are the phases of an election: no Raft leader,"
-                                + " claiming the PD leadership, and preparing to serve. Any member"
-                                + " can report them. pd-node keeps the last 50 elections;"
-                                + " pd-server keeps none.")
+                        "Each election shows three durations: time without a Raft"
+                                + " leader, time to claim the PD leadership, and time to prepare"
+                                + " for serving. Any member can report the history. pd-node keeps"
+                                + " the last 50 elections; pd-server keeps none.")
                 .example("pdctl member history", "pdctl member history -o table");
     }
 

@@ -20,7 +20,7 @@ public final class HealthCommand {
 
     public static CommandNode node() {
         return CommandNode.command("health", "Shows which members are healthy.", HealthCommand::run)
-                .flag(STRICT, "exit with 9 if a minority of members is unhealthy")
+                .flag(STRICT, "exit with 9 if some members are unhealthy but a majority is up")
                 .about(
                         "A member is healthy if it responds to the member that pdctl"
                                 + " connects to. Exits with 6 if the healthy members are not a"

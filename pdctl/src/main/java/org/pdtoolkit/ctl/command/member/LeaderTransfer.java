@@ -152,7 +152,7 @@ final class LeaderTransfer {
                         + Durations.format(waitNanos)
                         + ": "
                         + state,
-                "it may still complete; check with 'pdctl member', or raise --wait");
+                "the leader change may still complete; check with 'pdctl member', or raise --wait");
     }
 
     private static void warnOfPriority(Invocation call, Members members, String leader) {
@@ -167,7 +167,7 @@ final class LeaderTransfer {
                                 + leader
                                 + " ("
                                 + priority
-                                + "): PD will move the leadership there");
+                                + "): PD will move the leadership to the higher-priority member");
                 return;
             }
         }

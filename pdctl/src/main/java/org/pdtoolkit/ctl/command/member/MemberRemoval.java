@@ -13,7 +13,7 @@ import org.pdtoolkit.ctl.client.Members;
 
 /**
  * {@code member delete}: permanently removes a member. On a terminal, the user must confirm by
- * typing the name or id. Scripts are not prompted, because pd-ctl does not prompt.
+ * typing the name or id. Scripts are not prompted, for compatibility with pd-ctl.
  */
 final class MemberRemoval {
     private static final String EXAMPLE = "pdctl member delete id 17812345678901234561";
@@ -47,8 +47,8 @@ final class MemberRemoval {
         return Confirmation.flag(node)
                 .about(
                         "The member's process exits and its data becomes unusable. To"
-                                + " add it again, empty its data directory and join it as a new"
-                                + " member.",
+                                + " add the member again, empty its data directory and join it as"
+                                + " a new member.",
                         "PD rejects a removal that could leave the cluster without a quorum.");
     }
 

@@ -22,9 +22,8 @@ record KeySpaceMap(List<RegionSummary> regions, String by) implements View {
 
     private static final int AROUND_LINES = 4;
     private static final int CELL_COLUMNS_MAX = 8;
-    // Lower bounds for the value that gets the brightest colour, so that an idle cluster does not
-    // look hot. The bound is 1 MiB per minute in a heat map, and the region split size in a size
-    // map.
+    // The smallest value that can get the brightest colour, so that an idle cluster does not look
+    // hot. It is 1 MiB per minute in a heat map. A size map uses the region split size instead.
     private static final double WARM = 1 << 20;
     private static final double FULL = 96 << 20;
 
@@ -87,8 +86,8 @@ record KeySpaceMap(List<RegionSummary> regions, String by) implements View {
     }
 
     /**
-     * Returns the brightness. Heat spans orders of magnitude, so the square root is used to keep
-     * warm cells visible.
+     * Returns the brightness of a cell. Region traffic spans orders of magnitude, so a heat map
+     * uses the square root to keep cells with moderate traffic visible.
      */
     private double level(double amount, double most) {
         double share = most == 0 ? 0 : amount / most;

@@ -197,7 +197,7 @@ public final class RegionCommand {
         return withNoForward(
                         CommandNode.command(
                                 "check",
-                                "Lists the regions with a problem.",
+                                "Lists the regions that fail a given check.",
                                 RegionCommand::checked))
                 .argument("PROBLEM", "a check such as miss-peer, or hist-size or hist-keys", CHECKS)
                 .optional("BOUND", "the histogram's bucket width, in MiB or keys", List.of())

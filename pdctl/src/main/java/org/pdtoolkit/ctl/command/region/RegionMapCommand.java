@@ -29,7 +29,7 @@ final class RegionMapCommand {
         String by = call.option(BY) == null ? SUBJECTS.get(0) : call.option(BY);
         if (!SUBJECTS.contains(by)) {
             throw CtlException.usage(
-                    "'" + by + "' is not a valid --by; expected store, size or heat",
+                    "'" + by + "' is not a valid value for --by; expected store, size or heat",
                     "for example: pdctl region map --by heat");
         }
         List<RegionSummary> regions = RegionSummary.readAll(call.client());

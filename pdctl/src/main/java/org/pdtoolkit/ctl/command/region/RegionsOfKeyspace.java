@@ -25,7 +25,7 @@ final class RegionsOfKeyspace {
                         .argument("ID", "the keyspace id")
                         .varargs(
                                 "[table-id TABLE] [LIMIT]",
-                                "only this table; maximum number of regions")
+                                "optional table filter and maximum region count")
                         .example("pdctl region keyspace id 1 100", EXAMPLE);
         return CommandNode.group("keyspace", "Lists the regions of a keyspace.").with(id);
     }
@@ -42,7 +42,8 @@ final class RegionsOfKeyspace {
             throw CtlException.usage(
                     "'"
                             + String.join(" ", words)
-                            + "' is not valid here; expected [table-id TABLE] [LIMIT]",
+                            + "' is not valid after the keyspace id; expected [table-id TABLE]"
+                            + " [LIMIT]",
                     "for example: " + EXAMPLE);
         }
         long table = Long.parseLong(Ids.decimal(words.get(1), "table id", EXAMPLE));

@@ -49,7 +49,7 @@ record StoreMap(List<RegionSummary> regions) implements View {
         stores.sort(Comparator.naturalOrder());
         int lines = Math.max(1, screen.rows() - AROUND_LINES);
         if (stores.size() > lines) {
-            // Not all stores fit, so show those with the most leaders.
+            // The screen has too few rows for all stores, so show the stores with the most leaders.
             stores.sort(Comparator.comparing(led::get, Comparator.reverseOrder()));
         }
         List<Long> shown = stores.subList(0, Math.min(lines, stores.size()));
@@ -58,8 +58,8 @@ record StoreMap(List<RegionSummary> regions) implements View {
         List<List<RegionSummary>> slices = Slices.of(regions, room);
         ColorScale ramp = new ColorScale(paint);
         List<Map<Long, Double>> shares = slices.stream().map(StoreMap::shares).toList();
-        // Reserve the brightest colour for at least twice a store's even share of the leaders, so
-        // that a balanced cluster does not look hot.
+        // Use the brightest colour only where a store has at least twice its fair share of the
+        // leaders, so that a balanced cluster does not look hot.
         double most = Math.min(1, 2.0 / Math.max(1, stores.size()));
         for (Map<Long, Double> share : shares) {
             most = Math.max(most, share.values().stream().max(Double::compare).orElse(0.0));

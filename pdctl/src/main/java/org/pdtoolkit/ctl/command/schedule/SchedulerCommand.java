@@ -76,7 +76,7 @@ public final class SchedulerCommand {
                                 .option(
                                         "--status",
                                         "STATUS",
-                                        "only schedulers that are paused or disabled")
+                                        "filter by status: paused or disabled")
                                 .flag(
                                         "-t",
                                         "--timestamp",
@@ -324,7 +324,8 @@ public final class SchedulerCommand {
                 requireRunning(call, name);
                 throw e;
             }
-            // Fall back to /roles, where older PD versions serve this scheduler's settings.
+            // Fall back to the /roles endpoint, where older PD versions serve the settings of
+            // shuffle-region-scheduler.
             settings = call.client().get("get the scheduler settings", path + "/roles");
         }
         Object tree = name.equals(HOT_REGION) ? Json.parse(settings.body()) : null;

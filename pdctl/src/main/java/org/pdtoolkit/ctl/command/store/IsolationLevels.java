@@ -37,8 +37,8 @@ final class IsolationLevels {
     }
 
     /**
-     * Returns the highest label at which no two replicas share a location, or {@code none} if there
-     * is no such label.
+     * Returns the highest-level location label, such as zone, for which all replicas of the region
+     * have different values. Returns {@code none} if there is no such label.
      */
     String of(Object region) {
         List<Map<String, String>> stores = new ArrayList<>();

@@ -290,8 +290,8 @@ public final class StoreCommand {
                         "Sets a store's leader and region weights.",
                         StoreCommand::setWeight)
                 .argument("ID", "the store id", CompletionSource.STORES)
-                .argument("LEADER", "the leader weight; stores start with 1")
-                .argument("REGION", "the region weight; stores start with 1")
+                .argument("LEADER", "the leader weight; a new store has weight 1")
+                .argument("REGION", "the region weight; a new store has weight 1")
                 .dashedArguments()
                 .example("pdctl store weight 1 2 1");
     }
@@ -332,8 +332,9 @@ public final class StoreCommand {
                         "[ID|all] [KEY VALUE...] [RATE] [TYPE]",
                         "without arguments, shows the limits")
                 .about(
-                        "TYPE is add-peer or remove-peer; by default both are set."
-                                + " Labels after 'all' select the stores that have any of them.")
+                        "TYPE is add-peer or remove-peer; by default both are set. KEY"
+                                + " VALUE pairs after 'all' select the stores that have any of"
+                                + " these labels.")
                 .example("pdctl store limit", "pdctl store limit 1 30", "pdctl store limit all 20");
     }
 
