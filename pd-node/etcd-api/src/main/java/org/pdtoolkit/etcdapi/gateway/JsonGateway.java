@@ -71,8 +71,8 @@ public final class JsonGateway implements HttpHandler {
     }
 
     /**
-     * Returns whether the client has closed its side of the connection. As in etcd, that cancels
-     * the request even if the response is ready.
+     * Returns whether the client has closed its side of the connection. As in etcd, such a
+     * half-close cancels the request even if the response is ready.
      */
     private static boolean isGone(HttpCall call) {
         return call.disconnected().toCompletableFuture().isDone();

@@ -110,8 +110,8 @@ public final class JsonMessages {
     }
 
     /**
-     * Splits a body into its JSON values. Jackson validates them on the way, because protobuf's
-     * parser also accepts invalid JSON.
+     * Splits a body into its top-level JSON values and validates them with Jackson. The validation
+     * is needed because protobuf's JSON parser accepts some invalid JSON.
      */
     private static List<String> values(byte[] body, int valuesMax) throws BadBodyException {
         List<String> values = new ArrayList<>(1);

@@ -41,7 +41,9 @@ final class AlarmCalls {
         auth.requireRoot(caller);
         AlarmControl alarms = backend.alarms().as(identity);
         return switch (request.getAction()) {
-            case GET -> throw new IllegalStateException("GET is handled above");
+            case GET ->
+                    throw new IllegalStateException(
+                            "unreachable: the alarm action GET should have been handled earlier");
             case ACTIVATE ->
                     request.getAlarm() == AlarmType.NONE
                             ? CompletableFuture.completedFuture(List.of())

@@ -297,8 +297,9 @@ final class AuthGrpcService extends AuthGrpc.AuthImplBase {
     }
 
     /**
-     * Proposes a change that needs preparation, such as hashing a password. Checks first against
-     * local state that the caller is root, so that other users cannot trigger the work.
+     * Proposes an auth change after expensive preparation, such as hashing a password. First checks
+     * in this member's local auth state that the caller is root, so that other users cannot trigger
+     * the expensive work.
      */
     private <T, A> void changeAfter(
             StreamObserver<A> client,

@@ -76,7 +76,8 @@ final class ElectionObserver {
     }
 
     /**
-     * Sends the leader to the client and watches its key for changes after revision {@code seen}.
+     * Sends the election's current leader to the client, and watches the leader's key for changes
+     * after revision {@code seen}.
      */
     private void follow(KeyValue holder, long revision, long seen) {
         if (!ended) {

@@ -86,7 +86,8 @@ final class KvRequests {
                         case REQUEST_PUT -> put(request.getRequestPut());
                         case REQUEST_DELETE_RANGE -> delete(request.getRequestDeleteRange());
                         case REQUEST_TXN -> txn(request.getRequestTxn());
-                        // etcd returns this error for an empty operation.
+                        // Fail with KEY_NOT_FOUND, because etcd returns that error for an empty
+                        // operation.
                         case REQUEST_NOT_SET -> throw new KvException(KvError.KEY_NOT_FOUND);
                     });
         }
@@ -103,8 +104,8 @@ final class KvRequests {
             case LEASE -> number(request, keys, Compare.Target.LEASE, request.getLease());
             case VALUE ->
                     request.getResult() == CompareResult.UNRECOGNIZED
-                            // An unknown comparison operator is true for any existing key, so test
-                            // version > 0.
+                            // In etcd, a value comparison with an unknown operator is true for any
+                            // existing key. Emulate that by testing version > 0.
                             ? new Compare(
                                     keys,
                                     Compare.Target.VERSION,

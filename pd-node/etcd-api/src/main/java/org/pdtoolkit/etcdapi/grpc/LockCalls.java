@@ -22,8 +22,9 @@ final class LockCalls {
     }
 
     /**
-     * Converts a failure to a status. etcd implements these services as clients of its own store,
-     * so an error keeps its message but its code becomes UNKNOWN.
+     * Converts a failure to a status that keeps the error message but has the code UNKNOWN. etcd
+     * does the same, because it implements the Lock and Election services as clients of its own
+     * store.
      */
     static Status status(Throwable failure) {
         if (KvException.unwrapped(failure) instanceof CancellationException) {

@@ -11,8 +11,9 @@ import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
 /**
- * One caller's attempt to acquire a lock or win an election: puts the caller's key and waits until
- * it is the oldest. The key is deleted if the attempt fails or is cancelled.
+ * One caller's attempt to acquire a lock or win an election. Puts the caller's key under the lock's
+ * prefix and waits until that key has the lowest create revision. The key is deleted if the attempt
+ * fails or is cancelled.
  *
  * <p>Thread-safe.
  */

@@ -8,8 +8,9 @@ import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
 
 /**
- * One login. Verifies the password locally, then replicates the login through Raft so that every
- * member knows the token. Retries if users or roles changed in between.
+ * Handles one Authenticate call. Verifies the password locally, then replicates the login through
+ * Raft so that every member knows the token. Retries if users or roles changed between those two
+ * steps.
  *
  * <p>Thread-safe. The password never leaves this member.
  */

@@ -24,8 +24,9 @@ import org.pdtoolkit.wire.ErrorCatalogue;
  */
 final class MessageSizeInterceptor implements ServerInterceptor {
     /**
-     * Passes streams through unchanged. gRPC's own marshaller wraps them in a buffer, which copies
-     * a whole response into one array.
+     * A marshaller that passes message streams through unchanged. gRPC's own pass-through
+     * marshaller is avoided because it buffers the stream, which copies a whole response into one
+     * array.
      */
     private static final MethodDescriptor.Marshaller<InputStream> AS_IS =
             new MethodDescriptor.Marshaller<>() {

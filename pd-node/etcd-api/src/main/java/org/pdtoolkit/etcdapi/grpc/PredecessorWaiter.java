@@ -11,10 +11,12 @@ import org.pdtoolkit.kv.WatchListener;
 import org.pdtoolkit.kv.WatchRequest;
 
 /**
- * Waits asynchronously until all keys created before the caller's are deleted. Each waiter watches
- * only its immediate predecessor, so a release wakes a single waiter.
+ * Waits asynchronously until all keys of a lock or election that are older than the caller's key
+ * have been deleted. Each waiter watches only the key just before its own, so releasing a lock
+ * wakes a single waiter.
  *
- * <p>Thread-safe. {@link #done} completes on the thread of the read or the watch.
+ * <p>Thread-safe. {@link #done} completes on the thread that delivers the read result or the watch
+ * event.
  */
 final class PredecessorWaiter {
     private final EtcdKv kv;

@@ -29,15 +29,16 @@ final class QueueKeys {
         return KeyRange.prefix(prefix);
     }
 
-    /** Returns a read of the current holder's key. */
+    /** Returns a range operation that reads the key of the current lock holder. */
     Op.Range first() {
         return oneByCreation(Op.SortOrder.ASCEND, 0);
     }
 
     /**
-     * Returns a read of the newest key created at or before a revision.
+     * Returns a range operation that reads the newest contender key created at or before a
+     * revision.
      *
-     * @param createRevisionMax at least 1
+     * @param createRevisionMax the highest create revision to include; at least 1
      */
     Op.Range lastUpTo(long createRevisionMax) {
         return oneByCreation(Op.SortOrder.DESCEND, createRevisionMax);

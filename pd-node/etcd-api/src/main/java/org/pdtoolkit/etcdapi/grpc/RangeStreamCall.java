@@ -115,8 +115,8 @@ final class RangeStreamCall {
             response.addKvs(KvResponses.pair(pair));
         }
         if (!chunk.more() || sent >= limit) {
-            // The total count is the keys before this chunk plus chunk.count(), which covers the
-            // rest of the range regardless of the limit.
+            // Compute the total count as the number of keys already sent plus chunk.count(). The
+            // latter counts all remaining keys in the range, regardless of the chunk's limit.
             response.setHeader(headers.at(shownRevision))
                     .setMore(chunk.more())
                     .setCount(before + chunk.count());

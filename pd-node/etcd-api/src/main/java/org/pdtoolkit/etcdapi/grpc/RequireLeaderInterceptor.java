@@ -86,8 +86,8 @@ final class RequireLeaderInterceptor implements ServerInterceptor, AutoCloseable
         }
 
         /**
-         * Returns whether the timer has closed the call for lack of a leader. The service does not
-         * know of such a close.
+         * Returns whether the periodic leader check has closed the call because there is no leader.
+         * Closing the call that way does not notify the service.
          */
         boolean ended() {
             return ended;

@@ -9,9 +9,9 @@ import org.pdtoolkit.wire.mvccpb.Event;
  * The send queue of one watch stream. Responses go straight to the transport while it is ready, and
  * are queued otherwise.
  *
- * <p>Event producers must check {@link #hasRoom} first. Responses to create, cancel and progress
- * requests may exceed the queue limit; they are bounded because no further request is read until
- * there is room.
+ * <p>Call {@link #hasRoom} before sending watch events. Responses to create, cancel and progress
+ * requests may exceed the queue limit; their number is bounded because the stream reads no further
+ * request until the queue has room.
  *
  * <p>Guarded by the lock of the {@link WatchStream}.
  */

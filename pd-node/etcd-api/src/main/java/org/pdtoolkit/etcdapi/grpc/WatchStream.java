@@ -121,9 +121,9 @@ final class WatchStream implements StreamObserver<WatchRequest> {
         long id = create.getWatchId() == 0 ? unusedId() : create.getWatchId();
         OpenWatch watch = new OpenWatch(id, create.getFragment(), create.getProgressNotify());
         watches.put(id, watch);
-        // A watch without a start revision must begin exactly one revision after the one in this
-        // response, because the client resumes from the response's revision if the stream breaks
-        // before the first event.
+        // Send the "created" response with the revision just before the watch starts, if the client
+        // gave no start revision. The client resumes from this response's revision if the stream
+        // breaks before the first event.
         outbox.send(WatchMessages.created(headers.at(revision), id));
         long start = create.getStartRevision() == 0 ? revision + 1 : create.getStartRevision();
         watch.inner = kv.watch(WatchMessages.request(create, range, start), watch);

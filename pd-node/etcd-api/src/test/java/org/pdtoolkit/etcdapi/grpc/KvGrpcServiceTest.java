@@ -428,7 +428,9 @@ class KvGrpcServiceTest {
         assertTrue(answer.body().contains(says), answer.body());
     }
 
-    /** The limits were measured against etcd with a three-byte key. */
+    /**
+     * The expected size limits were measured against a real etcd server, using a three-byte key.
+     */
     @ParameterizedTest
     @CsvSource(
             useHeadersInDisplayName = true,

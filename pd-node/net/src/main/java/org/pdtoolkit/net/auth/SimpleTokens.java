@@ -27,9 +27,9 @@ public final class SimpleTokens implements TokenService {
     private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * How far, in log entries, a token's login may be ahead of this member's applied index. Within
-     * this distance a request waits for the login to be applied. A token further ahead is either
-     * forged or its client must log in again.
+     * Maximum number of log entries by which the login index in a token may exceed this member's
+     * applied index. Within this limit, a request waits until the login is applied. Beyond it the
+     * token is rejected: it may be forged, and a genuine client can log in again.
      */
     private static final long AHEAD_MAX = 5_000;
 

@@ -31,8 +31,8 @@ public final class MetricRegistry {
     private record Family(Type type, String help, SampleWriter lines) {}
 
     /**
-     * The value suppliers of one metric family. The key is the text after the metric name in a
-     * sample line: an optional {@code _sum} or {@code _count} suffix, then the labels.
+     * The value suppliers of one metric family. Each supplier is keyed by the text that follows the
+     * metric name in its sample line, such as {@code _sum{type="put"}}.
      */
     private static final class SuppliedSamples implements SampleWriter {
         private final Map<String, DoubleSupplier> byRest = new ConcurrentSkipListMap<>();
@@ -95,7 +95,10 @@ public final class MetricRegistry {
         return add(name, Type.COUNTER, help, counters::scrape);
     }
 
-    /** Registers counters that are kept elsewhere and read at each scrape. */
+    /**
+     * Registers a counter family whose values are maintained by the caller and read from {@code
+     * readings} at each scrape.
+     */
     public MetricRegistry counters(String name, String help, Supplier<MetricSamples> readings) {
         return add(name, Type.COUNTER, help, (as, out) -> readings.get().scrape(as, out));
     }

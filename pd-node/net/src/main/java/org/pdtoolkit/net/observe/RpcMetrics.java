@@ -29,7 +29,9 @@ public final class RpcMetrics extends ServerStreamTracer.Factory {
      */
     private static final String PASSING = "pdpb.PD/Tso";
 
-    /** The first latency bucket. The buckets range from 0.5 ms to 8 s. */
+    /**
+     * The upper bound of the first latency histogram bucket. The buckets range from 0.5 ms to 8 s.
+     */
     private static final long FIRST_NANOS = 500_000;
 
     private static final int BOUNDS = 15;

@@ -162,13 +162,13 @@ public final class ClientPort implements AutoCloseable {
                                         .maxMessagesPerRead(1))
                         .directExecutor()
                         // Disable gRPC's handshake timeout, which would close HTTP/1.1 connections.
-                        // ProtocolSniffer has its own.
+                        // ProtocolSniffer enforces a handshake timeout instead.
                         .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS)
                         .maxInboundMessageSize(limits.messageBytesMax())
                         .maxInboundMetadataSize(limits.headerBytesMax())
                         .maxConcurrentCallsPerConnection(limits.streamsMax())
-                        // The same initial window as in PD and etcd. gRPC grows it for busy
-                        // clients.
+                        // Use the same initial HTTP/2 flow-control window as PD and etcd. gRPC
+                        // grows the window for busy clients.
                         .initialFlowControlWindow(64 << 10)
                         .maxRstFramesPerWindow(RESETS_PER_WINDOW, RESET_WINDOW_SECONDS);
         content.keepalive().applyTo(builder);

@@ -59,7 +59,7 @@ public final class ForwardedCall<Q, A> extends ClientCall.Listener<A> {
 
         @Override
         public void onCancel() {
-            upstream.cancel("the client cancelled", null);
+            upstream.cancel("the client cancelled the forwarded call", null);
         }
 
         @Override

@@ -363,8 +363,8 @@ final class HttpConnection extends ChannelDuplexHandler {
             ctx.write(message, promise);
             return;
         }
-        // Any other message is the command with which the gRPC server forces a connection to close,
-        // so close it.
+        // A message that is not HTTP can only be the gRPC server's command to force the connection
+        // closed. Discard the message and close the connection.
         ReferenceCountUtil.release(message);
         ctx.close(promise);
     }
@@ -384,7 +384,10 @@ final class HttpConnection extends ChannelDuplexHandler {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        LOG.debug("connection from {} failed", ctx.channel().remoteAddress(), cause);
+        LOG.debug(
+                "closing the HTTP connection from {} after an error",
+                ctx.channel().remoteAddress(),
+                cause);
         ctx.close().addListener(ChannelFutureListener.CLOSE);
     }
 }

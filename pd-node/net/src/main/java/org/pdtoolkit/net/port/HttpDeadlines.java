@@ -54,8 +54,8 @@ final class HttpDeadlines extends ChannelInboundHandlerAdapter {
     /** Stops the timer when a request is complete. Handlers have no timeout. */
     void requestArrived() {
         stop();
-        // Keep this flag set until idle() is called, so that the bytes of a pipelined request do
-        // not start the request timer.
+        // Treat a request as still arriving until idle() is called, so that the bytes of a
+        // pipelined request do not start the request timeout.
         arriving = true;
     }
 

@@ -70,8 +70,8 @@ final class LimitedCall<A> extends SimpleForwardingServerCall<Object, A> {
     private ServerCall.Listener<Object> start(
             ServerCallHandler<Object, A> handler, Metadata headers) {
         service = handler.startCall(this, headers);
-        // Deliver large requests on the event loop if the service uses a WireStream, because its
-        // state is confined to that thread.
+        // If the service uses a WireStream, deliver large requests on the event loop, because a
+        // WireStream may be used only on that thread.
         WireStreams streams = getAttributes().get(WireStream.CONNECTION);
         WireStream wire = streams == null ? null : streams.started();
         delivery = wire == null ? budget.workers() : wire::later;
@@ -114,8 +114,8 @@ final class LimitedCall<A> extends SimpleForwardingServerCall<Object, A> {
     }
 
     /**
-     * Releases the call's current memory permit, if any, and holds {@code permit} instead, which
-     * may be null.
+     * Releases the call's current memory permit, if any, and replaces it with {@code permit}. Pass
+     * null to only release.
      */
     private void hold(RequestBudget.Permit permit) {
         RequestBudget.Permit previous = held.getAndSet(permit);
@@ -146,8 +146,8 @@ final class LimitedCall<A> extends SimpleForwardingServerCall<Object, A> {
     }
 
     /**
-     * The arrival of a large request. Later events of the call are queued until this request has
-     * been parsed and delivered.
+     * A large request that is waiting to be parsed and delivered to the service. Later events of
+     * the call are queued until it has been delivered.
      */
     private final class LargeRequest implements Runnable {
         private final Deferred request;

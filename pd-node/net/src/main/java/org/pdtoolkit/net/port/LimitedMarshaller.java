@@ -20,7 +20,10 @@ import java.io.UncheckedIOException;
  * <p>Thread-safe.
  */
 final class LimitedMarshaller<Q> implements MethodDescriptor.Marshaller<Object> {
-    /** Bounds the time that the event loop spends decompressing a message. */
+    /**
+     * Maximum decompressed size of a message. Bounds the time that the event loop spends
+     * decompressing.
+     */
     private static final int INFLATED_BYTES_MAX = 16 << 20;
 
     private final MethodDescriptor.Marshaller<Q> parser;
@@ -69,7 +72,7 @@ final class LimitedMarshaller<Q> implements MethodDescriptor.Marshaller<Object> 
         if (message.length > INFLATED_BYTES_MAX) {
             return status(
                     RequestRefusedException.tooLarge(
-                            "the compressed message inflates to more than %d bytes"
+                            "the decompressed message exceeds the limit of %d bytes"
                                     .formatted(INFLATED_BYTES_MAX)));
         }
         InputStream copy = new ByteArrayInputStream(message);

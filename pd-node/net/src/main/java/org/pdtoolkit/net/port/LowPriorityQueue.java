@@ -15,7 +15,10 @@ import java.util.concurrent.TimeUnit;
  * <p>Confined to the event loop, except that {@link #add} may be called from any thread.
  */
 final class LowPriorityQueue implements Runnable {
-    /** A pause lasts this many times as long as the preceding task. */
+    /**
+     * The length of a throttling pause, as a multiple of the duration of the preceding low-priority
+     * task.
+     */
     private static final int PAUSE_FACTOR = 5;
 
     /**
@@ -25,8 +28,8 @@ final class LowPriorityQueue implements Runnable {
     private static final long PAUSE_NANOS_MAX = 750_000;
 
     /**
-     * Number of tasks that are followed by a pause after each urgent (TSO) request. Kept small, so
-     * that an occasional request barely delays the tasks.
+     * After each TSO request, the event loop pauses after this many low-priority tasks. Kept small,
+     * so that an occasional request barely delays the tasks.
      */
     private static final int PAUSES = 8;
 
@@ -49,8 +52,8 @@ final class LowPriorityQueue implements Runnable {
     }
 
     /**
-     * Makes the loop pause after each of the next few tasks. Called for an urgent request, because
-     * further ones are likely to follow.
+     * Makes the event loop pause after each of the next few low-priority tasks. Called when a
+     * latency-sensitive (TSO) request is served, because more are likely to follow.
      */
     void throttle() {
         pauses = PAUSES;

@@ -26,7 +26,8 @@ public final class Outbound {
     /**
      * Returns a channel builder for the URL's host and port. The caller chooses TLS or plaintext.
      */
-    // Only the deprecated method can give a single channel its own resolver instance.
+    // Use the deprecated nameResolverFactory method, because no other method sets a resolver for a
+    // single channel.
     @SuppressWarnings("deprecation")
     public static NettyChannelBuilder grpc(MemberUrl url) {
         if (isHost(url)) {

@@ -26,7 +26,8 @@ import java.util.logging.Logger;
  * sniffer must be replaced.
  */
 final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
-    // Strong references, because java.util.logging drops the level of an unreferenced logger.
+    // The gRPC loggers whose levels this class changes are kept in static fields, because
+    // java.util.logging forgets the level of a logger that is garbage collected.
     private static final Logger CONNECTION_LOG =
             Logger.getLogger("io.grpc.netty.NettyServerTransport.connections");
 

@@ -51,7 +51,7 @@ final class RequestBudget {
     private static final int THREADS = 2;
     private static final int MIB = 1 << 20;
 
-    /** The budget of all ports, which share one heap. */
+    /** The single budget that all ports of this process use, because they share one heap. */
     static final RequestBudget PROCESS =
             new RequestBudget(
                     Runtime.getRuntime().maxMemory(),
@@ -75,8 +75,8 @@ final class RequestBudget {
     RequestBudget(long heapBytes, Duration waitMax, Executor workers) {
         this.bufferedMax = heapBytes / 4;
         this.requestCostMax = heapBytes / 3;
-        // The total (3/8 of the heap) exceeds the limit for one request (1/3), so that store
-        // heartbeats still fit beside the largest request.
+        // Let all requests together use 3/8 of the heap. That is more than the 1/3 allowed for a
+        // single request, so store heartbeats still fit while the largest request is processed.
         this.available = heapBytes / 8 * 3;
         this.waitMax = waitMax;
         this.workers = workers;
@@ -138,8 +138,10 @@ final class RequestBudget {
         long cost = bytes * BYTE_COST + values * VALUE_COST;
         if (cost > requestCostMax) {
             throw RequestRefusedException.tooLarge(
-                    ("%d bytes with %d values need about %d MiB to parse; the limit is %d MiB,"
-                                    + " a third of the heap. Split the request or raise -Xmx")
+                    ("parsing the request (%d bytes, %d values) would need about %d MiB"
+                                    + " of memory; the limit is %d MiB, a third of the heap."
+                                    + " Split the"
+                                    + " request or raise -Xmx")
                             .formatted(bytes, values, cost / MIB + 1, requestCostMax / MIB));
         }
         return cost;

@@ -65,7 +65,7 @@ final class ValueCounter {
     /** Counts the fields of one message. {@code type} is null inside an unknown group. */
     private void fields(CodedInputStream in, Descriptor type, int depth) throws IOException {
         if (depth > MESSAGE_DEPTH_MAX) {
-            throw new IOException("nested too deeply");
+            throw new IOException("the protobuf message is nested too deeply");
         }
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             int wireType = WireFormat.getTagWireType(tag);

@@ -71,14 +71,14 @@ public final class WireStream {
     private ByteBuf partialMessage;
 
     /**
-     * Bytes of the messages that the reader has queued with {@link #retain} during the current
-     * HTTP/2 frame.
+     * The total size of the messages that the reader has queued for later processing (see {@link
+     * #retain}) while handling the current HTTP/2 frame.
      */
     private int kept;
 
     /**
-     * Bytes of queued messages that were already credited to the flow-control window, and that
-     * {@link #release} must not credit again.
+     * The number of bytes that were returned to the HTTP/2 flow-control window before the reader
+     * queued their message. {@link #release} must not return these bytes a second time.
      */
     private int early;
 
@@ -118,8 +118,8 @@ public final class WireStream {
     }
 
     /**
-     * Gives this stream priority: each response that it sends slows down the tasks in the event
-     * loop's {@link LowPriorityQueue}.
+     * Marks this stream as latency-sensitive: each response that it sends throttles the
+     * low-priority tasks of the event loop (see {@link LowPriorityQueue}).
      */
     public void prioritize() {
         urgent = true;
@@ -148,8 +148,8 @@ public final class WireStream {
     }
 
     /**
-     * Marks a message as queued. Its bytes count against the client's flow-control window until
-     * {@link #release}.
+     * Records that the reader has queued a message of this size for later processing. Its bytes
+     * count against the client's flow-control window until {@link #release} is called.
      */
     public void retain(int size) {
         kept += size;
@@ -172,7 +172,10 @@ public final class WireStream {
                 context.flush();
             }
         } catch (Http2Exception e) {
-            throw new IllegalStateException("released more bytes than were queued", e);
+            throw new IllegalStateException(
+                    "cannot return bytes to the flow-control window: released more bytes"
+                            + " than were queued",
+                    e);
         }
     }
 
@@ -218,7 +221,7 @@ public final class WireStream {
             partialMessage = null;
         }
         while (reader != null && source.isReadable() && takeOne(source)) {
-            // takeOne does the work.
+            // The body is empty: each takeOne call in the condition consumes one message.
         }
         if (reader != null && source.isReadable()) {
             partialMessage = source == data ? Unpooled.buffer(size).writeBytes(data) : source;
@@ -227,9 +230,9 @@ public final class WireStream {
         }
         int dealtWith = size - data.readableBytes() - kept;
         kept = 0;
-        // A negative value means that a queued message began in an earlier frame, whose bytes were
-        // already credited to the flow-control window. Remember them so that they are not credited
-        // twice.
+        // dealtWith is negative if a queued message began in an earlier frame. The bytes from that
+        // frame were already returned to the flow-control window, so record them to avoid returning
+        // them twice.
         early += Math.max(0, -dealtWith);
         return Math.max(0, dealtWith);
     }
@@ -263,7 +266,9 @@ public final class WireStream {
     private void leaveToGrpc(ByteBuf frame, int size) throws Http2Exception {
         if (size > frame.writerIndex()) {
             throw Http2Exception.streamError(
-                    stream.id(), Http2Error.CANCEL, "message is compressed or too large");
+                    stream.id(),
+                    Http2Error.CANCEL,
+                    "this stream does not accept compressed or oversized messages");
         }
         frame.readerIndex(frame.writerIndex() - size);
     }

@@ -142,7 +142,10 @@ final class WireStreams extends Http2FrameListenerDecorator {
         inbound.boundaries().advance(data);
         if (!inbound.buffer().resize(inbound.boundaries().incompleteBytes())) {
             throw Http2Exception.streamError(
-                    stream.id(), Http2Error.ENHANCE_YOUR_CALM, "too many large requests");
+                    stream.id(),
+                    Http2Error.ENHANCE_YOUR_CALM,
+                    "too many large requests in progress: no buffer memory is left for"
+                            + " this message");
         }
     }
 }

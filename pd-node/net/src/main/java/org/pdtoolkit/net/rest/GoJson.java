@@ -116,8 +116,8 @@ public final class GoJson {
 
     /**
      * Formats a number like Go, without a decimal point if it is whole. JSON cannot represent NaN
-     * or infinity, so they become 0 and the largest finite number instead of failing the whole
-     * response.
+     * or infinity, so NaN is written as 0 and infinity as the largest finite number. This avoids
+     * failing the whole response.
      */
     static String number(double value) {
         if (!Double.isFinite(value)) {

@@ -13,7 +13,9 @@ public record JsonSyntaxError(long offset) {
         return new JsonSyntaxError(Math.min(Math.max(offset, 1), body.length));
     }
 
-    /** Returns the message for the client. Its first two words are the same as in PD. */
+    /**
+     * Returns the message for the client. It starts with "invalid character", as PD's message does.
+     */
     public String text() {
         return "invalid character near byte " + offset + ": the request body is not valid JSON";
     }

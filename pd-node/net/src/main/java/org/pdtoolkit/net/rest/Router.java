@@ -19,7 +19,7 @@ import org.pdtoolkit.wire.ApiException;
  * {@link HttpEndpoints} register the routes.
  */
 public final class Router {
-    /** The method of a route that accepts every HTTP method. */
+    /** The wildcard to pass as the method of a route that accepts every HTTP method. */
     public static final String ANY = "*";
 
     /** Prefix of PD's v2 API, which has its own rules for 404 and trailing slashes. */

@@ -39,7 +39,8 @@ public final class CommonName {
                     .map(CommonName::of)
                     .filter(name -> !name.isEmpty());
         } catch (TlsFileException e) {
-            // The error is reported when the file is loaded for TLS.
+            // Ignore an unreadable file here. The error is reported when the file is loaded for
+            // TLS.
             return Optional.empty();
         }
     }

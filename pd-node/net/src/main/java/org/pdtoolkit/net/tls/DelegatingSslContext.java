@@ -47,7 +47,7 @@ final class DelegatingSslContext extends SSLContext {
         protected void engineInit(KeyManager[] keys, TrustManager[] trust, SecureRandom random)
                 throws KeyManagementException {
             throw new KeyManagementException(
-                    "this context is loaded from files and cannot be initialized again");
+                    "this SSLContext is loaded from TLS files and cannot be initialized again");
         }
 
         @Override

@@ -32,8 +32,8 @@ final class FileChangeDetector {
     private final Function<Path, byte[]> reader;
 
     /**
-     * The file versions at the last read. Empty if a file had just been modified and might have
-     * been incomplete, so that the files are read again.
+     * The version of each file at the last read. Left empty if a file had just been modified and
+     * might have been incomplete; an empty list forces another read.
      */
     private List<Version> read = List.of();
 
@@ -63,7 +63,8 @@ final class FileChangeDetector {
     }
 
     /**
-     * Reads the files. The versions must be taken first, so that a concurrent change is not missed.
+     * Reads the files. The caller must obtain {@code versions} before this read, so that a
+     * concurrent change is not missed.
      */
     private List<byte[]> read(List<Version> versions) {
         List<byte[]> contents = files.stream().map(reader).toList();

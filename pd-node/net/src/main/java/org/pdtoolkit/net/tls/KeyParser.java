@@ -135,7 +135,8 @@ final class KeyParser {
     /** Returns the contents of the next DER value and advances {@code in} past it. */
     private static ByteBuffer content(ByteBuffer in, int tag) throws GeneralSecurityException {
         if ((in.get() & 0xFF) != tag) {
-            throw new InvalidKeySpecException("the data does not match the type in its BEGIN line");
+            throw new InvalidKeySpecException(
+                    "the key data does not match the key type in the PEM BEGIN line");
         }
         int length = in.get() & 0xFF;
         if (length >= 0x80) {
@@ -146,7 +147,7 @@ final class KeyParser {
             }
         }
         if (length < 0 || length > in.remaining()) {
-            throw new InvalidKeySpecException("the data is truncated");
+            throw new InvalidKeySpecException("the key data is truncated");
         }
         ByteBuffer content = in.slice(in.position(), length);
         in.position(in.position() + length);

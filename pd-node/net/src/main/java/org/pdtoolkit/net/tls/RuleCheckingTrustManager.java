@@ -64,7 +64,7 @@ final class RuleCheckingTrustManager extends X509ExtendedTrustManager {
                 }
             }
             throw new CertificateException(
-                    "the certificate is not for "
+                    "the certificate is not valid for any of the allowed hosts "
                             + rules.hosts()
                             + "; its subject alternative names are "
                             + HostNames.all(leaf));
@@ -121,7 +121,7 @@ final class RuleCheckingTrustManager extends X509ExtendedTrustManager {
             throws CertificateException {
         if (!HostNames.include(certificate, host)) {
             throw new CertificateException(
-                    "the certificate is not for "
+                    "the certificate is not valid for host "
                             + host
                             + "; its subject alternative names are "
                             + HostNames.all(certificate));

@@ -55,7 +55,11 @@ public final class FailureLog {
             }
             LOGGED_AT_NANOS.put(source, now);
         }
-        LOG.error("internal error, the node continues: source={} count={}", source, count, cause);
+        LOG.error(
+                "caught an internal error; the node keeps running: source={} count={}",
+                source,
+                count,
+                cause);
     }
 
     /** Returns one entry for each component that has failed, ordered by name. */

@@ -184,8 +184,8 @@ class ClientPortTest {
                                     return HttpReply.of(200, "text/plain", call.target());
                                 }),
                 PortLimits.defaults());
-        // Stay below 128: the server closes a connection that pipelines more requests than that in
-        // one read.
+        // Send fewer than 128 requests, because the server closes a connection that pipelines more
+        // than that in one read.
         int requests = 100;
         try (RawHttp http = new RawHttp(address())) {
             StringBuilder all = new StringBuilder();
@@ -338,7 +338,8 @@ class ClientPortTest {
                 1,
                 4,
                 stream,
-                "\u0083\u0086\4" // POST, http, :path
+                "\u0083\u0086\4" // HPACK static table entries: method POST, scheme http, and the
+                        // :path name.
                         + ((char) path.length() + path)
                         + "\17\20\20application/grpc"
                         + "\0\2te\10trailers");
@@ -489,7 +490,8 @@ class ClientPortTest {
         try (RawHttp http = new RawHttp(address())) {
             http.send(PREFACE + EMPTY_SETTINGS);
             String ping = "\0\0\10\6\0\0\0\0\0" + "12345678";
-            // gRPC tolerates two early pings, but not a third.
+            // gRPC tolerates two pings that come sooner than the minimum ping interval, but not a
+            // third.
             http.send(ping + ping);
             CompletableFuture.runAsync(
                             () -> {},

@@ -14,8 +14,8 @@ class ExtremeJsonTest {
     }
 
     /**
-     * A store may report NaN or infinity in its slow-trend statistics, which appear in every store
-     * list response.
+     * Checks that NaN and infinity do not produce invalid JSON. A store may report them in its
+     * slow-trend statistics, which appear in every store list response.
      */
     @Test
     void aResponseWithNanOrInfinityIsValidJson() {

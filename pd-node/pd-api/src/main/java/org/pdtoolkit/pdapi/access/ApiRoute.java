@@ -104,7 +104,9 @@ public record ApiRoute(
         return routes;
     }
 
-    /** Reads a resource of this package, without blank lines and comments. */
+    /**
+     * Returns the lines of a classpath resource in this package, without blank lines and comments.
+     */
     static List<String> lines(String resource) {
         try (InputStream in = ApiRoute.class.getResourceAsStream(resource)) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8)

@@ -45,8 +45,8 @@ public final class Audit {
     public static final String FORWARDED_NAME = "X-Forwarded-Certificate-Name";
 
     /**
-     * The maximum time for which one audit read or write may delay a request, even without a
-     * quorum.
+     * The maximum time that a request waits for one read or write made for auditing. The limit also
+     * applies when there is no quorum.
      */
     private static final long WAIT_MILLIS = 1_000;
 
@@ -71,8 +71,8 @@ public final class Audit {
     private final Executor executor;
 
     /**
-     * The paths of resources that are too large for a before/after comparison, each with the time
-     * until which it is not read again. TiDB sets rules for each new table, so reading all rules on
+     * Maps the path of a resource that is too large for a before/after comparison to the time until
+     * which auditing skips reading it. TiDB sets rules for each new table, so reading all rules on
      * every change would take quadratic time.
      */
     private final Map<String, Long> tooLargeUntil = new ConcurrentHashMap<>();
@@ -104,8 +104,9 @@ public final class Audit {
         private final ApiRoute route;
 
         /**
-         * The GET path of the resource that this request changes (empty if the route declares
-         * none), optionally followed by a regex that selects the fields to compare.
+         * The route's {@code changes} entry. Element 0 is the GET path of the resource that this
+         * request changes, or empty if the route declares none. An optional element 1 is a regex
+         * that selects the fields to compare.
          */
         private final String[] subject;
 
@@ -202,9 +203,9 @@ public final class Audit {
         }
 
         /**
-         * If the resource is too large to compare, stops auditing from reading it for a while. Also
-         * runs if the response arrives after the read has timed out, as it does for the largest
-         * resources.
+         * Checks the size of a resource that was read for auditing. A resource that is too large to
+         * compare is not read again for a while. The check also runs on a response that arrives
+         * after the read has timed out, which is typical of the largest resources.
          */
         private HttpReply rememberIfLarge(HttpReply reply) {
             if (reply.body().length > RESPONSE_BYTES_MAX) {
@@ -307,7 +308,7 @@ public final class Audit {
         return value instanceof String text ? text : JsonTree.encode(value).toUtf8();
     }
 
-    /** Decodes only the part of a body that an audit record keeps. */
+    /** Decodes the start of a body as text, up to the length that an audit record keeps. */
     private static String beginning(byte[] body) {
         int length = Math.min(body.length, 4 * (TEXT_CHARS_MAX + 1));
         return cut(new String(body, 0, length, StandardCharsets.UTF_8), TEXT_CHARS_MAX);

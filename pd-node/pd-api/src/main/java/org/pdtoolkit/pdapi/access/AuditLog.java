@@ -69,7 +69,9 @@ public final class AuditLog {
                                     if (failure != null || stored.isEmpty()) {
                                         missed.addAndGet(1 + missedBefore);
                                         LOG.warn(
-                                                "audit: cannot store the record of request {}",
+                                                "audit: cannot write the record to the"
+                                                        + " audit store, so it appears only in"
+                                                        + " this log: request={}",
                                                 Redaction.redact(record.request().target()));
                                     }
                                     return null;

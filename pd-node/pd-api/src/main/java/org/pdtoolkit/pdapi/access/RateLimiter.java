@@ -31,7 +31,7 @@ public final class RateLimiter {
     /** The rate limit and audit configuration in effect. Written only by {@link #apply}. */
     private volatile ServiceMiddlewareConfig settings = ServiceMiddlewareConfig.DEFAULT;
 
-    /** The revision of {@link #settings}. */
+    /** The key-value store revision of {@link #settings}. */
     private long revision;
 
     /**

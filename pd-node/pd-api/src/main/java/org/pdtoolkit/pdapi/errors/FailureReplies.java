@@ -32,8 +32,8 @@ public final class FailureReplies {
             return PlacementErrorRows.text(refused);
         }
         boolean fromJdk = cause.getClass().getName().startsWith("java.");
-        // A wrapped ApiException is not a bug: some handlers wrap one to respond with 500, as PD
-        // does.
+        // An ApiException as the cause does not indicate a bug: some handlers wrap it deliberately
+        // to respond with 500, as PD does.
         boolean deliberate = cause.getCause() instanceof ApiException;
         if (cause instanceof Error || fromJdk && cause instanceof RuntimeException && !deliberate) {
             FailureLog.record("http", cause);

@@ -26,7 +26,8 @@ public enum Access {
 
     /**
      * Like {@link #BOOTSTRAPPED}, but a follower serves the call from its cache if the client
-     * allows it. The handler tells the two cases apart with {@link PdChecks#serving}.
+     * allows it. The handler calls {@link PdChecks#serving} to find out whether it runs on the
+     * leader or on a follower.
      */
     BOOTSTRAPPED_OR_FOLLOWER
 }

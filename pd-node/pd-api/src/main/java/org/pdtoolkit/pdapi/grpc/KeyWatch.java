@@ -93,7 +93,8 @@ public final class KeyWatch<T> implements WatchListener {
         if (ended) {
             opened.cancel();
         } else {
-            // Resume now, in case the stream's onReady callback fired before the watch existed.
+            // Resume event delivery now, in case the stream's onReady callback fired before the
+            // watch existed.
             opened.resume();
         }
     }

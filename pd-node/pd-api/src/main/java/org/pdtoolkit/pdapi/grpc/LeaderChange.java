@@ -27,8 +27,8 @@ public final class LeaderChange {
     private final Duration wait;
 
     /**
-     * Whether a leader has been seen since requests were last held. If not, no new waiting period
-     * starts.
+     * Whether a PD leader has been known since the last wait for a leader began. A new wait may
+     * begin only if this is true, so requests are held at most once per loss of the leader.
      */
     private boolean hadLeader;
 
@@ -95,8 +95,8 @@ public final class LeaderChange {
         try {
             timer.schedule(() -> waiting.complete(null), delay.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException stopping) {
-            // The node is shutting down. No request needs releasing: the client port closes its
-            // calls before the timer stops.
+            // The timer rejected the task because the node is shutting down. No held request needs
+            // releasing: the client port closes its calls before the timer stops.
             pending = NONE;
         }
     }

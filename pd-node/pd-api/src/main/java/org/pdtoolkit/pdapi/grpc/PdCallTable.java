@@ -94,8 +94,9 @@ public final class PdCallTable {
     }
 
     /**
-     * Adds forwarding to a method of {@code pdpb.PD}. The other services ignore {@code
-     * pd-forwarded-host}.
+     * Wraps the handler of a {@code pdpb.PD} method so that its calls can be forwarded to the
+     * leader. Methods of other services are not wrapped and ignore the {@code pd-forwarded-host}
+     * header.
      */
     private <Q, A> ServerCallHandler<Q, A> forwarded(
             MethodDescriptor<Q, A> method, ServerCallHandler<Q, A> handler) {

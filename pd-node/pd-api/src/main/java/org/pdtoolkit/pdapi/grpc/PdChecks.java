@@ -66,9 +66,9 @@ public final class PdChecks {
     }
 
     /**
-     * Like {@link #refusal}, for a heartbeat with this cluster ID. Unlike other requests,
-     * heartbeats are also accepted while the leader has briefly suspended serving because it cannot
-     * confirm its leadership.
+     * Returns the error status if this node cannot accept a heartbeat with this cluster ID, or else
+     * empty. Unlike {@link #refusal}, this check also passes while the leader has briefly suspended
+     * serving because it cannot confirm its leadership.
      */
     public Optional<Status> heartbeatRefusal(long requestedCluster) {
         return refusal(leadership.promoted(), requestedCluster);

@@ -75,8 +75,8 @@ public final class UnaryCall<Q extends Message, A extends Message>
     }
 
     /**
-     * Returns the request header. For {@link Access#ANY_MEMBER} calls it may be missing or of
-     * another type; the default header is returned then.
+     * Returns the request header. Returns the default header if an {@link Access#ANY_MEMBER}
+     * request has no header or a header of another protobuf type.
      */
     private RequestHeader header(Q request) {
         return requestHeader != null

@@ -18,8 +18,8 @@ import org.pdtoolkit.schedule.scheduler.SchedulerRequestException;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
 /**
- * Registers {@code /pd/api/v1} endpoints that read or change the cluster. An exception that an
- * endpoint throws or completes with becomes a response in PD's error format.
+ * Registers {@code /pd/api/v1} endpoints that read or change the cluster. If an endpoint fails,
+ * synchronously or asynchronously, the exception becomes a response in PD's error format.
  */
 public final class ClusterRoutes {
     private final Router router;

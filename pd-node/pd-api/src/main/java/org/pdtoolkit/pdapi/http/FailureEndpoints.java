@@ -23,7 +23,10 @@ import org.pdtoolkit.schedule.cluster.Failures.InvalidRecord;
  * these endpoints.
  */
 public final class FailureEndpoints implements HttpEndpoints {
-    /** Each member serves this path itself, even without a quorum. */
+    /**
+     * The path that lists this member's internal errors. Each member serves it locally, even
+     * without a quorum.
+     */
     static final String FAILURES = "/admin/failures";
 
     private final PdCluster cluster;
@@ -85,13 +88,14 @@ public final class FailureEndpoints implements HttpEndpoints {
             case NOT_INVALID ->
                     HttpResponses.message(
                             404,
-                            ("'%s' is not an invalid record; run 'pdctl doctor' to list"
-                                            + " invalid records")
+                            ("cannot delete '%s': only invalid records can be deleted;"
+                                            + " run 'pdctl doctor' to list them")
                                     .formatted(path));
             case NOT_DELETABLE ->
                     HttpResponses.message(
                             400,
-                            "'%s' cannot be deleted; correct it as 'pdctl doctor' describes"
+                            ("the invalid record '%s' cannot be deleted; run 'pdctl"
+                                            + " doctor' to see how to correct it")
                                     .formatted(path));
         };
     }

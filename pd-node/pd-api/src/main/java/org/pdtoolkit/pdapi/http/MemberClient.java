@@ -57,8 +57,8 @@ public final class MemberClient {
                 .sendAsync(
                         request.timeout(PING_TIMEOUT).header(PdApi.ALLOW_FOLLOWER, "true").build(),
                         HttpResponse.BodyHandlers.discarding())
-                // Bound the whole exchange: the request's own timeout ends when the response
-                // headers arrive.
+                // Apply a timeout to the whole exchange, because HttpRequest's timeout covers only
+                // the wait for the response headers.
                 .orTimeout(PING_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .handle(
                         (response, failure) ->

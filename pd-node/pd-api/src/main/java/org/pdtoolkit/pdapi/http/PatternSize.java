@@ -22,14 +22,17 @@ final class PatternSize {
     private static final int FOLDED_CHARACTERS_PER_ELEMENT = 32;
 
     /**
-     * Start of a range of old Cyrillic letter variants that are rejected in case-insensitive
-     * patterns, because RE2/J 1.8 loops forever when it folds their case.
+     * The first code point in a range of old Cyrillic letter variants. A case-insensitive pattern
+     * must not contain these letters, because RE2/J 1.8 loops forever when it folds their case.
      */
     private static final int UNFOLDABLE_FIRST = 0x1C80;
 
     private static final int UNFOLDABLE_LAST = 0x1C88;
 
-    /** Marks an element of a character class that is itself a class, such as {@code \d}. */
+    /**
+     * The value returned instead of a code point for an escape that stands for a whole character
+     * class, such as {@code \d}.
+     */
     private static final int CLASS = -1;
 
     private final String regex;
@@ -42,8 +45,9 @@ final class PatternSize {
     private boolean foldsCase;
 
     /**
-     * The total cost of building character classes. Counted separately, because repeating a class
-     * does not build it again.
+     * The estimated cost of compiling all character classes in the expression. It is kept apart
+     * from the size of the other operands, because a repetition such as {@code [a-z]{100}} compiles
+     * its class only once.
      */
     private long classes;
 
@@ -52,11 +56,12 @@ final class PatternSize {
     }
 
     /**
-     * Returns the number of characters, classes, groups and operators with all counted repetitions
-     * written out. Large classes count as several.
+     * Returns the estimated size of a regular expression: the number of characters, classes, groups
+     * and operators after expanding counted repetitions such as {@code a{100}}. A large character
+     * class counts as several elements.
      *
-     * @throws ApiException if groups nest deeper than {@link #DEPTH_MAX}, or a case cannot be
-     *     folded
+     * @throws ApiException if groups nest deeper than {@link #DEPTH_MAX}, or if the expression is
+     *     case-insensitive and contains a letter that RE2/J cannot case-fold
      */
     static long of(String regex) {
         PatternSize size = new PatternSize(regex);
@@ -185,9 +190,9 @@ final class PatternSize {
     }
 
     /**
-     * Reads a character or an escape sequence, and returns its code point or {@link #CLASS}. Short
-     * escapes such as {@code \n} are not decoded: their code points are low, and 0 is returned for
-     * them.
+     * Reads a character or an escape sequence, and returns its code point, or {@link #CLASS} for a
+     * class such as {@code \d}. Returns 0 for short escapes such as {@code \n}; their code points
+     * are low, so 0 is close enough for the size estimate.
      */
     private int character() {
         int first = next();

@@ -29,8 +29,8 @@ public final class PdApi implements HttpApi.Dispatcher {
     static final String MEMBER_NAME = "PD-Member-Name";
 
     /**
-     * Each member serves this path itself, because the response contains the member's own startup
-     * configuration along with the replicated settings.
+     * The path of the configuration endpoint. Each member serves it locally, because the response
+     * contains the member's own startup configuration along with the replicated settings.
      */
     private static final String CONFIG = V1 + "/config";
 

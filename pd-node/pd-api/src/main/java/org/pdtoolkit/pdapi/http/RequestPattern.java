@@ -19,7 +19,10 @@ public final class RequestPattern implements Predicate<String> {
     static final int CHARS_MAX = 4_096;
     static final int SIZE_MAX = 5_000;
 
-    /** The limit on program instructions times input characters, summed over one request. */
+    /**
+     * Limits the matching work of one request. Each match costs the size of the compiled pattern
+     * times the length of the input.
+     */
     static final long STEPS_MAX = 100_000_000;
 
     private final Pattern pattern;
@@ -42,7 +45,8 @@ public final class RequestPattern implements Predicate<String> {
         }
         if (PatternSize.of(regex) > SIZE_MAX) {
             throw refusal(
-                    "expression too large: more than %d elements with its repetitions expanded",
+                    "expression too large: it has more than %d elements once its counted"
+                            + " repetitions are expanded",
                     SIZE_MAX);
         }
         try {

@@ -37,20 +37,21 @@ public final class UnsupportedEndpoints implements HttpEndpoints {
                         "POST",
                         resources + "/primary/transfer",
                         notImplemented(
-                                "the resource manager runs on the PD leader: use"
-                                        + " /pd/api/v1/leader/transfer"))
+                                "not supported, because the resource manager always"
+                                        + " runs on the PD leader; use /pd/api/v1/leader/transfer"))
                 .add(
                         "PUT",
                         resources + "/admin/log",
                         notImplemented(
-                                "the resource manager runs on the PD leader: use"
-                                        + " /pd/api/v1/admin/log"))
+                                "not supported, because the resource manager always"
+                                        + " runs on the PD leader; use /pd/api/v1/admin/log"))
                 .add(
                         "POST",
                         resources + "/config/controller/ru-version/{keyspace}",
                         notImplemented(
                                 "setting the request unit version per keyspace is not supported"));
-        // PD responds like this when pd-server.metric-storage is not set.
+        // Respond to metric queries with the error that PD returns when pd-server.metric-storage is
+        // not set.
         HttpEndpoint noStorage =
                 (call, variables) ->
                         V2Api.done(
@@ -63,8 +64,8 @@ public final class UnsupportedEndpoints implements HttpEndpoints {
             router.add("GET", PdApi.V1 + "/metric/" + name, noStorage)
                     .add("POST", PdApi.V1 + "/metric/" + name, noStorage);
         }
-        // This endpoint is not needed: in dr-auto-sync mode, each member writes its own DR_STATE
-        // file.
+        // Reject requests to persist a file. PD uses them to copy DR_STATE to other members, but
+        // here each member writes its own DR_STATE file in dr-auto-sync mode.
         router.add(
                 "POST",
                 PdApi.V1 + "/admin/persist-file/{name}",

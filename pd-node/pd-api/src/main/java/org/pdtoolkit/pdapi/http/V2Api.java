@@ -113,7 +113,10 @@ public final class V2Api {
                 value, "Go value of type " + (type.startsWith("map") ? "" : "handlers.") + type);
     }
 
-    /** Go matches the field names of a struct case-insensitively. */
+    /**
+     * Returns the fields in a case-insensitive map, because Go matches the field names of a struct
+     * case-insensitively.
+     */
     private static Map<String, Object> caseInsensitive(Map<?, ?> fields) {
         Map<String, Object> found = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         fields.forEach((name, value) -> found.put((String) name, value));

@@ -38,11 +38,12 @@ public final class ClusterMetrics {
                             "Scores, sizes and traffic of each store."),
                     Map.entry(
                             "pd_cluster_status",
-                            "State, size and peer counts of each store; sum over stores"
-                                    + " for cluster totals."),
+                            "State, size and peer counts of each store. Sum the values"
+                                    + " of all stores to get cluster totals."),
                     Map.entry(
                             "pd_cluster_placement_status",
-                            "Location labels of each store; the value is 1."),
+                            "Location labels of each store, exported as metric labels."
+                                    + " The sample value is always 1."),
                     Map.entry(
                             "pd_cluster_store_limit",
                             "Store limit, in peers added or removed per minute."),
@@ -59,7 +60,8 @@ public final class ClusterMetrics {
                     Map.entry("pd_config_status", "Current values of scheduling settings."),
                     Map.entry(
                             "pd_scheduling_allowance_status",
-                            "1 if scheduling is halted, by cause."),
+                            "Whether scheduling is halted (1) or not (0), labelled by"
+                                    + " the cause of the halt."),
                     Map.entry(
                             "pd_scheduler_status",
                             "1 if the scheduler may run, 0 if it is paused or"
@@ -76,7 +78,8 @@ public final class ClusterMetrics {
                             "1 for each store whose leaders are evicted because it is slow."),
                     Map.entry(
                             "pd_scheduler_hot_peers_summary",
-                            "Average load per TiKV store, by traffic type and dimension."),
+                            "Average load per TiKV store, by traffic type (read or"
+                                    + " write) and load dimension."),
                     Map.entry("pd_hotspot_status", "Number and load of hot regions on each store."),
                     Map.entry(
                             "pd_hotcache_status",

@@ -112,8 +112,8 @@ final class DecisionMetrics implements DiagnosisListener {
     @Override
     public void onSkipped(String by, Reason reason, long regionId, long storeId) {
         if (!by.contains("-checker") && !by.contains("-scheduler")) {
-            // Count only checkers and schedulers. Other components, such as placement rules, report
-            // skips on behalf of a checker.
+            // Ignore skips reported by other components, such as placement rules, because they act
+            // on behalf of a checker. Only checkers and schedulers are counted.
             return;
         }
         String filter = filter(reason);

@@ -21,12 +21,12 @@ import org.pdtoolkit.schedule.scheduler.SchedulerType;
  * <p>Source: {@code pkg/schedule/operator/metrics.go} in PD.
  */
 final class OperatorMetrics implements OperatorListener {
-    /** PD's histogram buckets. */
+    /** The bucket bounds of PD's operator duration histograms, in seconds. */
     private static final long[] SECONDS = {
         1, 2, 4, 8, 16, 20, 40, 60, 90, 120, 180, 240, 300, 480, 600, 720, 900, 1200, 1800, 3600
     };
 
-    /** The number of size buckets: from 1 MiB to 512 GiB. */
+    /** The number of buckets in the region size histogram, which ranges from 1 MiB to 512 GiB. */
     private static final int SIZES = 20;
 
     /** Matches the descriptions of the hot region scheduler's operators. */
@@ -51,7 +51,7 @@ final class OperatorMetrics implements OperatorListener {
                         exceeded)
                 .histograms(
                         "pd_schedule_operator_region_size",
-                        "Region size of started operators, in MiB.",
+                        "Size of the region that each started operator acts on, in MiB.",
                         sizes)
                 .histograms(
                         "pd_schedule_finish_operators_duration_seconds",

@@ -91,7 +91,8 @@ final class SchedulingGauges {
             String path = setting.path();
             put("pd_config_status", path.substring(path.indexOf('.') + 1), number);
         }
-        // PD's metric label differs from the name of this setting.
+        // Export this setting separately, because PD labels it "enable-makeup-replica", which
+        // differs from the setting's name.
         boolean repairs = settings.enabled(Setting.ENABLE_MAKE_UP_REPLICA);
         put("pd_config_status", "enable-makeup-replica", repairs ? 1 : 0);
         readings.put(

@@ -35,7 +35,7 @@ public final class StoreConfigSync implements AutoCloseable {
      */
     static final long RETRY_MILLIS = 5_000;
 
-    /** Size limit for a response. TiKV's is about 30 KiB. */
+    /** Size limit for a store's configuration response. TiKV's response is about 30 KiB. */
     static final int RESPONSE_BYTES_MAX = 1 << 20;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -45,7 +45,8 @@ public final class StoreConfigSync implements AutoCloseable {
     private final MemberClient client;
     private final BackgroundPool requests = new BackgroundPool("store-config", 1, 1);
 
-    // The current sync. Only one runs at a time, so this field and those below need no lock.
+    // The sync in progress, or the last one. Only one sync runs at a time, so the mutable fields of
+    // this class need no lock.
     private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
     private long nextStoreId;
 
@@ -92,9 +93,9 @@ public final class StoreConfigSync implements AutoCloseable {
         if (failure != null) {
             LOG.log(
                     failing ? Level.DEBUG : Level.WARN,
-                    "cannot read the configuration of store={}: {}; keeping the current region"
-                            + " sizes and trying the next store every {} s (check the store's"
-                            + " status address, or set --sync-store-config=false)",
+                    "cannot read the TiKV configuration from store={}: {}; keeping the"
+                            + " current region size settings and trying another store every {} s."
+                            + " Check the store's status address, or set --sync-store-config=false",
                     Long.toUnsignedString(store.id()),
                     KvException.unwrapped(failure).getMessage(),
                     RETRY_MILLIS / 1_000);

@@ -96,17 +96,17 @@ class ForwardingTest {
     private static class Ignoring implements StreamObserver<TsoResponse> {
         @Override
         public void onNext(TsoResponse answer) {
-            // Ignored.
+            // The tests do not check the responses of this stream.
         }
 
         @Override
         public void onError(Throwable failure) {
-            // Ignored.
+            // Tests that expect an error override this method.
         }
 
         @Override
         public void onCompleted() {
-            // Ignored.
+            // The tests do not wait for this stream to complete.
         }
     }
 

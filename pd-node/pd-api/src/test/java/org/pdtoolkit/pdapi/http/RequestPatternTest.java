@@ -125,8 +125,8 @@ class RequestPatternTest {
     }
 
     /**
-     * Fixed formats are matched with java.util.regex, which recurses for each repetition of a
-     * group. A long value must not overflow the stack.
+     * Checks that a long input does not overflow the stack in the server's built-in patterns. They
+     * use java.util.regex, which recurses for each repetition of a group.
      */
     @Test
     void fixedFormatsSurviveLongValues() {

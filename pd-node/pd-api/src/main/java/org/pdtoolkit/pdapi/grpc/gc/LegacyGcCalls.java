@@ -123,8 +123,8 @@ public final class LegacyGcCalls implements PdCalls {
     }
 
     /**
-     * Returns the TTL of a safe point that never expires: {@link Barrier#NEVER} minus the current
-     * time.
+     * Returns the TTL, in seconds, to report for a safe point that never expires: the expiry time
+     * {@link Barrier#NEVER} minus the current time.
      */
     private CompletionStage<Long> infiniteTtl() {
         return timestamps

@@ -29,8 +29,8 @@ public final class IdCalls implements PdCalls {
 
     private CompletionStage<AllocIDResponse> allocate(AllocIDRequest request) {
         if (request.getCount() < 0) {
-            // The count is unsigned, so a negative value exceeds 2^31 - 1. Reject it as a client
-            // bug.
+            // The count is unsigned in protobuf, so a negative int means a request for more than
+            // 2^31 - 1 IDs. Reject it as a client bug.
             throw HeaderError.of(ErrorCatalogue.ID_EXHAUSTED);
         }
         int count = Math.max(request.getCount(), 1);

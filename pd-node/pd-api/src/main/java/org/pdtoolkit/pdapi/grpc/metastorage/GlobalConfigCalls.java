@@ -60,7 +60,10 @@ import org.pdtoolkit.wire.pdpb.WatchGlobalConfigResponse;
 public final class GlobalConfigCalls implements PdCalls {
     private static final String ROOT = KeyPath.GLOBAL_CONFIG.toUtf8();
 
-    /** The only path outside {@link #ROOT} that clients may load. */
+    /**
+     * The key of the resource controller's configuration. It is the only path outside the global
+     * config prefix ({@link #ROOT}) that clients may load.
+     */
     private static final String CONTROLLER = KeyPath.RESOURCE_CONTROLLER.toUtf8();
 
     private static final int NAMES_MAX = 4_096;
@@ -86,8 +89,8 @@ public final class GlobalConfigCalls implements PdCalls {
     }
 
     /**
-     * Creates a handler without the checks of {@link Access}, so it works before the cluster id is
-     * known.
+     * Creates a unary handler that skips the usual leader and cluster id checks ({@link Access}),
+     * so it works before the cluster id is known.
      */
     private static <Q, A> ServerCallHandler<Q, A> unary(Function<Q, CompletionStage<A>> call) {
         return ServerCalls.asyncUnaryCall(

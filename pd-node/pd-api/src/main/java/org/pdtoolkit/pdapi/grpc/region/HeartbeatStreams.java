@@ -69,7 +69,7 @@ public final class HeartbeatStreams {
         return dropped.sum();
     }
 
-    /** Sends a command to the store that leads its region. */
+    /** Sends an operator command to the store that holds the leader of the command's region. */
     public void sendCommand(Command command) {
         if (command.region().leader() != null) {
             send(CommandMessages.message(command));

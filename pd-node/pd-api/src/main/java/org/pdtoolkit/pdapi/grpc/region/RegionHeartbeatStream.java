@@ -44,8 +44,8 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     /**
-     * Interval at which this stream registers itself again with {@link HeartbeatStreams} as the
-     * stream for commands to its store.
+     * Interval at which this stream registers again with {@link HeartbeatStreams}, which sends a
+     * store's commands on its most recently registered stream.
      */
     private static final long BIND_NANOS = 60_000 * NANOS_PER_MILLI;
 

@@ -28,8 +28,9 @@ public final class RegionQueryMetrics {
     private static final int SAMPLE = 100;
 
     /**
-     * Maximum number of distinct caller labels, which clients choose freely. Further callers, and
-     * callers with long names, are counted as "others".
+     * Maximum number of distinct caller label values. A limit is needed because clients choose
+     * their own caller names. Further callers, and callers with long names, are counted as
+     * "others".
      */
     private static final int CALLERS_MAX = 100;
 

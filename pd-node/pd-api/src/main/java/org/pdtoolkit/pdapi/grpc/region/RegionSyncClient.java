@@ -116,8 +116,9 @@ public final class RegionSyncClient implements AutoCloseable {
         private ClientCallStreamObserver<SyncRegionRequest> server;
 
         /**
-         * True during a full sync. The {@code start_index} of a response then counts the regions
-         * sent so far, instead of being an index in the history of region changes.
+         * True during a full sync. In a full sync, a response's {@code start_index} is the number
+         * of regions sent so far; otherwise it is an index into the leader's history of region
+         * changes.
          */
         private boolean everything;
 
@@ -153,7 +154,7 @@ public final class RegionSyncClient implements AutoCloseable {
             List<Region> regions = SyncMessages.regions(message);
             boolean first = !inSync && !everything && message.getStartIndex() == 0;
             everything = !regions.isEmpty() && (everything || first);
-            // Drop malformed regions, which a leader that runs an earlier release may send.
+            // Drop malformed regions. A leader that runs an earlier release may send them.
             List<Region> valid =
                     regions.stream().filter(one -> RegionValidator.problem(one) == null).toList();
             valid.forEach(identity.idPool()::observe);
@@ -176,7 +177,9 @@ public final class RegionSyncClient implements AutoCloseable {
             regions.forEach(history::add);
             if (!inSync && !ended) {
                 inSync = true;
-                LOG.info("region cache is in sync with the leader next={}", history.next());
+                LOG.info(
+                        "this follower's region cache is in sync with the PD leader: next={}",
+                        history.next());
             }
         }
 

@@ -36,15 +36,15 @@ final class SyncRegionsStream implements StreamObserver<SyncRegionRequest> {
     /** The snapshot that is being sent during a full sync; otherwise null. */
     private RegionReader all;
 
-    /**
-     * The number of regions sent from {@link #all}. {@link #reached} is the end key of the last
-     * one.
-     */
+    /** The number of regions sent so far in the current full sync. */
     private long position;
 
     private Bytes reached = Bytes.EMPTY;
 
-    /** The index of the next change to send; negative until the follower's request has arrived. */
+    /**
+     * The index, in the history of region changes, of the next change to send. Negative until the
+     * follower's request has arrived.
+     */
     private long next = -1;
 
     SyncRegionsStream(

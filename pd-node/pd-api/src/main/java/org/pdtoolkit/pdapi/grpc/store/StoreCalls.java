@@ -110,9 +110,9 @@ public final class StoreCalls implements PdCalls {
             throw new ApiException(ClusterErrors.HEARTBEAT_WITHOUT_STATS, GoText.of(request));
         }
         long id = request.getStats().getStoreId();
-        // Report the ids to the id allocator before any check can reject the heartbeat. A cluster
-        // restored from a backup does not know a store that joined later, but must not allocate
-        // that store's id again.
+        // Report the ids to the id allocator before any check can reject the heartbeat. If the
+        // cluster was restored from a backup, a store that joined after the backup is unknown, but
+        // its id must not be allocated again.
         identity.idPool().observe(id);
         identity.idPool().observe(request.getDrAutosyncStatus().getStateId());
         if (stores.removed(id)) {

@@ -76,7 +76,9 @@ public final class AllocatorClient implements AllocatorPeers, AutoCloseable {
                 GetDCLocationInfoResponse::getHeader,
                 response -> {
                     if (response.getSuffix() <= 0) {
-                        throw failure("the PD leader does not know this dc-location");
+                        throw failure(
+                                "the PD leader has not assigned a timestamp suffix to"
+                                        + " this dc-location");
                     }
                     return new Registration(
                             response.getSuffix(), TimestampMessages.of(response.getMaxTs()));

@@ -36,8 +36,8 @@ public final class TsoCounters {
                         this::failures)
                 .counter(
                         "pd_server_tso_retries_total",
-                        "Retries of timestamp requests that waited for the physical time"
-                                + " to advance.",
+                        "Number of times that a timestamp request was retried because it"
+                                + " had to wait for the TSO physical time to advance.",
                         this::retries)
                 .histogram(
                         "pd_server_handle_tso_duration_seconds",
@@ -75,8 +75,8 @@ public final class TsoCounters {
     }
 
     /**
-     * Returns how often a request had to be retried, either until the next millisecond or until a
-     * new leader had persisted its first timestamp upper bound.
+     * Returns the number of request retries. A request is retried when it must wait for the next
+     * millisecond, or for a new leader to persist its first timestamp upper bound.
      */
     public long retries() {
         return retries.sum();

@@ -207,8 +207,8 @@ final class TsoStream implements StreamObserver<TsoRequest> {
     }
 
     /**
-     * Serves a global timestamp request under Local TSO, which requires synchronizing with the
-     * allocators of all dc-locations. Does not block.
+     * Serves a global timestamp request while Local TSO is enabled. Such a request must synchronize
+     * with the allocators of all dc-locations. Does not block.
      */
     private void serveGlobal(TsoRequest request, long count) {
         waiting = true;

@@ -36,7 +36,9 @@ public final class AuditEndpoints implements HttpEndpoints {
         long limit = number(call, "limit", DEFAULT_LIMIT);
         if (before < 1 || limit < 1) {
             return V2Api.done(
-                    HttpResponses.message(400, "limit and before must be positive integers"));
+                    HttpResponses.message(
+                            400,
+                            "the query parameters 'limit' and 'before' must be positive integers"));
         }
         return store.read(before, (int) Math.min(limit, AuditStore.KEPT_MAX))
                 .thenApply(

@@ -34,7 +34,7 @@ public final class AllocatorEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> transfer(HttpCall call, List<String> variables) {
         if (!datacentres.localTsoEnabled()) {
-            // This is the response of PD versions that have dropped local TSO.
+            // Local TSO is disabled, so respond like the PD versions that have dropped the feature.
             return done(HttpResponses.message(200, "The transfer command is deprecated."));
         }
         String name = Query.first(call, "dcLocation");

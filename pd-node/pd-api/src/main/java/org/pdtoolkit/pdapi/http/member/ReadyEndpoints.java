@@ -128,8 +128,9 @@ public final class ReadyEndpoints implements HttpEndpoints {
     }
 
     /**
-     * Responds with 200 if the regions are loaded and a linearizable read succeeds. PD omits the
-     * read here, because it does not serve any request until it has reached a quorum.
+     * Responds with 200 if the regions are loaded and a linearizable read succeeds. PD's version of
+     * this endpoint needs no such read, because PD serves no requests until it has reached a
+     * quorum.
      */
     private CompletionStage<HttpReply> ready(HttpCall call, List<String> variables) {
         return knowledge

@@ -120,8 +120,8 @@ public final class SchedulerConfigEndpoints implements HttpEndpoints {
     }
 
     /**
-     * Like {@link #failed}, for endpoints with plain-text responses: an invalid value is reported
-     * as plain text too.
+     * Converts a failure to a response for an endpoint that responds in plain text. Unlike {@link
+     * #failed}, reports an invalid value as plain text.
      */
     private static HttpReply failedAsText(Throwable failure) {
         return KvException.unwrapped(failure) instanceof SchedulerRequestException refused

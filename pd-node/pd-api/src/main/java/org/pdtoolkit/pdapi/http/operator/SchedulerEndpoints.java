@@ -36,7 +36,10 @@ import org.pdtoolkit.wire.RequestErrors;
  */
 public final class SchedulerEndpoints implements HttpEndpoints {
 
-    /** 100 years. Longer pauses are capped so that the resume time does not overflow. */
+    /**
+     * The longest scheduler pause, 100 years. Longer pauses are capped so that the resume time does
+     * not overflow.
+     */
     private static final long PAUSE_SECONDS_MAX = 100L * 365 * 86_400;
 
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
@@ -69,7 +72,7 @@ public final class SchedulerEndpoints implements HttpEndpoints {
                     .paused()
                     .thenApply(paused -> HttpResponses.tree(200, json(paused, withTimes)));
         }
-        // Disabled schedulers are never loaded, so their list is always empty.
+        // Return an empty list for status=disabled, because disabled schedulers are never loaded.
         return schedulers
                 .names()
                 .thenApply(
@@ -116,7 +119,7 @@ public final class SchedulerEndpoints implements HttpEndpoints {
             try {
                 checkRange(options);
             } catch (ApiException e) {
-                // PD returns 500 here, although the request is at fault.
+                // Respond with 500 to match PD, although this is a client error.
                 return CompletableFuture.completedFuture(
                         HttpResponses.message(500, e.getMessage()));
             }

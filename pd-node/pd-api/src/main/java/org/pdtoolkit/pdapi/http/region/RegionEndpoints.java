@@ -135,7 +135,8 @@ public final class RegionEndpoints implements HttpEndpoints {
     private CompletionStage<HttpReply> byId(HttpCall call, List<String> variables) {
         long id = GoNumbers.parseId(variables.get(0));
         if (id == 0) {
-            // Respond with {}, because that is how PD serializes its error object here.
+            // Respond with an empty JSON object, because PD's error value for this case serializes
+            // to {}.
             return done(HttpResponses.tree(400, Map.of()));
         }
         return done(

@@ -186,8 +186,8 @@ public final class RegionSchedulingEndpoints implements HttpEndpoints {
     }
 
     /**
-     * Creates the operator that the body names. {@code scatter-regions} responds with the
-     * percentage of processed regions.
+     * Creates the operator given by the body's {@code name} field. For {@code scatter-regions}, the
+     * response contains the percentage of regions that were processed.
      */
     private CompletionStage<HttpReply> operator(HttpCall call, List<String> variables) {
         Map<String, Object> body = JsonBody.object(call);

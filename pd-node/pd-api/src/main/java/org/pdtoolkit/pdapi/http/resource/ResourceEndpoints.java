@@ -62,8 +62,8 @@ public final class ResourceEndpoints implements HttpEndpoints {
 
     @Override
     public void addTo(Router router) {
-        // In PD, the prefix itself returns the resource manager microservice's configuration. There
-        // is no such microservice here, so respond with 500.
+        // Respond to a GET of the bare prefix with 500. PD returns the configuration of the
+        // resource manager microservice there, but pd-node has no such microservice.
         router.add("GET", CONFIG, (call, variables) -> V2Api.done(HttpReply.empty(500)))
                 .add("GET", CONFIG + "/controller", endpoint((call, variables) -> controller()))
                 .add("POST", CONFIG + "/controller", endpoint(this::setController))
@@ -115,7 +115,10 @@ public final class ResourceEndpoints implements HttpEndpoints {
                                         GoJson.indentedWide(json -> GoJson.value(json, settings))));
     }
 
-    /** Parses the body. Unlike other endpoints, these report an empty body as "EOF". */
+    /**
+     * Parses the JSON body. As in PD, the resource manager endpoints report an empty body with the
+     * error "EOF".
+     */
     private static Map<String, Object> body(HttpCall call) {
         if (call.body().length == 0) {
             throw new BadRequestException("EOF", 0);

@@ -126,8 +126,8 @@ final class RuleBodies {
     static Map<String, Object> typed(
             Object body, String struct, String inside, Map<String, String> types) {
         Map<String, Object> fields = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        // The map is case-insensitive. Insert PD's field names first, so that they remain the keys
-        // even if the client capitalizes them differently.
+        // Insert PD's field names into the case-insensitive map first, so that the keys keep PD's
+        // spelling even if the client capitalizes them differently.
         types.keySet().forEach(name -> fields.put(name, null));
         fields.putAll(JsonBody.object(body, "Go value of type " + struct));
         String name = struct.substring(struct.indexOf('.') + 1);

@@ -36,7 +36,8 @@ class TsoMessagesTest {
     }
 
     private boolean read(byte[] bytes) {
-        // Surround the message with other bytes.
+        // Surround the message with unrelated bytes, to check that the decoder stays within the
+        // given offsets.
         ByteBuf data = Unpooled.buffer().writeByte(1).writeBytes(bytes).writeInt(-1);
         return messages.read(data, 1, 1 + bytes.length);
     }

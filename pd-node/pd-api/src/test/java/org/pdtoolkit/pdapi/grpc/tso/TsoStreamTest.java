@@ -310,7 +310,7 @@ class TsoStreamTest {
         for (int i = 1; i <= 5; i++) {
             sender.onNext(request(i));
         }
-        // The half close arrives while the first request waits.
+        // Half-close the stream while the first request is still waiting for its retry.
         sender.onCompleted();
         assertEquals(Status.Code.OK, client.ended().getCode());
         List<Integer> counts = client.answers.stream().map(TsoResponse::getCount).toList();

@@ -106,7 +106,7 @@ class RuleCostTest {
         return new long[] {all / count, oneMore};
     }
 
-    /** Adds one item, including the patrol work that follows a change. */
+    /** Adds one rule or group, and runs the region patrol work that the change triggers. */
     private static void addOne(RuleFixture pd, Load load, int number) {
         RuleSet rules = pd.cluster.rules();
         RegionLabels labels = pd.cluster.labels();
