@@ -137,7 +137,8 @@ final class CommandLineReader {
         boolean afterFlag = false;
         for (String word : words) {
             boolean isFlag = word.startsWith("-");
-            // A word after an unknown flag is probably its value; do not report it separately.
+            // Skip an argument that follows an unknown flag: it is probably that flag's value, not
+            // a separate mistake.
             if (isFlag || !afterFlag) {
                 problems.add(unknown(word));
             }

@@ -243,7 +243,10 @@ public final class ConfigKey<T> {
             return this;
         }
 
-        /** Builds the option and passes it to the consumer. */
+        /**
+         * Builds the option and passes it to {@code rows}, which adds it to the list of all
+         * options.
+         */
         ConfigKey<T> register(Consumer<ConfigKey<?>> rows) {
             ConfigKey<T> key = new ConfigKey<>(this);
             rows.accept(key);

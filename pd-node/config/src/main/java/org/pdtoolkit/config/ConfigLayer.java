@@ -37,8 +37,8 @@ final class ConfigLayer extends BaseConfiguration {
     /**
      * Sets an option, or records a problem if another alias has set it to a different value.
      *
-     * @param text the value; a blank value resets the option to its default, as in pd-server's
-     *     files, unless another alias in this layer sets it
+     * @param text the value. As in pd-server's files, a blank value selects the default. A
+     *     non-blank value under another alias in this layer overrides a blank one.
      */
     void add(ConfigKey<?> option, String text, String origin) {
         Value before = (Value) getProperty(option.name());

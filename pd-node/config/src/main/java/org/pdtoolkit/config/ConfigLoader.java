@@ -63,7 +63,7 @@ public final class ConfigLoader {
         unsupported.addAll(sources.unsupported());
     }
 
-    /** Loads the configuration without validating the replicated settings in the file. */
+    /** Loads the configuration without validating the cluster-wide settings in the file. */
     public static LoadResult load(String[] args, Map<String, String> environment) {
         return load(args, environment, (keys, problems, warnings) -> {});
     }
@@ -113,7 +113,7 @@ public final class ConfigLoader {
     }
 
     /**
-     * Validates the replicated settings in the file. A member that already has data gets warnings
+     * Validates the cluster-wide settings in the file. A member that already has data gets warnings
      * instead of errors, because its cluster may never read these values.
      */
     private void checkClusterSettings(
@@ -168,8 +168,8 @@ public final class ConfigLoader {
     }
 
     /**
-     * Rejects a tick or election interval without a unit if it is given under PD's name. Under
-     * etcd's names a bare number means milliseconds, but a PD user who writes 10 means seconds.
+     * Rejects a PD-style tick or election interval that has no unit. With etcd's flag names a bare
+     * number means milliseconds, but a PD user who writes 10 probably means seconds.
      */
     private void requireUnit(ConfigKey<?> option, String text) throws ConfigValueException {
         boolean pdNamed =

@@ -65,10 +65,11 @@ public final class ConfigSchema {
     public static final ConfigKey<List<URI>> CLIENT_HTTP_URLS =
             key("listen-client-http-urls", ConfigType.listenUrls(), Group.MEMBER)
                     .doc(
-                            "URLs to listen on for HTTP client traffic only. With"
-                                    + " etcd-only, client-urls then serve only gRPC, as in etcd."
-                                    + " Otherwise client-urls still serve HTTP too, because PD"
-                                    + " members call each other there.")
+                            "URLs to listen on for HTTP client traffic only. If this"
+                                    + " option is set together with etcd-only, client-urls serve"
+                                    + " only gRPC, as in etcd. Without etcd-only, client-urls keep"
+                                    + " serving HTTP too, because PD members use them to call each"
+                                    + " other.")
                     .register(LIST::add);
 
     public static final ConfigKey<List<URI>> ADVERTISE_CLIENT_URLS =
@@ -156,18 +157,17 @@ public final class ConfigSchema {
             key("etcd-only", ConfigType.bool(), Group.CLUSTER)
                     .defaults("false")
                     .doc(
-                            "Run as a plain etcd server: Raft and the key-value store"
-                                    + " without any PD service, so only clients write to the"
-                                    + " store. Must be the same on all members.")
+                            "Run as a plain etcd server, with Raft and the key-value"
+                                    + " store but no PD services. Must be the same on all members.")
                     .register(LIST::add);
 
     public static final ConfigKey<Boolean> SYNC_STORE_CONFIG =
             key("sync-store-config", ConfigType.bool(), Group.CLUSTER)
                     .defaults("true")
                     .doc(
-                            "Read region sizes and bucket settings from GET /config at a"
-                                    + " store's status address. If false, the leader does not"
-                                    + " connect to stores for these settings.")
+                            "Let the leader fetch region size and bucket settings from a"
+                                    + " store's status address (GET /config). If false, the leader"
+                                    + " does not connect to stores for these settings.")
                     .register(LIST::add);
 
     // ---- Discovery
@@ -308,10 +308,9 @@ public final class ConfigSchema {
                     .alias("election-timeout")
                     .defaults("1s")
                     .doc(
-                            "Election timeout. A follower starts an election if it hears"
-                                    + " from no leader for a random time between this value and"
-                                    + " twice this value. Must be at least 5 ticks and less than"
-                                    + " 50s.")
+                            "Raft election timeout. A follower starts an election after"
+                                    + " hearing from no leader for a random time between one and"
+                                    + " two timeouts. Must be at least 5 ticks and less than 50s.")
                     .register(LIST::add);
 
     public static final ConfigKey<Boolean> PRE_VOTE =
@@ -421,18 +420,18 @@ public final class ConfigSchema {
             key("quota-backend-bytes", ConfigType.quota(), Group.STORAGE)
                     .defaults("0")
                     .doc(
-                            "Size of the key-value store above which client writes are"
-                                    + " rejected. 0 means as much as fits in the heap, up to 8 GiB"
-                                    + " (2 GiB with etcd-only). A negative number means as much as"
-                                    + " fits in the heap.")
+                            "Storage quota: client writes are rejected once the"
+                                    + " key-value store exceeds this size. With 0, the quota is"
+                                    + " derived from the heap size and capped at 8 GiB (2 GiB with"
+                                    + " etcd-only). A negative number removes that cap.")
                     .register(LIST::add);
 
     public static final ConfigKey<String> AUTO_COMPACTION_MODE =
             key("auto-compaction-mode", ConfigType.text("periodic|revision"), Group.STORAGE)
                     .defaults("periodic")
                     .doc(
-                            "Whether auto-compaction-retention is a duration (periodic)"
-                                    + " or a number of revisions (revision).")
+                            "Unit of auto-compaction-retention: periodic for a duration,"
+                                    + " or revision for a number of revisions.")
                     .register(LIST::add);
 
     public static final ConfigKey<String> AUTO_COMPACTION_RETENTION =
@@ -605,9 +604,9 @@ public final class ConfigSchema {
                     .inFile("security.redact-info-log")
                     .defaults("false")
                     .doc(
-                            "Redact user data, such as region keys, in the log: true"
-                                    + " replaces the data with ?, marker encloses it in angle"
-                                    + " quotation marks.")
+                            "Redact user data, such as region keys, in the log. With"
+                                    + " true, the data is replaced by a question mark. With"
+                                    + " marker, the data is enclosed in angle quotation marks.")
                     .register(LIST::add);
 
     public static final ConfigKey<Long> LOG_FILE_MAX_SIZE =

@@ -127,8 +127,8 @@ final class ConfigSources {
                 reportUnsupported(flag, "--" + flag, text);
             }
         }
-        // Do not warn that this flag is ignored: peer certificates are always required once a CA is
-        // set, so the flag is in effect.
+        // Do not list --peer-client-cert-auth as ignored. Peer certificates are always required
+        // once a CA is set, so the node already behaves as the flag requests.
         ignored.remove("--peer-client-cert-auth");
         if (ConfigType.isTrue((String) flags.getProperty("peer-client-cert-auth"))
                 && text(ConfigSchema.CACERT).isEmpty()

@@ -288,7 +288,7 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
      * Returns the type for a duration of up to a year. A bare number means nanoseconds, as in
      * etcd's YAML.
      *
-     * @param fallback the default duration, which replaces 0
+     * @param fallback the duration to use if the configured value is 0
      */
     static ConfigType<Long> durationOrNanos(String fallback) {
         ConfigType<Long> duration = duration(0, 365 * 86_400_000L);

@@ -126,7 +126,11 @@ final class ConfigValidator {
         int used = config.bcryptCost();
         long given = config.find(ConfigSchema.BCRYPT_COST).orElse((long) used);
         if (used != given) {
-            warnings.add("using bcrypt-cost " + used + ": expected 4 to 31, got " + given);
+            warnings.add(
+                    "bcrypt-cost is out of range; using "
+                            + used
+                            + " instead: expected 4 to 31, got "
+                            + given);
         }
     }
 
@@ -294,7 +298,9 @@ final class ConfigValidator {
             if (Urls.isUnspecified(url)) {
                 warnings.add(
                         String.format(
-                                "%s is %s, which other machines cannot connect to; set %s",
+                                "%s contains the wildcard address %s, which other"
+                                        + " machines cannot connect to; set %s to a reachable"
+                                        + " address",
                                 given.contains(advertise) ? advertise : listen, url, advertise));
             }
         }

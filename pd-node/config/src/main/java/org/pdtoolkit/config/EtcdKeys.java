@@ -56,9 +56,10 @@ public final class EtcdKeys {
             key("log-outputs", ConfigType.stringList("TARGET"), Group.LOG)
                     .alias("log-output")
                     .doc(
-                            "etcd's equivalent of log-file; the first file in the list"
-                                    + " is used. The targets default, stderr, stdout and"
-                                    + " systemd/journal all mean standard error.")
+                            "Log destinations, as in etcd; an alternative to log-file."
+                                    + " Only the first file in the list is used. The targets"
+                                    + " default, stderr, stdout and systemd/journal all mean"
+                                    + " standard error.")
                     .register(LIST::add);
 
     static final ConfigKey<Boolean> DEBUG =

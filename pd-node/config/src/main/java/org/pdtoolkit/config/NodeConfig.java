@@ -97,7 +97,7 @@ public final class NodeConfig {
     }
 
     /**
-     * Returns the replicated settings in the file by dotted key, such as {@code
+     * Returns the cluster-wide settings in the file by dotted key, such as {@code
      * replication.max-replicas}. Values have the file's types and are not validated here.
      */
     public Map<String, Object> clusterSettings() {
@@ -525,9 +525,9 @@ public final class NodeConfig {
      * Returns the reasons why this member cannot bootstrap a cluster: its name or its peer URLs are
      * missing from the initial members.
      *
-     * <p>The loader reports these as errors if the data directory is absent or empty, and otherwise
-     * as warnings, because a member with data ignores the initial cluster. A caller that then finds
-     * no member in the directory must call this method again.
+     * <p>{@link ConfigLoader} reports these as errors only if the data directory is absent or
+     * empty, because a member with data ignores the initial cluster. If a non-empty directory turns
+     * out to hold no member data, the startup code must call this method again.
      *
      * @param members the peer URLs by name, from {@link #initialCluster} or from discovery
      */

@@ -17,10 +17,10 @@ final class ProxyKeys {
             key("proxy", ConfigType.choice("off", "on", "readonly"), Group.PROXY)
                     .defaults("off")
                     .doc(
-                            "Run as a proxy instead of a member: on forwards every"
-                                    + " request to a member, readonly forwards only reads. A data"
-                                    + " directory that has been used keeps its role as member or"
-                                    + " proxy.")
+                            "Run as a proxy instead of a member. Use on to forward every"
+                                    + " request to a member, or readonly to forward only reads. A"
+                                    + " node with an existing data directory keeps its earlier"
+                                    + " role as member or proxy.")
                     .register(LIST::add);
 
     static final ConfigKey<List<URI>> ENDPOINTS =
@@ -64,7 +64,8 @@ final class ProxyKeys {
                     .defaults("0s")
                     .doc(
                             "How long a proxy waits for more data of a member's HTTP"
-                                    + " response. 0 waits forever, which watches require.")
+                                    + " response. 0 means no timeout, which long-running watches"
+                                    + " need.")
                     .register(LIST::add);
 
     static final List<ConfigKey<?>> ROWS = Collections.unmodifiableList(LIST);

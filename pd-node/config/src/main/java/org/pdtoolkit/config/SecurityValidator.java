@@ -35,8 +35,8 @@ final class SecurityValidator {
     private final Set<ConfigKey<?>> broken;
 
     /**
-     * The list that TLS problems are added to: the error list if a listener uses TLS, and otherwise
-     * the warning list.
+     * The destination for TLS problems: the caller's error list if a listener uses TLS, or its
+     * warning list otherwise.
      */
     private final List<String> problems;
 
@@ -167,7 +167,12 @@ final class SecurityValidator {
             } else if (usable.isEmpty()) {
                 problems.add("cipher-suites: this JVM supports none of " + suites);
             } else if (usable.size() < suites.size()) {
-                warnings.add("cipher-suites: of " + suites + ", only " + usable + " can be used");
+                warnings.add(
+                        "cipher-suites: some of the configured suites "
+                                + suites
+                                + " are not supported with TLS 1.2; using only "
+                                + usable
+                                + " from that list");
             }
         }
         for (ConfigKey<?> option :

@@ -51,9 +51,9 @@ public final class TlsSettings {
 
     /**
      * Returns the allowed common names of client certificates. As in PD, {@code cert-allowed-cn}
-     * restricts clients only if it lists more than one name. In that case the common name of this
-     * member's {@code cert} is allowed too: members present that certificate on each other's client
-     * ports, and the list may contain only the names of their peer certificates.
+     * restricts clients only if it lists more than one name. The common name of this member's own
+     * {@code cert} is then added, because members use that certificate to call each other's client
+     * ports and it may be missing from the list.
      */
     private static List<String> clientNames(NodeConfig config) {
         List<String> shared = config.find(TlsKeys.CERT_ALLOWED_CN).orElse(List.of());

@@ -159,7 +159,7 @@ public final class UnimplementedOptions {
                                     + " enable-experimental disable-custom-prom-addr"),
                     Map.entry("keyspace", "disable-raw-kv-region-split"));
 
-    /** Tables and top-level keys of pd-server's file that hold replicated settings. */
+    /** Tables and top-level keys of pd-server's file that hold cluster-wide settings. */
     private static final Set<String> CLUSTER_SETTINGS =
             Set.of(
                     "schedule",
@@ -207,8 +207,8 @@ public final class UnimplementedOptions {
     }
 
     /**
-     * Returns whether a dotted key belongs to the replicated settings, even if no such setting
-     * exists.
+     * Returns whether a dotted key is in a section of cluster-wide settings, even if no such
+     * setting exists.
      */
     static boolean isClusterSetting(String dotted) {
         return CLUSTER_SETTINGS.contains(dotted.split("\\.", 2)[0]) && ofFileKey(dotted).isEmpty();

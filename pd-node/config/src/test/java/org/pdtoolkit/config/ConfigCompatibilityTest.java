@@ -177,7 +177,10 @@ class ConfigCompatibilityTest {
         assertTrue(refusal(Map.of(), "--config=" + file).contains(file + " is not UTF-8 text"));
     }
 
-    /** Tests etcd's flag names separately as flags and as environment variables. */
+    /**
+     * Checks that conflicting aliases of an option are rejected, both as flags and as environment
+     * variables.
+     */
     @ParameterizedTest
     @CsvSource(
             useHeadersInDisplayName = true,

@@ -115,8 +115,8 @@ record ClientListeners(List<ClientPort> ports, LocalServices local, Optional<PdS
     }
 
     /**
-     * Starts a port. A PD node responds immediately; with {@code --etcd-only}, requests wait until
-     * the member is ready, as in etcd.
+     * Opens one client port. In PD mode, the port serves requests immediately. With {@code
+     * --etcd-only}, requests wait until the member is ready, as in etcd.
      */
     private static ClientPort port(
             NodeContext node, List<URI> urls, Optional<TlsFiles> tls, PortServices content) {

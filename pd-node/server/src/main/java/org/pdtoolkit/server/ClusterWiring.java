@@ -111,8 +111,8 @@ final class ClusterWiring implements Wiring {
     private boolean warm;
 
     /**
-     * The keys with unreadable values that were last reported. Accessed only by the "regions"
-     * thread.
+     * The keys whose stored values were last reported as unreadable, kept to detect when a value
+     * has been repaired. Accessed only by the "regions" thread.
      */
     private Set<String> reportedKeys = Set.of();
 
@@ -173,7 +173,8 @@ final class ClusterWiring implements Wiring {
         node.metrics()
                 .gauge(
                         "pd_invalid_records",
-                        "Stored records that the leader cannot read.",
+                        "Number of persisted metadata records that the PD leader cannot"
+                                + " decode or validate.",
                         failures::invalidRecords)
                 .gauge(
                         "pd_region_reports_waiting",
@@ -181,13 +182,13 @@ final class ClusterWiring implements Wiring {
                         cluster::queuedHeartbeats)
                 .counter(
                         "pd_region_reports_shed_total",
-                        "Region heartbeats dropped under overload; they changed only"
-                                + " size and load.",
+                        "Region heartbeats dropped under overload. Only heartbeats that"
+                                + " change nothing but size and load statistics are dropped.",
                         cluster::droppedHeartbeats)
                 .counter(
                         "pd_store_messages_dropped_total",
-                        "Messages dropped because the store had no heartbeat stream or"
-                                + " did not read it.",
+                        "Messages to stores that were dropped because the store had no"
+                                + " heartbeat stream or was not reading from it.",
                         streams::dropped);
     }
 
@@ -258,7 +259,7 @@ final class ClusterWiring implements Wiring {
     }
 
     /**
-     * Returns the collector for keys whose stored values are invalid, for data that is read
+     * Returns the registry of keys whose stored values are invalid. It covers data that is read
      * directly from the KV store rather than by a {@link RecordReader}.
      */
     UnreadableKeys unreadableKeys() {
@@ -353,8 +354,8 @@ final class ClusterWiring implements Wiring {
     }
 
     /**
-     * Records a periodic task's failure unless it is a lost leadership or a failed write. Those are
-     * harmless, because the next run repeats the work.
+     * Records the failure of a periodic task as an internal error. Ignores a lost leadership or a
+     * failed write, because the next run repeats the work.
      */
     private static void recordIfUnexpected(Throwable failure) {
         Throwable cause = failure == null ? null : KvException.unwrapped(failure);

@@ -36,8 +36,9 @@ import org.pdtoolkit.wire.Version;
 /** Wires up etcd's services, endpoints and metrics, which every node has. */
 final class EtcdWiring implements Wiring {
     /**
-     * Messages up to this multiple of the size limit are read, so that the error can state their
-     * size. The transport rejects larger ones.
+     * The gRPC transport accepts messages up to this multiple of the request size limit, so that an
+     * oversized request gets an error that states its size. The transport itself rejects larger
+     * messages.
      */
     private static final int MESSAGE_MARGIN = 4;
 

@@ -152,7 +152,8 @@ public final class Main {
         if (proxy != wanted) {
             LogManager.getLogger(Main.class)
                     .warn(
-                            "{} is the data directory of a {}; ignoring --proxy",
+                            "ignoring the --proxy setting: data directory {} was already"
+                                    + " used by a {}, and the node keeps that role",
                             config.dataDir(),
                             proxy ? "proxy" : "member");
         }
@@ -175,7 +176,8 @@ public final class Main {
             }
             LogManager.getLogger(Main.class)
                     .warn(
-                            "starting as a proxy because of --discovery-fallback: {}",
+                            "starting as a proxy because the discovered cluster is full"
+                                    + " (see --discovery-fallback): {}",
                             full.getMessage());
             List<String> peers =
                     full.initialMembers().values().stream().flatMap(List::stream).toList();
@@ -212,7 +214,8 @@ public final class Main {
             System.err.println("pd-node: stopped: " + cause.getMessage());
             end(EXIT_REMOVED);
         } else {
-            LogManager.getLogger(Main.class).fatal("the node must stop", cause);
+            LogManager.getLogger(Main.class)
+                    .fatal("stopping the node because of a fatal error", cause);
             System.err.println("pd-node: stopped: " + cause.getMessage());
             end(EXIT_FAILED);
         }

@@ -10,7 +10,7 @@ import org.pdtoolkit.net.tls.TlsFiles;
  * The resources of the node that each {@link Wiring} may use.
  *
  * @param runtime the Raft member and its store; open, but started only after the wiring is built
- * @param tls the files with which this node connects to other members
+ * @param tls the TLS files for connections to other members
  */
 record NodeContext(
         NodeConfig config,

@@ -13,9 +13,9 @@ import org.pdtoolkit.net.work.FailureLog;
  * The threads of PD's services. Work that grows with the cluster, such as handling stores and
  * regions, has its own thread, so that it never delays the renewal of the PD leader's lease.
  *
- * @param cluster runs the election, timestamps and ids, and nothing else
- * @param regions owns stores, regions and scheduling
- * @param timer runs retries and timeouts for clients and other members
+ * @param cluster the thread for the PD leader election, TSO and id allocation, and nothing else
+ * @param regions the thread for stores, regions and scheduling
+ * @param timer the executor for retries and timeouts of requests from clients and other members
  * @param repeated the timer's periodic tasks, which must be cancelled before the Raft member stops
  */
 record NodeThreads(
@@ -31,8 +31,8 @@ record NodeThreads(
 
     /**
      * Logs a failure on the "regions" thread and continues; only a JVM error stops the node.
-     * Exiting would not help, because that thread processes external input, which would crash the
-     * next leader too.
+     * Exiting would not help: the thread processes external input, and the same input would crash
+     * the next leader too.
      */
     private static void contain(Throwable failure, Consumer<Throwable> onFatal) {
         if (failure instanceof RuntimeException || failure instanceof StackOverflowError) {

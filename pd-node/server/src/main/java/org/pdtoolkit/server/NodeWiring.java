@@ -10,7 +10,8 @@ import java.util.function.Function;
 /**
  * The {@link Wiring} of every feature area of the node, in start order.
  *
- * @param placement the wiring of the placement layer; empty with {@code --etcd-only}
+ * @param placement the wiring of PD leader election, TSO and id allocation; empty with {@code
+ *     --etcd-only}
  */
 record NodeWiring(List<Wiring> all, Optional<PlacementWiring> placement) {
     NodeWiring {

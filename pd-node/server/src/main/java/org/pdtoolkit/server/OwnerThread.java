@@ -38,7 +38,7 @@ final class OwnerThread implements Executor, AutoCloseable {
         try {
             thread.execute(guarded(task));
         } catch (RejectedExecutionException e) {
-            LOG.debug("thread {} has stopped", name);
+            LOG.debug("dropping a task because thread {} has stopped", name);
         }
     }
 
@@ -54,7 +54,7 @@ final class OwnerThread implements Executor, AutoCloseable {
                             guarded(task), millis, millis, TimeUnit.MILLISECONDS);
             return () -> repeated.cancel(false);
         } catch (RejectedExecutionException e) {
-            LOG.debug("thread {} has stopped", name);
+            LOG.debug("not scheduling a periodic task because thread {} has stopped", name);
             return () -> {};
         }
     }

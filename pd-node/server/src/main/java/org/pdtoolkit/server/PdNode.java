@@ -230,7 +230,9 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
         return runtime.isAlive(withinMillis);
     }
 
-    /** Steps down, transfers the Raft leadership, and then closes ports and storage. */
+    /**
+     * Resigns the PD leadership, transfers the Raft leadership, and then closes ports and storage.
+     */
     @Override
     public void close() {
         wiring.stop();

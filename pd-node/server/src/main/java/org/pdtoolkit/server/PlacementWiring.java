@@ -54,8 +54,8 @@ final class PlacementWiring implements Wiring {
     private static final int STEP_DOWN_SECONDS = 2;
 
     /**
-     * PD's value for an unknown commit and build time. Our builds are reproducible and record
-     * neither.
+     * The placeholder that PD reports for an unknown Git commit or build time. pd-node always
+     * reports it, because its builds are reproducible and record neither.
      */
     static final String NO_BUILD = "None";
 
@@ -145,7 +145,7 @@ final class PlacementWiring implements Wiring {
         return driver;
     }
 
-    /** Returns {@code max-replicas} as it applies to a cluster that is being bootstrapped. */
+    /** Returns the {@code max-replicas} value to use when bootstrapping the cluster. */
     int initialMaxReplicas() {
         return seed.maxReplicas();
     }

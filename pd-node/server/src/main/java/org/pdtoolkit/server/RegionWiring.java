@@ -109,7 +109,10 @@ final class RegionWiring implements Wiring {
                 new CacheEndpoints(bootstrap, cluster.running(), this::resync));
     }
 
-    /** Returns whether this member is the leader, or a follower that has caught up with it. */
+    /**
+     * Returns whether this member's region cache is complete: the member is the PD leader, or a
+     * follower whose region sync has caught up.
+     */
     private boolean knowsAllRegions() {
         return placement.cluster().bootstrapped() || follower.isInSync();
     }

@@ -18,7 +18,10 @@ import org.pdtoolkit.pdapi.grpc.PdCalls;
  * <p>All methods are called by the thread that starts or stops the node.
  */
 interface Wiring extends AutoCloseable {
-    /** Returns the gRPC services that this wiring implements entirely by itself. */
+    /**
+     * Returns the complete gRPC services of this feature area. For single methods of PD's shared
+     * services, see {@link #calls}.
+     */
     default List<BindableService> services() {
         return List.of();
     }

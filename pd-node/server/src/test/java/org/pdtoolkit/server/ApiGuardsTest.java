@@ -47,9 +47,11 @@ class ApiGuardsTest {
     private final List<String> wrong = new ArrayList<>();
 
     /**
-     * A row of {@code api-guards.txt}.
+     * A row of {@code api-guards.txt}: an endpoint, and its expected behavior with authentication
+     * enabled and with a full store.
      *
-     * @param endpoint an RPC, or a method and a target whose placeholders hold example values
+     * @param endpoint an RPC name, or an HTTP method and path with example values in its
+     *     placeholders
      */
     private record Row(String auth, String full, String endpoint, String request) {
         String target() {
@@ -90,8 +92,8 @@ class ApiGuardsTest {
             if (route.method().getFullMethodName().equals(row.endpoint())) {
                 String json =
                         JsonFormat.printer().print(node.message(row.endpoint(), row.request()));
-                // The RPC has already made this one-time change, so repeating it through the JSON
-                // gateway may fail. Do not require success.
+                // This request can succeed only once, and the gRPC row has already sent it. Do not
+                // require success when it is repeated through the JSON gateway.
                 String full = row.full().equals("once") ? "read" : row.full();
                 all.add(new Row(row.auth(), full, "POST " + route.path(), json));
             }
@@ -117,8 +119,8 @@ class ApiGuardsTest {
                     .matcher(RawHttp.get(node.address(), "/metrics").body())
                     .results()
                     .forEach(rpc -> served.add(rpc.group(2) + "/" + rpc.group(1)));
-            // Use the declared HTTP routes; PdNodeTest checks that they match those that the router
-            // serves.
+            // Take the HTTP routes from their declarations. PdNodeTest checks that the router
+            // serves exactly these routes.
             ApiRoute.all()
                     .forEach(
                             route ->

@@ -205,7 +205,7 @@ class ClusterWiringTest {
     private static final class Deaf implements StreamObserver<RegionHeartbeatResponse> {
         @Override
         public void onNext(RegionHeartbeatResponse command) {
-            // ignored
+            // This test does not need the heartbeat responses.
         }
 
         @Override

@@ -159,7 +159,10 @@ final class GuardedNode implements AutoCloseable {
                 : rpc(METHODS.get(endpoint), message(endpoint, request), token);
     }
 
-    /** Parses a request, and fills in the cluster id if it has PD's header. */
+    /**
+     * Parses a request in protobuf text format, and fills in the cluster id if the message has a PD
+     * request header.
+     */
     Message message(String rpc, String text) {
         assertNotNull(METHODS.get(rpc), "add the service of " + rpc + " to GuardedNode.METHODS");
         Object prototype =

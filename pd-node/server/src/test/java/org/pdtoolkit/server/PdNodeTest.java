@@ -70,8 +70,8 @@ class PdNodeTest {
     }
 
     /**
-     * In PD mode the client URL still serves HTTP, because members advertise that URL to each
-     * other.
+     * Checks {@code --listen-client-http-urls}. In PD mode the regular client URL must still serve
+     * HTTP, because members advertise that URL to each other.
      */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
@@ -233,8 +233,8 @@ class PdNodeTest {
     }
 
     /**
-     * Returns a wrapper that only closes the component, because a component registers its endpoints
-     * only once.
+     * Wraps a {@link Wiring} so that only {@code close} is delegated. The test has already
+     * registered the wiring's endpoints, and they cannot be registered twice.
      */
     private static Wiring onlyClosed(Wiring part) {
         return new Wiring() {

@@ -44,8 +44,8 @@ class QuotaTest {
             node.require("pdpb.PD/SetGCBarrier", "barrier_id: 'b' barrier_ts: 9 ttl_seconds: 600");
             assertEquals(37, fill(node, "POST " + KEYSPACES, QuotaTest::keyspace), 3);
 
-            // Updates may exceed the quota by a quarter. Each one adds history, so they eventually
-            // exhaust that reserve too.
+            // Updates of existing keys may exceed the quota by 25%. Each update adds MVCC history,
+            // so repeating it eventually uses up that allowance too.
             String update = "PATCH " + KEYSPACES + "/k0/config";
             assertEquals(10, fill(node, update, n -> "{\"config\":{\"n\":\"" + n + "\"}}"), 3);
 

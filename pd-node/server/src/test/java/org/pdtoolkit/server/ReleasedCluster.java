@@ -63,7 +63,10 @@ final class ReleasedCluster {
         return Bytes.wrap(Base64.getDecoder().decode((String) at(tree, name)));
     }
 
-    /** Starts a node on the data and checks everything, regions included. */
+    /**
+     * Starts a node on the data directory and checks that it serves all of the expected state,
+     * including the regions.
+     */
     void assertServed(Path data, String backend) {
         try (SingleNode node = new SingleNode(data, backend)) {
             assertRecords(node);

@@ -43,8 +43,8 @@ import org.pdtoolkit.tools.storage.Tool;
 @Timeout(180)
 class ReleasedDataTest {
     /**
-     * Test data from earlier releases, which is not in the repository. Has one directory per
-     * release, with an archive and a key list for each backend.
+     * The directory with test data from earlier releases; it is not part of the repository. Each
+     * release has a subdirectory with an archive and a key list for each backend.
      */
     private static final Path RELEASES = Path.of("shared", "released");
 

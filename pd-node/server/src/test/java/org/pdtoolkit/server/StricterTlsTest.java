@@ -43,7 +43,10 @@ import org.pdtoolkit.net.support.RawHttp;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFiles;
 
-/** Tests the flags that restrict TLS, from the other side of a connection. */
+/**
+ * Tests the flags that restrict TLS, by connecting as a client or peer and checking whether the
+ * connection is accepted.
+ */
 @Tag("slow")
 class StricterTlsTest {
     private static final int PATIENCE_MILLIS = 20_000;

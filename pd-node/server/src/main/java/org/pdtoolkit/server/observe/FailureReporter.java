@@ -29,8 +29,8 @@ public final class FailureReporter implements Failures.Listener {
     public void onInvalidRecord(Failures.InvalidRecord record) {
         if (invalidRecords.incrementAndGet() <= LOGGED_MAX) {
             LOG.error(
-                    "invalid stored record, run 'pdctl doctor' for the next step: path={}"
-                            + " blocks-scheduling={} reason={}",
+                    "found an invalid metadata record in storage; run 'pdctl doctor' for"
+                            + " repair advice: path={} blocks-scheduling={} reason={}",
                     record.path(),
                     record.blocksScheduling(),
                     record.reason());

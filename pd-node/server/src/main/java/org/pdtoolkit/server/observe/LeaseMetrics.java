@@ -19,7 +19,10 @@ import org.pdtoolkit.placement.StepDownReason;
  * <p>{@link #count} must not be called concurrently. Metrics may be scraped from any thread.
  */
 final class LeaseMetrics {
-    /** PD's {@code purpose} label for the leader lease. PD's other leases do not exist here. */
+    /**
+     * The value of PD's {@code purpose} metric label for the leader lease. pd-node has none of PD's
+     * other leases.
+     */
     private static final String PURPOSE = "leader election";
 
     private static final String LEFT = "pd_lease_local_ttl_remaining_seconds";
@@ -57,8 +60,8 @@ final class LeaseMetrics {
                         requests)
                 .histograms(
                         "pd_lease_keepalive_tick_interval_seconds",
-                        "Interval between lease keep-alive requests; a long one means"
-                                + " that this member stalled.",
+                        "Interval between lease keep-alive requests. A long interval"
+                                + " means that this member stalled.",
                         ticks)
                 .histograms(
                         "pd_lease_keepalive_response_interval_seconds",

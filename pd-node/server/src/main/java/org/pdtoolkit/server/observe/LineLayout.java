@@ -151,7 +151,8 @@ final class LineLayout extends AbstractStringLayout {
                 case '\r' -> line.append("\\r");
                 case '\t' -> line.append("\\t");
                 default -> {
-                    // Unicode format characters can reverse or hide later text on a terminal.
+                    // Escape Unicode format characters too, because they can reverse or hide later
+                    // text on a terminal.
                     if (Character.isISOControl(c) || Character.getType(c) == Character.FORMAT) {
                         line.append(String.format("\\u%04x", (int) c));
                     } else {

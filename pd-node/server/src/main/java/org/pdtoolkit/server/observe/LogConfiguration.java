@@ -23,8 +23,8 @@ import org.apache.logging.log4j.core.config.LoggerConfig;
  */
 final class LogConfiguration extends AbstractConfiguration {
     /**
-     * The loggers that use the configured level. Libraries log at WARN, or at INFO if the
-     * configured level is DEBUG or TRACE.
+     * The name prefix of the loggers that use the configured level. Libraries log at WARN, or at
+     * INFO if the configured level is DEBUG or TRACE.
      */
     static final String OWN_LOGGERS = "org.pdtoolkit";
 

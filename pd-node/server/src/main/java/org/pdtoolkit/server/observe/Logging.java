@@ -151,12 +151,12 @@ public final class Logging {
 
         @Override
         public void flush() {
-            // Log4j flushes after every entry.
+            // Nothing to do: Log4j flushes after every entry.
         }
 
         @Override
         public void close() {
-            // Log4j is closed by Logging.stop.
+            // Nothing to do: Logging.stop closes Log4j.
         }
     }
 }

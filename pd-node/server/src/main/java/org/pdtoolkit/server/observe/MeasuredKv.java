@@ -17,7 +17,9 @@ import org.pdtoolkit.net.observe.MetricRegistry;
  * <p>Thread-safe.
  */
 public final class MeasuredKv implements ReplicatedKv {
-    /** PD's histogram buckets: from 1 ms to 65 s. */
+    /**
+     * The upper bound of the first histogram bucket. As in PD, the buckets range from 1 ms to 65 s.
+     */
     private static final long FIRST_NANOS = 1_000_000;
 
     private static final int BOUNDS = 17;

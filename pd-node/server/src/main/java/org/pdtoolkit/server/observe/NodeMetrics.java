@@ -168,7 +168,8 @@ public final class NodeMetrics {
                         logWrites)
                 .histogram(
                         "etcd_disk_backend_commit_duration_seconds",
-                        "Duration of commits to the storage backend, which do not fsync.",
+                        "Duration of commits to the storage backend. Commits do not"
+                                + " include an fsync.",
                         commits);
     }
 

@@ -31,8 +31,8 @@ public final class PlacementMetrics {
     private final LeaseMetrics leases;
 
     /**
-     * Gauge values by datacentre: 1 if this member leads the Local TSO allocator, 0 if it led it
-     * before.
+     * The value of the {@code pd_tso_role} gauge for each datacenter: 1 while this member is that
+     * datacenter's Local TSO allocator, and 0 after it has lost that role.
      */
     private final Map<String, AtomicInteger> roles = new ConcurrentHashMap<>();
 

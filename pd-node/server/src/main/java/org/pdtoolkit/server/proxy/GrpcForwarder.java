@@ -96,8 +96,8 @@ final class GrpcForwarder extends HandlerRegistry {
         }
 
         /**
-         * Resets gRPC's reconnect backoff, which would grow to two minutes even while calls keep
-         * arriving.
+         * Resets gRPC's reconnect backoff. Otherwise the delay between connection attempts would
+         * grow to two minutes, even while calls keep arriving.
          */
         private void tryAgain() {
             long now = System.nanoTime();
@@ -168,8 +168,8 @@ final class GrpcForwarder extends HandlerRegistry {
     }
 
     /**
-     * Returns the protobuf schema of a method whose requests the proxy parses, otherwise null. The
-     * client port uses it to limit the number of values in a request.
+     * Returns the method's protobuf schema if the proxy parses its requests, or null otherwise. The
+     * client port uses the schema to limit the number of values in a request.
      */
     private Object parsedSchema(String method) {
         return switch (settings.readOnly() ? RpcTable.kind(method) : Kind.READ) {

@@ -59,9 +59,10 @@ final class MemberRefresher implements AutoCloseable {
     private record Urls(Set<String> peers, Set<String> clients) {}
 
     /**
-     * Creates an instance.
+     * Creates the refresher.
      *
-     * @param peerUrls the URLs to query first; may be empty if the settings name endpoints
+     * @param peerUrls the peer URLs to query first; may be empty if {@link ProxySettings#endpoints}
+     *     is set
      */
     MemberRefresher(
             ProxySettings settings,
@@ -142,7 +143,7 @@ final class MemberRefresher implements AutoCloseable {
             try {
                 file.write(peers);
             } catch (IOException e) {
-                LOG.error("cannot write {}: {}", file, e.toString());
+                LOG.error("cannot save the members' peer URLs to {}: {}", file, e.toString());
             }
         }
     }

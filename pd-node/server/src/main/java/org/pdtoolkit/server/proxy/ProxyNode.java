@@ -30,7 +30,7 @@ import org.pdtoolkit.server.observe.ProcessMetrics;
 public final class ProxyNode implements AutoCloseable {
     private static final Logger LOG = LogManager.getLogger(ProxyNode.class);
 
-    /** A file that exists only in a member's data directory. */
+    /** The name of a file that exists in a member's data directory but not in a proxy's. */
     private static final String MEMBER_MARK = "FORMAT";
 
     private final ClientPort port;
@@ -63,8 +63,8 @@ public final class ProxyNode implements AutoCloseable {
         if (member) {
             throw new PortException(
                     dataDir
-                            + " holds the data of a member and of a proxy. Move the directory"
-                            + " \"proxy\" away to start the member",
+                            + " holds the data of both a member and a proxy. To start as a"
+                            + " member, move its subdirectory \"proxy\" elsewhere",
                     null);
         }
         return Usage.PROXY;
@@ -108,7 +108,7 @@ public final class ProxyNode implements AutoCloseable {
                         new ProxyApi(endpoints, http, metrics, timer, settings.readOnly()));
         PortLimits limits = PortLimits.defaults();
         MemberRefresher members = new MemberRefresher(settings, file, endpoints, client, peers);
-        // Fetch the members while the port opens; the two take about equally long.
+        // Fetch the member list in the background while the port opens, to shorten startup.
         members.start();
         ClientPort port;
         try {

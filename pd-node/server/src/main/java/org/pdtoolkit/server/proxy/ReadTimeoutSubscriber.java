@@ -66,7 +66,7 @@ final class ReadTimeoutSubscriber<T> implements BodySubscriber<T> {
         }
     }
 
-    /** Stops the timer for good. Returns true for the first call only. */
+    /** Stops the timer permanently. Returns true for the first call only. */
     private synchronized boolean stop() {
         boolean first = !over;
         over = true;

@@ -103,7 +103,7 @@ final class RpcTable {
         return KINDS.getOrDefault(fullMethodName, Kind.WRITE);
     }
 
-    /** Returns whether a request is a write. An unparsable request counts as one. */
+    /** Returns whether a request is a write. An unparsable request counts as a write. */
     static boolean writes(Kind kind, byte[] request) {
         try {
             return switch (kind) {

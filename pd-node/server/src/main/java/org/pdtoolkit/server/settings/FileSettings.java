@@ -149,7 +149,10 @@ public final class FileSettings {
         return values;
     }
 
-    /** Turns a deprecated {@code disable-x} into {@code enable-x}. */
+    /**
+     * Converts a deprecated {@code schedule.disable-*} key into the matching {@code
+     * schedule.enable-*} key, with the opposite value.
+     */
     private void invert(String key, Map<String, Object> values) {
         String enable = "schedule.enable-" + key.substring(DISABLE.length());
         String disabled = String.valueOf(values.remove(key));
@@ -176,7 +179,10 @@ public final class FileSettings {
                     && fields.get("type") instanceof String type
                     && SchedulerType.ofListed(type).isEmpty()) {
                 warnings.add(
-                        SCHEDULERS + ": unknown type " + ValueRange.shown(type) + " is skipped");
+                        SCHEDULERS
+                                + ": ignoring the scheduler of unknown type "
+                                + ValueRange.shown(type)
+                                + " in this list");
             } else {
                 known.add(item);
             }
@@ -205,9 +211,9 @@ public final class FileSettings {
         } else if (ZERO_MEANS_DEFAULT.contains(row) && isZero(value)) {
             warnings.add(
                     key
-                            + " is 0, which in a file means the default, "
+                            + " is 0 in the configuration file; using the default of "
                             + row.defaultJson()
-                            + ", as in PD");
+                            + " instead, as PD does");
         } else if (value != null && !value.equals("")) {
             set(row, jsonForm(row, value));
         }
@@ -236,7 +242,8 @@ public final class FileSettings {
     private Object jsonForm(Row<?> row, Object value) {
         if (CLAMPED.contains(row) && value instanceof Number && !row.range().contains(value)) {
             Object nearest = row.range().nearest().apply(value);
-            warnings.add(row.range().violation(row.path(), value) + "; " + nearest + " is used");
+            warnings.add(
+                    row.range().violation(row.path(), value) + "; " + nearest + " is used instead");
             return nearest;
         }
         return switch (row.type().form()) {

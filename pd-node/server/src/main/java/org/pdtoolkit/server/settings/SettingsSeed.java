@@ -39,8 +39,8 @@ public final class SettingsSeed implements LeaderService {
     private static final Logger LOG = LogManager.getLogger(SettingsSeed.class);
 
     /**
-     * Marker written in the same transaction as the initial settings. While both have the same
-     * revision, the settings have not been changed since.
+     * The key of a marker that is written in the same transaction as the initial settings. If the
+     * marker and the settings have the same mod revision, the settings have not been changed since.
      */
     private static final String SEEDED = KeyPath.CONFIG_SEEDED;
 
@@ -53,8 +53,9 @@ public final class SettingsSeed implements LeaderService {
     private volatile ConfigDocument initial = ConfigDocument.EMPTY;
 
     /**
-     * The key-value pairs that determine whether to initialize the settings. Each is null if its
-     * key does not exist.
+     * The stored key-value pairs that determine whether to initialize the settings: the cluster
+     * metadata, the settings, the {@link #SEEDED} marker and the resource group controller's
+     * settings. Each is null if its key does not exist.
      */
     private record Stored(KeyValue cluster, KeyValue config, KeyValue seeded, KeyValue controller) {
         boolean isNew() {
@@ -85,7 +86,7 @@ public final class SettingsSeed implements LeaderService {
         this.file = file;
     }
 
-    /** Returns {@code max-replicas} of a cluster that this leader is about to bootstrap. */
+    /** Returns the {@code max-replicas} value to use when this leader bootstraps the cluster. */
     public int maxReplicas() {
         return initial.get(ReplicationRows.MAX_REPLICAS).intValue();
     }
@@ -110,7 +111,8 @@ public final class SettingsSeed implements LeaderService {
 
     @Override
     public void endTerm() {
-        // There is no leader state to release.
+        // Nothing to do: this service keeps no state that must be released on losing the
+        // leadership.
     }
 
     /** Writes the initial settings. */
@@ -155,9 +157,9 @@ public final class SettingsSeed implements LeaderService {
     }
 
     /**
-     * Logs the settings whose value in the file differs from the stored one. Retries until the
-     * stored settings are readable and no new leader would overwrite them with its file. Works on
-     * any member.
+     * Logs each setting whose value in the configuration file differs from the stored value.
+     * Retries until the stored settings are readable and final, which means that a new leader can
+     * no longer overwrite them from its own file. Works on any member.
      *
      * @param clusterKnown whether the cluster id, which is part of the keys, is known
      */
@@ -184,7 +186,8 @@ public final class SettingsSeed implements LeaderService {
 
     private static void logDifference(String difference) {
         LOG.warn(
-                "configuration: {}; the stored value applies (change it with 'pdctl config set')",
+                "configuration: {}; the cluster's value takes precedence (change it with"
+                        + " 'pdctl config set')",
                 difference);
     }
 

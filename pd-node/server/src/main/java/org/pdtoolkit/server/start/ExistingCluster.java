@@ -134,7 +134,9 @@ final class ExistingCluster {
         }
         if (self == null) {
             throw new NodeStartException(
-                    "the cluster has no member with the peer URLs of " + config.name());
+                    "cannot join: no member of the cluster has the peer URLs that are"
+                            + " configured for this node, named "
+                            + config.name());
         }
         if (!self.name().isEmpty()) {
             throw new NodeStartException(
@@ -142,8 +144,8 @@ final class ExistingCluster {
                             + Long.toHexString(self.id())
                             + " ("
                             + config.name()
-                            + ") has already been bootstrapped: the cluster knows it, but the data"
-                            + " dir "
+                            + ") has already been bootstrapped: it is in the cluster's member"
+                            + " list, but its data dir "
                             + config.dataDir()
                             + " is empty. A member that lost its data cannot vote safely:"
                             + " remove it from the cluster and add it again");
@@ -195,7 +197,10 @@ final class ExistingCluster {
                         + ") in --initial-cluster");
     }
 
-    /** Returns the cluster's client URLs if {@code url} is a peer port, or else empty. */
+    /**
+     * Returns the cluster's client URLs if {@code url} points to a member's peer port, or empty
+     * otherwise.
+     */
     Optional<List<String>> clientUrlsViaPeer(URI url) {
         try {
             return Optional.of(

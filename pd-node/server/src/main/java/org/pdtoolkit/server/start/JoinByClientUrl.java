@@ -109,7 +109,8 @@ final class JoinByClientUrl implements ColdStart {
     }
 
     private Map<String, List<String>> addMember(MemberChannels channels, List<String> urls) {
-        // Try a serializable read first: the cluster may already need this member for its quorum.
+        // Try a serializable read first, which needs no quorum: if this member was already added,
+        // the cluster may have no quorum until it starts.
         List<Member> members = list(channels, urls, false);
         if (members.stream().noneMatch(this::isUnstartedSelf)) {
             members = list(channels, urls, true);
@@ -243,8 +244,8 @@ final class JoinByClientUrl implements ColdStart {
             if (clients.isPresent()) {
                 return ". "
                         + url
-                        + " is a peer URL (port 2380 by default); --join takes client URLs (port"
-                        + " 2379), here "
+                        + " is a peer URL (port 2380 by default), but --join takes client URLs"
+                        + " (port 2379). Use --join "
                         + String.join(",", clients.get());
             }
         }

@@ -69,9 +69,9 @@ public final class ServiceManager {
     }
 
     /**
-     * Sends READY for a node that is waiting for other members. Otherwise a script that starts the
-     * members one by one would never reach the second. systemd starts its watchdog at READY, so
-     * WATCHDOG is sent from now on.
+     * Sends READY although the node is still waiting for other members. Otherwise a script that
+     * starts the members one by one would block forever on the first. READY also starts systemd's
+     * watchdog, so WATCHDOG is sent from now on.
      */
     public void waiting(String state) {
         started(state);

@@ -37,8 +37,8 @@ import org.pdtoolkit.server.observe.NodeMetrics;
 import org.pdtoolkit.server.observe.ProcessMetrics;
 
 /**
- * Serves the HTTP API of several nodes on real ports, with scripted placement layers. pd1 is the
- * leader.
+ * Serves the HTTP API of several nodes on real ports. The test controls the leader and the member
+ * list instead of running an election. pd1 is the initial leader.
  */
 public final class ScriptedCluster implements AutoCloseable {
     private static final long BOOTSTRAP_NANOS = 1_700_000_000_123_456_700L;

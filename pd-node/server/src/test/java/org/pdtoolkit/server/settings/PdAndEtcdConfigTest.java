@@ -254,8 +254,8 @@ class PdAndEtcdConfigTest {
                                 },
                                 Map.of());
                 if (result instanceof LoadResult.Exit exit) {
-                    // A flag may be rejected only as not supported yet. That applies to a flag that
-                    // is stricter than etcd's default and that the value false does not disable.
+                    // The only acceptable rejection is "not supported yet". It occurs for
+                    // unimplemented security flags that the value false does not turn off.
                     assertEquals(
                             LoadResult.EXIT_NOT_SUPPORTED_YET,
                             exit.code(),

@@ -220,8 +220,8 @@ class RecordedResponsesTest {
     }
 
     /**
-     * Replays one request sequence. If a recorded response is enclosed in "...", the actual
-     * response only has to contain it.
+     * Replays one request sequence. If a recorded response starts and ends with an ellipsis (...),
+     * the actual response only has to contain the text in between.
      */
     private static void play(List<Step> steps) {
         try (Session session = new Session()) {

@@ -104,7 +104,10 @@ class ServiceManagerTest {
         }
     }
 
-    /** Discovery and joining can take as long as the other members need to start. */
+    /**
+     * WATCHDOG must be sent during discovery and joining, which can take as long as the other
+     * members need to start.
+     */
     @Test
     void theWatchdogIsFedWhileTheNodeWaitsForOtherMembers() {
         try (NotifyListener systemd = listen()) {

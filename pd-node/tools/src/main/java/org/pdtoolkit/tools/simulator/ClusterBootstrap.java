@@ -212,9 +212,9 @@ final class ClusterBootstrap {
     }
 
     /**
-     * Returns whether this simulator is the one that bootstrapped the cluster. This tells a real
-     * conflict from a retried Bootstrap call, which also fails if the first attempt succeeded but
-     * its response was lost in a leader change.
+     * Returns whether this simulator bootstrapped the cluster. A retried Bootstrap call fails even
+     * if the first attempt succeeded and only its response was lost. This check distinguishes that
+     * case from a bootstrap by another client.
      */
     private boolean isBootstrappedBy(long firstStore) {
         return stores().stream().anyMatch(store -> store.getId() == firstStore);

@@ -39,7 +39,8 @@ final class RecoveryExecutor {
             plan.getCreatesList().forEach(region -> create(region, now));
             plan.getTombstonesList().forEach(region -> delete(store, world.region(region)));
             plan.getDemotesList().forEach(demotion -> demote(store, demotion, now));
-            // Any plan without a force-leader step, even an empty one, ends forced leadership.
+            // End forced leadership: the plan has no force-leader step. This also applies to an
+            // empty plan.
             release(store, now);
         }
         return report(store, plan.getStep());

@@ -72,7 +72,10 @@ final class SimCluster {
             new TreeMap<>(ByteString.unsignedLexicographicalComparator());
     private long lastTick;
 
-    /** True once a store has deleted a peer that is still in its region's configuration. */
+    /**
+     * True once any store has deleted a peer that is still listed in the region's Raft
+     * configuration.
+     */
     private boolean peersDeleted;
 
     SimCluster(Load load, Pd pd) {
@@ -386,8 +389,8 @@ final class SimCluster {
     }
 
     /**
-     * Splits the region with the ids from PD. The region keeps its last range, and the other ranges
-     * become new regions.
+     * Splits the region using the ids from PD. The original region keeps the rightmost key range,
+     * and the other ranges become new regions.
      */
     void splitGranted(SimRegion region, List<ByteString> keys, List<SplitID> ids) {
         region.splitting = false;

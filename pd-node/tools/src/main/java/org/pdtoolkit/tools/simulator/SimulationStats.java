@@ -26,7 +26,7 @@ final class SimulationStats {
     public String toString() {
         return String.format(
                 Locale.ROOT,
-                "%d leaders moved, %d peers added, %d removed, %d splits, %d merges",
+                "%d leader transfers, %d peers added, %d peers removed, %d splits, %d merges",
                 leadersMoved,
                 peersAdded,
                 peersRemoved,

@@ -126,8 +126,8 @@ public final class StoresCommand implements Runnable {
             names = "--until-quiet",
             paramLabel = "SECONDS",
             description =
-                    "Exit once PD has changed nothing for this long, and print"
-                            + " statistics as one line of JSON.")
+                    "Exit once PD has made no scheduling change for this many seconds,"
+                            + " and print statistics as one line of JSON.")
     private int untilQuiet;
 
     @Option(
@@ -171,16 +171,22 @@ public final class StoresCommand implements Runnable {
 
     @Override
     public void run() {
-        check(stores >= 1 && stores <= 1_000, "invalid --stores " + stores + ": expected 1 to 1000");
-        check(regions >= 1 && regions <= 1_000_000, "invalid --regions " + regions + ": expected 1 to 1000000");
+        check(
+                stores >= 1 && stores <= 1_000,
+                "invalid --stores " + stores + ": expected 1 to 1000");
+        check(
+                regions >= 1 && regions <= 1_000_000,
+                "invalid --regions " + regions + ": expected 1 to 1000000");
         check(replicas >= 1, "invalid --replicas " + replicas + ": expected at least 1");
-        check(heartbeatSeconds >= 1, "invalid --heartbeat " + heartbeatSeconds + ": expected at least 1");
+        check(
+                heartbeatSeconds >= 1,
+                "invalid --heartbeat " + heartbeatSeconds + ": expected at least 1");
         check(
                 regionMib >= 0 && splitMib > 0 && writeMib >= 0,
                 "--split-mib must be positive; --region-mib and --write-mib must not be negative");
         check(
                 empty >= 0 && stores - empty >= 1,
-                "invalid --empty " + empty + ": expected 0 to one less than --stores");
+                "invalid --empty " + empty + ": expected at least 0 and less than --stores");
         check(
                 !leadersOnFirst || stores - empty >= 2,
                 "--leaders-on-first requires at least two stores that start with regions");

@@ -60,7 +60,8 @@ final class RestoreMargins {
                     key.toUtf8()
                             + " is "
                             + Long.toUnsignedString(stored)
-                            + " and would overflow: choose a smaller "
+                            + " and would overflow if the safety margin were added: choose a"
+                            + " smaller "
                             + (isId ? "--id-margin" : "--timestamp-margin"));
         }
         return StoredHistory.withValue(record, Bytes.ofLong(raised));

@@ -28,9 +28,8 @@ final class RestoreTransformer implements ContentSink {
     private final RestoreMargins margins;
 
     /**
-     * The new cluster's key-value pairs for {@link Space#META} that have not been written yet. They
-     * are merged into the output in key order, and replace any pair of the snapshot that has the
-     * same key.
+     * The new cluster's {@link Space#META} key-value pairs that are still to be written. They are
+     * merged into the output in key order, and replace snapshot pairs with the same key.
      */
     private final TreeMap<Bytes, Bytes> newMetaPairs;
 

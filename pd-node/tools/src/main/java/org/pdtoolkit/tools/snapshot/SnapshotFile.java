@@ -118,8 +118,8 @@ record SnapshotFile(Path path, long bytes) {
                 path
                         + ": "
                         + problem
-                        + ". Save the snapshot again; restore accepts a file without a digest"
-                        + " with --skip-hash-check");
+                        + ". Save the snapshot again. If only the digest is wrong or missing,"
+                        + " you can restore with --skip-hash-check");
     }
 
     /**

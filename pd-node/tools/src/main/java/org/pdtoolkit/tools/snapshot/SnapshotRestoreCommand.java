@@ -37,9 +37,9 @@ import picocli.CommandLine.Parameters;
                     + " leases, users, roles and alarms of a snapshot. The directory appears only"
                     + " after it has been verified, so an interrupted restore leaves none.",
             "Stop all members of the old cluster first. Run this command once for each"
-                    + " new member, with the same FILE, margins, --initial-cluster and"
-                    + " --initial-cluster-token. Then start each member with the --name and cluster"
-                    + " flags that you gave here."
+                    + " new member, with the same FILE, --id-margin, --timestamp-margin,"
+                    + " --initial-cluster and --initial-cluster-token. Then start each member with"
+                    + " the --name and cluster flags that you gave here."
         },
         footer = {
             "Example: pd-node snapshot restore backup.db --name pd1 --data-dir"
@@ -99,9 +99,9 @@ final class SnapshotRestoreCommand extends ProgressCommand {
             names = "--bump-revision",
             paramLabel = "N",
             description =
-                    "Add N to the latest revision, so that revisions that clients saw in"
-                            + " the old cluster after the snapshot are not reused. Requires"
-                            + " --mark-compacted.")
+                    "Add N to the latest revision, so that the new cluster does not"
+                            + " reuse revisions that the old cluster issued after the snapshot."
+                            + " Requires --mark-compacted.")
     private Long bump;
 
     @Option(
@@ -124,8 +124,9 @@ final class SnapshotRestoreCommand extends ProgressCommand {
             names = "--timestamp-margin",
             paramLabel = "SECONDS",
             description =
-                    "Start timestamps at least this long after the last one in the snapshot, even"
-                            + " if the clock is behind that. Default: 600.")
+                    "Start new timestamps at least this many seconds after the"
+                            + " snapshot's last timestamp, even if the system clock is earlier."
+                            + " Default: 600.")
     private long timestampMarginSeconds = 600;
 
     @Option(

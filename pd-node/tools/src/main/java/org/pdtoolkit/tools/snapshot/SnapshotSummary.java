@@ -54,8 +54,8 @@ final class SnapshotSummary implements ContentSink {
         if (head.metadata().isPresent()) {
             throw new OfflineException(
                     ExitCode.USAGE,
-                    "this is the export of one member, not a snapshot; use 'pd-node"
-                            + " storage import'");
+                    "this file is a storage export of one member, not a snapshot; use"
+                            + " 'pd-node storage import'");
         }
     }
 
@@ -102,6 +102,6 @@ final class SnapshotSummary implements ContentSink {
 
     @Override
     public void end() {
-        // The summary is already complete.
+        // Nothing to do: the summary was computed while the data was streamed.
     }
 }

@@ -227,7 +227,7 @@ public final class ContentDecoder {
                     region(payload);
                 }
             }
-            default -> throw new IllegalStateException("type " + block.type());
+            default -> throw new IllegalStateException("unexpected block type " + block.type());
         }
     }
 

@@ -86,7 +86,7 @@ final class ConvertCommand extends ProgressCommand {
                                     + progress.counts()
                                     + ", digest "
                                     + digest
-                                    + " on both sides");
+                                    + " (same for the original and the copy)");
         }
         streams().out().println(String.format(NEXT_STEP, output, made.backend()));
         return ExitCode.OK.number();

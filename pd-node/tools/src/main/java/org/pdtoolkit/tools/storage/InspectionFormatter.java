@@ -62,7 +62,7 @@ final class InspectionFormatter {
         row(
                 text,
                 "size on disk",
-                "%s total; state %s (%s live)",
+                "%s total; key-value store %s (%s live data)",
                 ByteSize.formatRounded(result.bytes().directory()),
                 ByteSize.formatRounded(result.bytes().stateTotal()),
                 ByteSize.formatRounded(result.bytes().stateLive()));

@@ -11,7 +11,8 @@ public abstract class OfflineCommand implements Callable<Integer> {
     /** The instructions printed after a member's data has been copied. */
     static final String NEXT_STEP =
             "next: start pd-node --data-dir %1$s --storage %2$s with the member's other"
-                    + " flags. Keep the original until the copy runs, and never start both.";
+                    + " flags. Keep the original directory until the node runs on the copy. Never"
+                    + " run nodes on both.";
 
     @ParentCommand private ToolCommand parent;
 

@@ -122,6 +122,6 @@ public final class Progress implements ContentSink {
 
     @Override
     public void end() {
-        // The caller prints the result.
+        // Nothing to do: the command prints the final result.
     }
 }

@@ -18,8 +18,8 @@ import org.pdtoolkit.storage.support.StorageFormat;
 record SourceDirectory(Path path, String backend, Optional<StorageFormat> format, Storage storage)
         implements AutoCloseable {
     /**
-     * The backend assumed for a directory without a {@code FORMAT} file. No other backend ever
-     * created such directories.
+     * The backend assumed for a directory without a {@code FORMAT} file. Only the file backend has
+     * ever created directories without that file.
      */
     private static final String UNMARKED_BACKEND = "file";
 

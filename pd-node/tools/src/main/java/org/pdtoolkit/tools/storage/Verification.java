@@ -114,7 +114,7 @@ final class Verification implements ContentSink {
 
     @Override
     public void snapshotBytes(byte[] piece, int length) {
-        // The backend has already verified the snapshot's checksum.
+        // Nothing to check: the backend has already verified the snapshot's checksum.
     }
 
     @Override
@@ -152,7 +152,7 @@ final class Verification implements ContentSink {
             KvMachine machine = new KvMachine(storage.ordered());
             if (machine.compactRevision() > machine.revision()) {
                 problem(
-                        "compacted at revision "
+                        "the key-value store is compacted at revision "
                                 + machine.compactRevision()
                                 + ", but the newest revision is "
                                 + machine.revision());
@@ -169,7 +169,13 @@ final class Verification implements ContentSink {
         while (pairs.hasNext()) {
             Pair pair = pairs.next();
             if (before != null && pair.key().compareTo(before) >= 0) {
-                problem("space " + space + ": key " + pair.key() + " comes after " + before);
+                problem(
+                        "space "
+                                + space
+                                + ": key "
+                                + pair.key()
+                                + " is out of order in a backward scan; the previous key was "
+                                + before);
             }
             before = pair.key();
             backward.add(pair);
@@ -179,7 +185,7 @@ final class Verification implements ContentSink {
             problem(
                     "space "
                             + space
-                            + " reads differently forwards ("
+                            + " returns different data when scanned forwards ("
                             + there.pairs()
                             + " pairs) and backwards ("
                             + backward.pairs()
@@ -197,11 +203,11 @@ final class Verification implements ContentSink {
         }
         if (applied.index() < head.baseIndex()) {
             problem(
-                    "the state ends at index "
+                    "the key-value store has applied entries only up to index "
                             + applied.index()
                             + ", but the log starts after index "
                             + head.baseIndex()
-                            + ": files are missing or older than the others");
+                            + ": some files in the data directory are missing or outdated");
         }
         boolean ahead = applied.index() > lastIndex;
         if (ahead || termAtAppliedDiffers) {
@@ -221,7 +227,7 @@ final class Verification implements ContentSink {
                                 + ": the node crashed between installing the snapshot and"
                                 + " truncating the log; the next start truncates the log");
             } else {
-                problem(what + ": files are missing or older than the others");
+                problem(what + ": some files in the data directory are missing or outdated");
             }
         }
         if (snapshotIndex > applied.index()) {

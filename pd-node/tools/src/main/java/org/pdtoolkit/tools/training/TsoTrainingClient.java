@@ -144,7 +144,9 @@ final class TsoTrainingClient implements AutoCloseable {
                 frame(type, ACK, 0, type == PING ? payload : new byte[0]);
                 send();
             } else if (type == HEADERS && (flags & 1) != 0) {
-                throw new IOException("the node ended the stream: " + payload.length);
+                throw new IOException(
+                        "the node ended the TSO stream unexpectedly; trailer size in bytes: "
+                                + payload.length);
             }
         }
     }

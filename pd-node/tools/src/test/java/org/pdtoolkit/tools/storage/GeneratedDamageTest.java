@@ -177,7 +177,10 @@ class GeneratedDamageTest {
         return Files.write(directory.resolve(name), content);
     }
 
-    /** Damages the payload of one block, then computes all checksums and the digest again. */
+    /**
+     * Corrupts the payload of one block, then recomputes all checksums and the digest so that they
+     * remain valid.
+     */
     private static byte[] resealed(byte[] stream, SplittableRandom random) {
         ByteBuffer in = ByteBuffer.wrap(stream).position(FILE_HEAD_BYTES);
         List<Byte> types = new ArrayList<>();

@@ -12,7 +12,7 @@ final class Backoff {
     private static final Logger LOG = LogManager.getLogger(Backoff.class);
     private static final int DOUBLINGS_MAX = 8;
 
-    /** Sleeps; replaced in tests. */
+    /** Sleeps between retries. Tests substitute an implementation that does not sleep. */
     @FunctionalInterface
     interface Pause {
         void seconds(long seconds) throws InterruptedException;

@@ -25,7 +25,7 @@ final class DiscoveryProtocol {
     private static final Logger LOG = LogManager.getLogger(DiscoveryProtocol.class);
 
     /**
-     * This node.
+     * The identity that this node registers with the discovery service.
      *
      * @param id the member ID in lower-case hexadecimal
      */

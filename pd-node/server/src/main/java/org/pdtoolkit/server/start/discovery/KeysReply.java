@@ -66,7 +66,7 @@ record KeysReply(Node node, long index, int errorCode, String message) {
 
     private static Node node(JsonParser json) throws IOException {
         if (json.currentToken() != JsonToken.START_OBJECT) {
-            throw badEndpoint("expected a node");
+            throw badEndpoint("expected a JSON object for a key or directory node");
         }
         String key = "";
         String value = "";

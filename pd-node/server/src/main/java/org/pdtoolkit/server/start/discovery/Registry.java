@@ -21,10 +21,10 @@ interface Registry extends AutoCloseable {
     record Entry(String id, String text) {}
 
     /**
-     * All registrations.
+     * All registered members.
      *
-     * @param index the registry's index at the time of the read
-     * @param entries in order of registration
+     * @param index the registry's revision (etcd v3) or index (etcd v2) at the time of the read
+     * @param entries the members in order of registration
      */
     record Listing(long index, List<Entry> entries) {}
 

@@ -19,9 +19,10 @@ import org.pdtoolkit.kv.group.MemberUrl;
 import org.pdtoolkit.member.start.NodeStartException;
 
 /**
- * Discovers the initial members from DNS SRV records, whose targets are peer ports. The target that
- * resolves to one of this node's advertised peer URLs is this node. The others get numbers as names
- * until they publish their own. Error messages begin with etcd's wording.
+ * Discovers the initial members from DNS SRV records, whose targets are peer ports. This node
+ * recognizes its own record by comparing the resolved targets with its advertised peer URLs. The
+ * other members are named by number until they publish their real names. Error messages begin with
+ * etcd's wording.
  */
 final class SrvDiscovery {
     private static final Logger LOG = LogManager.getLogger(SrvDiscovery.class);

@@ -56,7 +56,10 @@ record SrvRecord(String target, int port) {
         }
     }
 
-    /** Parses {@code priority weight port target}. */
+    /**
+     * Parses the text of an SRV record: priority, weight, port and target, such as {@code 0 0 2380
+     * pd1.example.com.}
+     */
     private static SrvRecord parse(String text) {
         String[] parts = text.split(" ");
         return new SrvRecord(parts[3].replaceAll("\\.$", ""), Integer.parseInt(parts[2]));

@@ -35,7 +35,8 @@ final class TokenUrlRegistry implements Registry {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
     /**
-     * An empty response that arrives sooner than this is an error, not a long poll that timed out.
+     * The minimum duration of a long poll. An empty response that arrives sooner is treated as an
+     * error rather than as a poll timeout.
      */
     private static final long POLL_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
 
@@ -145,7 +146,8 @@ final class TokenUrlRegistry implements Registry {
         try {
             reply = send(request, timeouts.poll());
         } catch (EmptyResponseException e) {
-            // Servers and load balancers end an idle long poll with an empty response.
+            // Servers and load balancers end an idle long poll with an empty response, so treat it
+            // as an error only if it came too quickly.
             if (System.nanoTime() - begin < POLL_NANOS_MIN) {
                 throw e;
             }

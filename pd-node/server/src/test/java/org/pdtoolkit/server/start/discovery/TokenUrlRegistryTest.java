@@ -77,7 +77,10 @@ class TokenUrlRegistryTest {
         assertDoesNotThrow(() -> registry.awaitChange(7));
     }
 
-    /** Otherwise a server that always sends empty responses would be polled in a tight loop. */
+    /**
+     * An immediate empty response must be an error. Otherwise a server that always sends empty
+     * responses would be polled in a tight loop.
+     */
     @Test
     void anImmediateEmptyResponseIsAnError() {
         TokenUrlRegistry registry =
