@@ -10,7 +10,7 @@ import org.pdtoolkit.bytes.Bytes;
  * <p>The log holds the consecutive entries {@code firstIndex..lastIndex}. The entry before the
  * first is called the <em>base</em>; only its index and term are kept (both are 0 in a new log).
  *
- * <p>Not thread-safe: a single owner thread makes all calls.
+ * <p>Not thread-safe: all calls must come from the same thread.
  */
 public interface LogStore {
     /**

@@ -17,7 +17,7 @@ final class NoRegions implements RegionStore {
 
     @Override
     public void write(List<Write> writes) {
-        // The region store is only a cache, so dropping writes is safe.
+        // Discard the writes. This is safe because the region store is only a cache.
     }
 
     @Override

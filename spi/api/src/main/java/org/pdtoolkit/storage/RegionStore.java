@@ -16,15 +16,15 @@ import org.pdtoolkit.bytes.Bytes;
  * <p>An ID is any unsigned 64-bit number, and values are opaque. An implementation keeps about 40
  * bytes per region in memory, and never the values.
  *
- * <p>A single owner thread calls {@link #load}, {@link #write} and {@link #sync}; it may differ
- * from the owners of the other stores. Any thread may call {@link #usage}.
+ * <p>A single writer thread calls {@link #load}, {@link #write} and {@link #sync}; the other stores
+ * may use different threads. Any thread may call {@link #usage}.
  *
  * <p>RGN-02: after a crash, the store reflects a prefix of the writes that includes at least those
  * before the last {@link #sync}.
  *
- * <p>RGN-05: calls to this store do not affect the other stores, and vice versa. This includes
- * {@link StorageException.Failed}, after which every call to this store fails until the storage is
- * reopened.
+ * <p>RGN-05: calls to this store do not affect the other stores, and vice versa. This also holds
+ * for {@link StorageException.Failed}, after which every call to this store fails until the storage
+ * is reopened.
  */
 public interface RegionStore {
     /**

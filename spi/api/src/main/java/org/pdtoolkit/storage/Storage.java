@@ -22,9 +22,10 @@ package org.pdtoolkit.storage;
  * <p>The rules on corruption and failures do not apply to {@link #regions}, which is a cache with
  * its own rules.
  *
- * <p>The log and the region store each have one owner thread. The ordered store has one writer
- * thread and any number of readers. The thread that opened the storage closes it after the owners
- * have stopped. Do not interrupt a thread during a call: the backend may throw {@code Failed}.
+ * <p>The log and the region store are each used by a single thread. The ordered store has one
+ * writer thread and any number of readers. The thread that opened the storage closes it after those
+ * threads have stopped. Do not interrupt a thread during a call: the backend may throw {@code
+ * Failed}.
  */
 public interface Storage extends AutoCloseable {
     /** Returns the Raft log, always the same instance. Thread-safe. */

@@ -20,7 +20,7 @@ final class EntryIndex {
     private int[] lengths = new int[64];
     private LogRecord[] cached = new LogRecord[64];
 
-    /** Position in the arrays of the oldest entry, whose log index is {@link #first}. */
+    /** The array position of the oldest entry. The log index of that entry is {@link #first}. */
     private int head;
 
     private long first;
@@ -67,7 +67,13 @@ final class EntryIndex {
     private int slot(long index) {
         if (index < first || index > last()) {
             throw new IndexOutOfBoundsException(
-                    "index " + index + " is outside [" + first + ", " + last() + "]");
+                    "log index "
+                            + index
+                            + " is outside the stored range ["
+                            + first
+                            + ", "
+                            + last()
+                            + "]");
         }
         return head + (int) (index - first);
     }

@@ -27,7 +27,7 @@ import org.pdtoolkit.storage.support.Fuse;
  * the last is complete. Compaction appends a compact frame and deletes whole segments. A reset
  * creates a new segment whose state frame discards the earlier log.
  *
- * <p>Not thread-safe: a single owner thread makes all calls.
+ * <p>Not thread-safe: all calls must come from the same thread.
  */
 final class FileLogStore implements LogStore {
     private final LogSegments segments;
@@ -176,7 +176,8 @@ final class FileLogStore implements LogStore {
     public void reset(long newBase, long newBaseTerm, HardState state) {
         requireInitialised();
         if (newBase < 0) {
-            throw new IllegalArgumentException("base index must not be negative: " + newBase);
+            throw new IllegalArgumentException(
+                    "cannot reset the log to a negative index: " + newBase);
         }
         rollSegment(new LogBody.State(true, state, newBase, newBaseTerm, newBase, metadata));
         index.restart(newBase + 1);
@@ -210,7 +211,7 @@ final class FileLogStore implements LogStore {
         } catch (FileSystemOps.NoSpaceException e) {
             throw Fuse.full(segments.directory(), e);
         } catch (IOException e) {
-            throw fuse.fail("starting a segment", segments.directory(), e);
+            throw fuse.fail("starting a log segment", segments.directory(), e);
         }
     }
 
@@ -218,13 +219,13 @@ final class FileLogStore implements LogStore {
         try {
             segments.dropBefore(firstNeededSegment());
         } catch (IOException e) {
-            throw fuse.fail("deleting a segment", segments.directory(), e);
+            throw fuse.fail("deleting a log segment", segments.directory(), e);
         }
     }
 
     /**
-     * Returns the number of the first segment that holds a live entry. Later segments are kept even
-     * without live entries, to preserve the checksum chain.
+     * Returns the number of the first segment that holds an uncompacted entry. All later segments
+     * must be kept too, because each stores a checksum of the previous one.
      */
     private int firstNeededSegment() {
         int needed = Integer.MAX_VALUE;

@@ -26,7 +26,7 @@ import org.pdtoolkit.storage.support.Fuse;
  * usage is therefore at most about 3.5 times the live data plus {@code rewrite-bytes}. {@link
  * #replace} writes a new generation in one step.
  *
- * <p>A single owner thread writes. Any thread may call {@link #view}, {@link #applied}, {@link
+ * <p>Only one thread may write. Any thread may call {@link #view}, {@link #applied}, {@link
  * #durableIndex} and {@link #usage}.
  */
 final class FileOrderedStore implements OrderedStore {
@@ -101,7 +101,10 @@ final class FileOrderedStore implements OrderedStore {
             FrameScanner.Tail tail = new FrameScanner(handle, path, header).scan(loader::frame);
             if (!loader.imageComplete) {
                 throw Fuse.corrupt(
-                        path, tail.offset(), "an unreadable frame", "the rest of the state image");
+                        path,
+                        tail.offset(),
+                        "an unreadable frame",
+                        "the rest of the initial key-value pairs");
             }
             file = FrameFile.resume(handle, path, header, tail, 0);
             image = loader.editor.done();
@@ -292,7 +295,7 @@ final class FileOrderedStore implements OrderedStore {
         } catch (FileSystemOps.NoSpaceException e) {
             throw Fuse.full(directory, e);
         } catch (IOException e) {
-            throw fuse.fail("replacing the state", directory, e);
+            throw fuse.fail("replacing the state with a snapshot", directory, e);
         }
         fileBytes = file.size();
     }

@@ -30,12 +30,12 @@ final class FrameScanner {
     }
 
     /**
-     * The end of the valid frames.
+     * The position at which the valid frames of a file end.
      *
      * @param offset end offset of the last valid frame
      * @param sequence sequence number of the next frame
      * @param chain checksum of the last valid frame, which the next frame must store
-     * @param torn whether a torn write follows and must be truncated
+     * @param torn whether an incomplete write follows and must be truncated
      */
     record Tail(long offset, long sequence, int chain, boolean torn) {}
 
@@ -62,7 +62,7 @@ final class FrameScanner {
                             ? null
                             : Frame.header(head, 0, header.salt(), offset);
             if (frame == null) {
-                boolean tearExplains = looksTorn(head); // Check now: the next read reuses head.
+                boolean tearExplains = looksTorn(head); // The next read overwrites this buffer.
                 if (onlyZerosFrom(offset)) {
                     return new Tail(offset, sequence, chain, false);
                 }
@@ -82,9 +82,12 @@ final class FrameScanner {
                         offset,
                         "frame "
                                 + frame.sequence()
-                                + " with chain checksum "
+                                + " with previous-frame checksum "
                                 + FileHeader.hex(frame.chain()),
-                        "frame " + sequence + " with chain checksum " + FileHeader.hex(chain));
+                        "frame "
+                                + sequence
+                                + " with previous-frame checksum "
+                                + FileHeader.hex(chain));
             }
             long total = (long) frame.length() + Frame.OVERHEAD;
             ByteBuffer whole =
@@ -135,7 +138,7 @@ final class FrameScanner {
         throw Fuse.corrupt(
                 file,
                 offset,
-                "a body of "
+                "a frame body of "
                         + frame.length()
                         + " bytes with checksum "
                         + FileHeader.hex(Frame.bodyCrc(whole, Frame.HEADER, frame.length())),
@@ -161,7 +164,7 @@ final class FrameScanner {
                     throw Fuse.corrupt(
                             file,
                             bad,
-                            "an unreadable frame before the valid frame at " + (offset + at),
+                            "an unreadable frame before the valid frame at offset " + (offset + at),
                             "a valid frame, because this offset had been synced to disk");
                 }
             }

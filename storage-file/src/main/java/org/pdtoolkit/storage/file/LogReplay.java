@@ -105,7 +105,7 @@ final class LogReplay {
                 throw Fuse.corrupt(
                         file,
                         offset,
-                        "entries from index " + first,
+                        "appended entries that start at index " + first,
                         "an index in [" + (baseIndex + 1) + ", " + (index.last() + 1) + "]");
             }
             if (first < index.first()) {
@@ -149,8 +149,8 @@ final class LogReplay {
             throw Fuse.corrupt(
                     file,
                     0,
-                    "entries starting at index " + index.first(),
-                    "entry " + (baseIndex + 1) + "; its segment file is missing");
+                    "a log that starts at index " + index.first(),
+                    "entry " + (baseIndex + 1) + " (the segment file with that entry is missing)");
         }
     }
 }

@@ -91,8 +91,9 @@ final class LogSegments {
 
     /**
      * Returns the segment numbers after the last gap in the numbering, and deletes the segments
-     * before the gap. Deletions are not synced, so a crash can bring back any deleted segment. If
-     * the gap has another cause, {@link LogReplay#finish} detects the missing entries.
+     * before the gap. A gap is normal after a crash, which can bring back deleted segments because
+     * deletions are not synced. If a needed segment is missing instead, {@link LogReplay#finish}
+     * reports it.
      */
     private List<Integer> lastRun() throws IOException {
         List<Integer> run = new ArrayList<>();

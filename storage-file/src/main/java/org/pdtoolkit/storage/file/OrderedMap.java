@@ -170,8 +170,8 @@ final class OrderedMap {
         private Bytes previous;
 
         /**
-         * Tags the nodes that this editor has copied and may therefore modify in place. {@link
-         * #done} replaces the tag, which freezes those nodes.
+         * A token that identifies the nodes that this editor has copied and may therefore modify in
+         * place. {@link #done} replaces the token, which makes those nodes immutable.
          */
         private Object mark = new Object();
 

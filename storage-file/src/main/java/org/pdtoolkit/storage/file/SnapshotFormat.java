@@ -213,7 +213,8 @@ final class SnapshotFormat {
         }
 
         private RuntimeException damaged(String found) {
-            return Fuse.corrupt(file, position, found, "a valid block at content offset " + total);
+            return Fuse.corrupt(
+                    file, position, found, "a valid block at snapshot data offset " + total);
         }
 
         @Override

@@ -69,7 +69,7 @@ final class StateImage implements OrderedStore.View {
         return new Editor(this);
     }
 
-    /** Returns a copy of this state with only the {@code REGIONS} key space. */
+    /** Returns a copy of this state that keeps only the node-local {@code REGIONS} key space. */
     StateImage onlyRegions() {
         OrderedMap[] kept = emptyTrees();
         OrderedMap regions = tree(Space.REGIONS);

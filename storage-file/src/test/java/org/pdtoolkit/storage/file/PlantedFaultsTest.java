@@ -153,7 +153,7 @@ class PlantedFaultsTest {
 
                     @Override
                     public void force() {
-                        // Already synced before the write.
+                        // The injected bug: do nothing here, because the sync ran before the write.
                     }
                 };
             }
@@ -185,7 +185,8 @@ class PlantedFaultsTest {
                 return new FaultyHandle(handle) {
                     @Override
                     public void write(ByteBuffer source, long position) throws IOException {
-                        // Write garbage first, as an interrupted in-place update would.
+                        // The injected bug: write garbage first, as an interrupted in-place update
+                        // would.
                         if (in(file, "log") && position > FileHeader.BYTES) {
                             byte[] garbage = new byte[source.remaining()];
                             Arrays.fill(garbage, (byte) 0x55);

@@ -41,7 +41,7 @@ import org.pdtoolkit.storage.support.Fuse;
  * the journal starts its next round. Opening the file replays the journal. A block is thus
  * overwritten only while the journal holds its content, so a torn block is never read.
  *
- * <p>A single owner thread writes. Any thread may call {@link #read} and {@link #length}, except
+ * <p>Only one thread may write. Any thread may call {@link #read} and {@link #length}, except
  * during {@link #discard}.
  */
 final class BlockFile implements AutoCloseable {
@@ -113,7 +113,8 @@ final class BlockFile implements AutoCloseable {
             channel = opener.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
             long salt = readHeader(path, channel);
             if (!Files.exists(journalPath)) {
-                throw Fuse.corrupt(journalPath, 0, "no file", "the journal of " + path);
+                throw Fuse.corrupt(
+                        journalPath, 0, "that the file is missing", "the journal of " + path);
             }
             journalChannel =
                     opener.open(journalPath, StandardOpenOption.READ, StandardOpenOption.WRITE);
@@ -128,7 +129,7 @@ final class BlockFile implements AutoCloseable {
                             (int) (journalBytes * HELD_FACTOR / BLOCK));
             opened.replayJournal(found);
             if (!found.batches().isEmpty()) {
-                journalChannel.force(false); // The journal may be only in the page cache.
+                journalChannel.force(false); // Sync: the journal may be only in the page cache.
             }
             file = opened;
             return file;
@@ -160,7 +161,10 @@ final class BlockFile implements AutoCloseable {
                         StandardOpenOption.WRITE)) {
             if (made.size() != 0) {
                 throw Fuse.corrupt(
-                        path, 0, "no file", "the block file for the journal " + journalPath);
+                        path,
+                        0,
+                        "that the file is missing",
+                        "the block file for the journal " + journalPath);
             }
         }
         ByteBuffer header = ByteBuffer.allocate(HEADER);
@@ -201,7 +205,10 @@ final class BlockFile implements AutoCloseable {
         length = blocksInPlace;
         if (found.round() == 0 && blocksInPlace > 0) {
             throw Fuse.corrupt(
-                    journal.path(), 0, "nothing", "a checkpoint mark at the start of the journal");
+                    journal.path(),
+                    0,
+                    "nothing",
+                    "a checkpoint record at the start of the journal");
         }
         long marked = 0;
         for (int i = 0; i < found.batches().size(); i++) {
@@ -213,8 +220,8 @@ final class BlockFile implements AutoCloseable {
             decode(batch);
             journaled.keySet().removeIf(block -> block >= length);
         }
-        // Detect truncation. The file may be shorter than the length recorded at the last
-        // checkpoint only if a later checkpoint that shrinks it was interrupted.
+        // Detect truncation. The file must be at least as long as the last checkpoint recorded,
+        // unless a crash interrupted a later checkpoint that was shrinking the file.
         if (blocksInPlace < Math.min(marked, length)) {
             throw Fuse.corrupt(path, channel.size(), "the end of the file", marked + " blocks");
         }
@@ -261,7 +268,7 @@ final class BlockFile implements AutoCloseable {
                     source.remaining()
                             + " bytes at offset "
                             + position
-                            + " are not aligned to whole blocks");
+                            + " are not aligned to the 4096-byte block size");
         }
         long number = position / BLOCK;
         while (source.hasRemaining()) {
@@ -293,7 +300,7 @@ final class BlockFile implements AutoCloseable {
                     path,
                     offsetOf(length),
                     "the end of the file",
-                    bytes + " bytes of content at " + position);
+                    bytes + " bytes of data at position " + position);
         }
         ByteBuffer target = ByteBuffer.allocate(bytes);
         long last = (until - 1) / BLOCK;
@@ -403,8 +410,8 @@ final class BlockFile implements AutoCloseable {
             checkpoint();
         }
         journal.append(batch);
-        // Add the blocks to journaled before clearing pending, so that a concurrent reader always
-        // finds each block in one of the two maps.
+        // Add the blocks to the "journaled" map before clearing the "pending" map, so that a
+        // concurrent reader always finds each block in one of the two.
         journaled.putAll(pending);
         pending.clear();
         if (length < durableLength) {
@@ -464,9 +471,9 @@ final class BlockFile implements AutoCloseable {
                     int tail = 0;
                     int longest = 0;
                     for (int at = 0; at + longest < BLOCK; ) {
-                        // Find the block's longest run of zeros. A longer run that starts at this
-                        // offset must include the byte at + longest, so scan backward from that
-                        // byte.
+                        // Find the block's longest run of zeros. A run that starts here and beats
+                        // the longest so far must include the byte at offset (at + longest), so
+                        // scan backward from that byte.
                         int start = at + longest;
                         while (start >= at && block[start] == 0) {
                             start--;

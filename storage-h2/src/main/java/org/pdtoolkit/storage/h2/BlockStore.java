@@ -47,8 +47,8 @@ final class BlockStore extends RandomAccessStore {
             throw Fuse.corrupt(
                     file.path(),
                     BlockFile.HEADER,
-                    "an MVStore without a matching clean-shutdown mark",
-                    "version " + version);
+                    "an MVStore whose newest version has no clean-shutdown flag",
+                    "the flag on version " + version);
         }
     }
 
@@ -120,12 +120,14 @@ final class BlockStore extends RandomAccessStore {
 
     @Override
     public void open(String fileName, boolean readOnly, char[] encryptionKey) {
-        throw new UnsupportedOperationException("a BlockStore is opened by its constructor");
+        throw new UnsupportedOperationException(
+                "BlockStore.open is not supported; the constructor opens the store");
     }
 
     @Override
     public BlockStore open(String fileName, boolean readOnly) {
-        throw new UnsupportedOperationException("a BlockStore is opened by its constructor");
+        throw new UnsupportedOperationException(
+                "BlockStore.open is not supported; the constructor opens the store");
     }
 
     @Override

@@ -28,7 +28,7 @@ import org.pdtoolkit.storage.support.Fuse;
  * immediately and removes the compacted entries incrementally during later writes. If the disk is
  * full, the store rolls back to its last durable version.
  *
- * <p>Not thread-safe: a single owner thread makes all calls.
+ * <p>Not thread-safe: all calls must come from the same thread.
  */
 final class H2LogStore implements LogStore {
     private static final long RECORD = 0;
@@ -46,7 +46,7 @@ final class H2LogStore implements LogStore {
     private long last;
     private long lowestStored;
 
-    /** The state of the log other than its entries. */
+    /** The log's metadata, its hard state, and the index and term of the last compacted entry. */
     private record Log(Bytes metadata, HardState hard, long base, long baseTerm) {
         static final Log NEW = new Log(null, HardState.EMPTY, 0, 0);
 
@@ -148,7 +148,7 @@ final class H2LogStore implements LogStore {
 
     private EntryType.Entry requireEntry(long index, EntryType.Entry entry) {
         if (entry == null) {
-            throw Fuse.corrupt(store.path(), BlockFile.HEADER, "no entry", "entry " + index);
+            throw Fuse.corrupt(store.path(), BlockFile.HEADER, "no entry", "log entry " + index);
         }
         return entry;
     }
@@ -204,7 +204,8 @@ final class H2LogStore implements LogStore {
     public void reset(long index, long term, HardState state) {
         requireInitialised();
         if (index < 0) {
-            throw new IllegalArgumentException("base index must not be negative: " + index);
+            throw new IllegalArgumentException(
+                    "cannot reset the log to a negative index: " + index);
         }
         write(new Log(log.metadata(), state, index, term), index, entries::clear);
     }

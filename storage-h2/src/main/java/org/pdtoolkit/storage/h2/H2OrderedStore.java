@@ -33,7 +33,7 @@ import org.pdtoolkit.storage.support.Fuse;
  * bounded steps. The new maps stay invisible until the final save switches the state record to that
  * generation; the maps of other generations are then removed.
  *
- * <p>A single owner thread writes. Any thread may call {@link #view}, {@link #applied}, {@link
+ * <p>Only one thread may write. Any thread may call {@link #view}, {@link #applied}, {@link
  * #durableIndex} and {@link #usage}.
  */
 final class H2OrderedStore implements OrderedStore {
@@ -131,8 +131,8 @@ final class H2OrderedStore implements OrderedStore {
     }
 
     /**
-     * Registers the reader before reading {@code image}. After registration, MVStore frees no page
-     * of the current or any later version, so any image read afterwards is safe.
+     * Opens a view. The view is registered with MVStore before the current B-tree roots are read,
+     * so that MVStore cannot free their pages in between.
      */
     @Override
     public View view() {

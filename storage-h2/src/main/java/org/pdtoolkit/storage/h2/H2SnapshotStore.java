@@ -87,7 +87,10 @@ final class H2SnapshotStore implements SnapshotStore {
         }
     }
 
-    /** A value in the {@code published} map. */
+    /**
+     * A published snapshot's serial number, size in bytes and number of 64 KiB parts, as stored in
+     * the {@code published} map.
+     */
     private record Row(long serial, long bytes, int parts) {
         Bytes encode() {
             ByteBuffer row = ByteBuffer.allocate(20);
@@ -349,8 +352,10 @@ final class H2SnapshotStore implements SnapshotStore {
                         throw Fuse.corrupt(
                                 store.path(),
                                 BlockFile.HEADER,
-                                "no part " + next,
-                                row.parts() + " parts of snapshot " + row.serial());
+                                "that a snapshot lacks part " + next,
+                                row.parts()
+                                        + " parts for the snapshot with serial number "
+                                        + row.serial());
                     }
                     part = cursor.getValue().asByteBuffer();
                     next++;

@@ -50,7 +50,7 @@ final class H2View implements OrderedStore.View {
     private RootReference<Bytes, Bytes> root(Space space) {
         fuse.check();
         if (closed) {
-            throw new IllegalStateException("view is closed");
+            throw new IllegalStateException("cannot read from a storage view that has been closed");
         }
         return image.roots().get(space);
     }

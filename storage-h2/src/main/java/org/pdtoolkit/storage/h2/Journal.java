@@ -27,7 +27,7 @@ import java.util.zip.CRC32C;
  * up to the journal size, so a batch usually costs one write and one fsync. A larger batch extends
  * the file until the next round.
  *
- * <p>Not thread-safe: a single owner thread makes all calls.
+ * <p>Not thread-safe: all calls must come from the same thread.
  */
 final class Journal implements AutoCloseable {
     static final int SECTOR = 512;
@@ -96,14 +96,14 @@ final class Journal implements AutoCloseable {
     /**
      * Appends a batch and blocks until it is on stable storage.
      *
-     * @throws IOException on an I/O error. If the disk is full, the batch has no effect, and the
-     *     caller must call {@link #startRound} before the next append unless {@link #hasRoomFor}
-     *     returns true.
+     * @throws IOException on an I/O error. If the disk is full, the batch has no effect. Before the
+     *     next append, the caller must then check {@link #hasRoomFor}, and call {@link #startRound}
+     *     if it returns false.
      */
     void append(ByteBuffer payload) throws IOException {
         if (unusable) {
             throw new IllegalStateException(
-                    path + ": cannot append to the journal until a new round is started");
+                    path + ": cannot append to the journal until a checkpoint has restarted it");
         }
         int sectors = sectors(payload.remaining());
         allocate(tail + sectors * (long) SECTOR);

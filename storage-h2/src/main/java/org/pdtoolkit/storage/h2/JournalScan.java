@@ -178,8 +178,8 @@ final class JournalScan {
     }
 
     /**
-     * Ends the scan at sector {@code at}, where no valid batch starts. A bad checksum in one of the
-     * next two sectors is a torn write; in both, it is corruption.
+     * Ends the scan at sector {@code at}, where no valid batch starts. Checks the next two sectors:
+     * one bad checksum is treated as a torn write, and two are reported as corruption.
      */
     private Result end(int at) {
         boolean first = at < sectors && kinds[at] == Kind.BROKEN;
@@ -189,7 +189,7 @@ final class JournalScan {
                     path,
                     at * (long) Journal.SECTOR,
                     "sectors with wrong checksums",
-                    "a valid batch, zeros, or sectors of an earlier round");
+                    "a valid batch, zeros, or sectors written before the last checkpoint");
         }
         long tail = at * (long) Journal.SECTOR;
         return new Result(batches, round, lastNumber, tail, first || second);

@@ -23,7 +23,7 @@ import org.pdtoolkit.storage.support.Fuse;
  * as no reader needs them. While the file is larger than twice its live data plus {@code
  * compact-bytes}, saves also do a bounded amount of garbage collection in partly live chunks.
  *
- * <p>A single owner thread writes. Any thread may read the maps.
+ * <p>Only one thread may write. Any thread may read the maps.
  */
 final class VersionedStore {
     private static final int PAGE_BYTES = 4096;
@@ -61,7 +61,7 @@ final class VersionedStore {
     /**
      * Opens the file and builds a store on it. Closes the file again if either step fails.
      *
-     * @param loader creates the store and loads its initial state
+     * @param loader a function that creates the store and loads its initial state
      * @throws StorageException if the file is corrupt or incompatible, the disk is full, or I/O
      *     fails
      */
@@ -301,8 +301,8 @@ final class VersionedStore {
     }
 
     /**
-     * Like {@link #translate}, but for a change that may be partly applied: unless the disk is
-     * merely full, also makes all later calls fail.
+     * Translates the exception from a write, like {@link #translate}. The write may be partly
+     * applied, so this also makes all later calls fail, unless the cause is a full disk.
      */
     RuntimeException translateWriteFailure(String action, RuntimeException e) {
         RuntimeException translated = translate(action, e);

@@ -28,7 +28,10 @@ class BlockFileTest {
         return BlockFile.open(on.path("/file"), JOURNAL_BYTES, DurableFiles::open);
     }
 
-    /** Returns blocks without zero bytes that differ for each seed. */
+    /**
+     * Returns test data that fills the given number of blocks. The data contains no zero bytes and
+     * depends on the seed.
+     */
     private static byte[] content(int seed, int blocks) {
         byte[] content = new byte[blocks * BLOCK];
         new Random(seed).nextBytes(content);

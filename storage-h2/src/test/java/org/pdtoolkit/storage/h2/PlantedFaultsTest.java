@@ -56,7 +56,7 @@ class PlantedFaultsTest {
 
             @Override
             public void force(boolean metadata) {
-                // Already synced before the write.
+                // The injected bug: do nothing here, because the sync ran before the write.
             }
         };
     }

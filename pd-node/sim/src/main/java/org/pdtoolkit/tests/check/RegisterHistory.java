@@ -20,8 +20,8 @@ public final class RegisterHistory {
     public static final int ABSENT = 0;
 
     /**
-     * A wildcard value. As the value that a call requires, it matches any register value. As the
-     * value that a call leaves, it means that the register is unchanged.
+     * A wildcard for the register's value. As a call's precondition, it matches any value. As a
+     * call's result, it means that the call does not change the register.
      */
     public static final int ANY = -1;
 
@@ -31,8 +31,10 @@ public final class RegisterHistory {
     public static final long NEVER = Long.MAX_VALUE;
 
     /**
-     * @param requires the register's value before the call took effect
-     * @param leaves the register's value afterwards
+     * A recorded call.
+     *
+     * @param requires the value that the register must have before the call takes effect
+     * @param leaves the value that the register has afterwards
      */
     private record Call(long start, long end, int requires, int leaves) {
         boolean known() {

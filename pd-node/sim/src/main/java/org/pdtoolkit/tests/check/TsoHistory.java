@@ -70,8 +70,8 @@ public final class TsoHistory {
     private record Call(long start, long end, long first, long last) {}
 
     /**
-     * Finds timestamps that were issued twice, or that are not greater than a timestamp received
-     * before the call began.
+     * Finds duplicate timestamps, and timestamps that went backwards: each must be greater than all
+     * timestamps that any client had received before the request began.
      *
      * @return one line per violation, at most twenty
      */

@@ -42,7 +42,10 @@ class FailoverTest {
 
         private long servesSince;
 
-        /** When a member was last seen serving, and the longest period in which none served. */
+        /**
+         * The last time at which any member was serving timestamps, and the longest period in which
+         * none was.
+         */
         private long servedAt;
 
         private long longestGap;
@@ -118,9 +121,10 @@ class FailoverTest {
     }
 
     /**
-     * A leader transfer must take only two sequential log writes. The first persists a voter's
-     * vote. The second persists the new leader's first entry together with its writes as PD leader.
-     * In this test, a message takes at most a tenth as long as a write.
+     * Tests that a leader transfer waits for only two sequential log writes: one for a voter's
+     * vote, and one for the new leader's first entry together with its writes as PD leader. Message
+     * latency is at most a tenth of the write latency here, so the writes dominate the measured
+     * time.
      */
     @Test
     void aTransferWaitsForTwoWritesOfTheLog() {
@@ -175,8 +179,8 @@ class FailoverTest {
     }
 
     /**
-     * Repeatedly injects {@code trouble} into random members, and asserts that the term does not
-     * change.
+     * Repeatedly injects the fault {@code trouble} into random members, and asserts that the Raft
+     * term does not change.
      */
     private static void assertKeepsItsLeader(BiConsumer<Cluster, Node> trouble) {
         for (long seed = 1; seed <= SEEDS / 2; seed++) {

@@ -25,7 +25,10 @@ import org.pdtoolkit.storage.Storage;
 final class Forwarding {
     private Forwarding() {}
 
-    /** A storage whose log and ordered store are replaced. */
+    /**
+     * A storage that uses the given log and ordered store, and delegates everything else to {@code
+     * whole}.
+     */
     record Parts(LogStore log, OrderedStore ordered, Storage whole) implements Storage {
         @Override
         public SnapshotStore snapshots() {

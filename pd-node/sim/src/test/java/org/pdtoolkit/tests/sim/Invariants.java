@@ -33,8 +33,8 @@ final class Invariants {
     /**
      * An entry that some member has applied.
      *
-     * @param inTerm the current term of the first member that applied the entry; the entry was
-     *     committed in this term or earlier
+     * @param inTerm the Raft term that the first member to apply the entry was in at that time; the
+     *     entry was committed in this term or earlier
      */
     private record Applied(long term, long inTerm) {}
 
@@ -49,12 +49,15 @@ final class Invariants {
     private final Map<Integer, Long> members = new TreeMap<>();
     private final MemberHistory history;
 
-    /** By node: the term in which it last voted for itself, and its applied index at that time. */
+    /**
+     * Each node's latest candidacy: the term in which it voted for itself, and its applied index at
+     * that time.
+     */
     private final Map<Integer, Position> candidacies = new HashMap<>();
 
     /**
-     * @param sameBatches whether an entry produces the same writes on every member, which holds
-     *     unless history compaction is enabled
+     * @param sameBatches whether to check that a log entry produces the same writes on every
+     *     member; this does not hold when MVCC compaction is enabled
      */
     Invariants(World world, MemberHistory history, boolean sameBatches) {
         this.world = world;

@@ -7,9 +7,11 @@ import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.kv.ReplicatedKv;
 
 /**
- * Keeps a key alive with a lease, and checks that the key exists while renewals succeed in time.
+ * Keeps a key alive with a lease, and checks that the key exists as long as renewals succeed in
+ * time.
  *
- * <p>A renewal is valid for the lease's TTL from when it was sent, measured on the slowest clock.
+ * <p>After a successful renewal, the key must exist for one TTL from when the renewal was sent,
+ * measured on the slowest clock.
  */
 final class LeaseClient extends Client {
     private static final double CLOCK_MARGIN = 0.97;

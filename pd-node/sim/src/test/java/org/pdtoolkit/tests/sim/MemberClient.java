@@ -34,7 +34,10 @@ final class MemberClient extends Client {
     private final List<Made> made = new ArrayList<>();
     private int names;
 
-    /** Name of a member that was removed because its disk was damaged. */
+    /**
+     * The name of a member that was removed because its disk was damaged, or {@code null}. The next
+     * added member reuses this name.
+     */
     private String vacancy;
 
     /** Whether an earlier attempt at the pending membership change may still be applied. */
@@ -123,7 +126,10 @@ final class MemberClient extends Client {
         return version.members().stream().filter(m -> m.id() == id).findFirst().orElse(null);
     }
 
-    /** Returns a member that has no node or has a damaged disk, or {@code null}. */
+    /**
+     * Returns a member whose simulated node does not exist or has a damaged disk, or {@code null}
+     * if there is none.
+     */
     private Member broken(MemberHistory.Version latest) {
         for (Member member : latest.members()) {
             Node node = census.nodeOf(member.id());

@@ -78,7 +78,10 @@ final class MemberHistory {
         this.founders = founders;
     }
 
-    /** Returns the latest list that any member has applied, or {@code null} before the first. */
+    /**
+     * Returns the latest member list that any member has applied, or {@code null} if none has been
+     * applied yet.
+     */
     Version latest() {
         return versions.isEmpty() ? null : versions.lastEntry().getValue();
     }
@@ -87,7 +90,10 @@ final class MemberHistory {
         return removedAt.containsKey(id);
     }
 
-    /** Returns whether {@code list} was the member list at {@code index} or later. */
+    /**
+     * Returns whether {@code list} equals a member list that was in effect at log index {@code
+     * index} or later.
+     */
     boolean isSince(long index, List<Member> list) {
         return versions.tailMap(versions.floorKey(index)).values().stream()
                 .anyMatch(version -> version.members().equals(list));
@@ -172,8 +178,8 @@ final class MemberHistory {
     }
 
     /**
-     * Returns the voters that have not yet applied all membership changes that remove a member or
-     * change the set of voters.
+     * Returns the ids of the voters that have yet to apply a member removal or a change to the set
+     * of voters.
      */
     Set<Long> unaware() {
         Set<Long> all = new TreeSet<>();
@@ -203,8 +209,10 @@ final class MemberHistory {
     // ---- checks on removed members ------------------------------------------------------------
 
     /**
-     * Fails if the member served a request that was sent (at time {@code asked}) more than {@link
-     * #GRACE} after all voters had applied its removal.
+     * Fails the run if a removed member served a request too late: more than {@link #GRACE} after
+     * all voters had applied its removal.
+     *
+     * @param asked the time at which the request was sent
      */
     void checkMayAnswer(Node node, long asked) {
         Long since = goneSince.get(node.memberId());
@@ -214,8 +222,8 @@ final class MemberHistory {
     }
 
     /**
-     * Checks that the members that voted for a new leader form a majority in at least one
-     * configuration that the leader may have been using.
+     * Checks that a new leader was elected by a majority. The votes must form a majority in at
+     * least one of the membership configurations that the leader may have been using.
      */
     void checkElected(Node node, Set<Long> voters, long appliedBefore, LogStore log) {
         Map.Entry<Long, Version> known = versions.floorEntry(appliedBefore);
@@ -235,8 +243,9 @@ final class MemberHistory {
     }
 
     /**
-     * Returns the voter sets that result from configuration changes in the log that no member has
-     * stored yet. The Raft core uses a new configuration before it is stored.
+     * Returns the voter sets of the membership changes that are in the log but not yet in any
+     * member's store. These count too, because the Raft core uses a new configuration before it is
+     * stored.
      */
     private List<Set<Long>> groupsAhead(LogStore log) {
         List<Set<Long>> groups = new ArrayList<>();

@@ -249,9 +249,9 @@ final class Network {
                                     // Sometimes deliver a removed member's message, because a
                                     // connection from before the removal may still be open.
                                     if (!removed || world.chance(0.5)) {
-                                        // First report how long the sender refuses other candidates
-                                        // after hearing from a leader. The real transport sends
-                                        // this in its handshake.
+                                        // Before the message, tell the receiver how long the sender
+                                        // rejects vote requests after hearing from a leader. The
+                                        // real transport sends this duration in its handshake.
                                         to.handler.onPromise(message.from(), promiseMillis);
                                         to.handler.onMessage(message);
                                     }
@@ -310,7 +310,7 @@ final class Network {
             }
         }
 
-        /** Reports the result of a snapshot to its sender, once. */
+        /** Tells the sender of a snapshot, at most once, whether the transfer succeeded. */
         private final class Report {
             private final long to;
             private boolean sent;

@@ -369,7 +369,9 @@ final class Node {
 
     /**
      * Runs a network or timer task, or defers it while the process is paused. Drops the task if the
-     * process that it belongs to (start number {@code mine}) has died.
+     * process has died since the task was created.
+     *
+     * @param mine the number of the process start that created the task
      */
     void enter(int mine, Runnable task) {
         if (mine != life || !isRunning()) {
@@ -409,8 +411,10 @@ final class Node {
     }
 
     /**
-     * Checks that this member had not been removed from the cluster when it served a request sent
-     * at time {@code asked}.
+     * Checks that this member was still allowed to serve a request, that is, had not been removed
+     * from the cluster.
+     *
+     * @param asked the time at which the request was sent
      */
     void checkMayServe(long asked) {
         invariants.history().checkMayAnswer(this, asked);
@@ -638,8 +642,9 @@ final class Node {
         public void await(CompletableFuture<?> done) {
             while (!done.isDone()) {
                 if (slots.stream().filter(slot -> slot.busy).count() > 1 || !world.mayBlock()) {
-                    // All simulated threads share one call stack, and the awaited worker is blocked
-                    // lower on it. Kill the process to break this deadlock.
+                    // Kill the simulated process to break a deadlock of the simulator: all
+                    // simulated threads share one call stack, so the awaited worker cannot resume
+                    // until this call returns.
                     world.count("fault.kill in a knot");
                     end(disk.afterKill());
                     throw new Killed();

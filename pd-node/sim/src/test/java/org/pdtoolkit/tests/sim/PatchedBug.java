@@ -7,8 +7,8 @@ import org.pdtoolkit.mutation.PatchedClasses.Patch;
 /** Bugs that are injected by patching a member's source code. */
 enum PatchedBug {
     /**
-     * Neither the Raft layer nor the PD leader stops serving during a leader transfer, although the
-     * target may already be the leader.
+     * The bug: the old leader keeps serving, as both Raft leader and PD leader, during a leader
+     * transfer, although the target may already have been elected.
      */
     TRANSFER_WITHOUT_STOPPING_TIMESTAMPS(
             placement(
@@ -25,7 +25,10 @@ enum PatchedBug {
     LEASE_ENDED_BY_AN_EARLIER_TERM(
             2_167, member("NodeRuntime.java", "kv.revokeExpired(id, term)", "kv.leaseRevoke(id)")),
 
-    /** A restarted member reuses the id of a removed member, which the others reject. */
+    /**
+     * The bug: a member forgets the removed member ids when it restarts. It then gives such an id
+     * to a new member, which the others reject.
+     */
     REMOVED_IDS_FORGOTTEN_AT_RESTART(
             7,
             member(
@@ -34,8 +37,8 @@ enum PatchedBug {
                     "")),
 
     /**
-     * The member list and the applied index are stored in two writes, so a crash between them
-     * leaves the two inconsistent.
+     * The bug: the member list and the applied index are stored in two writes, so a crash between
+     * the writes leaves them inconsistent.
      */
     MEMBERS_STORED_AFTER_THE_APPLIED_INDEX(
             member(
@@ -45,8 +48,8 @@ enum PatchedBug {
                             + "store.commit(new Batch(), at);\n")),
 
     /**
-     * The Raft core uses a new membership configuration, but it is not persisted and is lost on
-     * restart.
+     * The bug: the Raft core uses a new membership configuration without persisting it, so a
+     * restart loses it.
      */
     CONFIGURATION_NOT_STORED(
             member(
@@ -55,13 +58,13 @@ enum PatchedBug {
                     "item.members() == null || !applied.confState().isEmpty()\n")),
 
     /**
-     * A removed member exits immediately, although members that have not applied the removal yet
-     * still need its vote.
+     * The bug: a removed member exits immediately, although members that have not applied the
+     * removal yet still need its vote.
      */
     REMOVED_MEMBER_LEAVES_AT_ONCE(
             325, member("RemovalShutdown.java", "if (mostKnow()", "if (true || mostKnow()")),
 
-    /** A removed leader keeps serving requests. */
+    /** The bug: a leader keeps serving requests after it has been removed from the cluster. */
     REMOVED_LEADER_GOES_ON(
             member("loop/ConsensusLoop.java", "leaving = true;\n            closeFence();\n", ""),
             member(
@@ -81,7 +84,10 @@ enum PatchedBug {
         this.patches = List.of(patches);
     }
 
-    /** Returns the seed at which the search starts, which is known to expose the bug. */
+    /**
+     * Returns a simulation seed that is known to expose this bug. The search for a failing seed
+     * starts there.
+     */
     long firstSeed() {
         return firstSeed;
     }

@@ -83,7 +83,10 @@ enum PlantedBug implements Mutation {
                     });
         }
     },
-    /** The log is compacted up to the applied index instead of the durable index. */
+    /**
+     * The bug: the log is compacted up to the applied index, although the applied state is not yet
+     * synced that far.
+     */
     LOG_CUT_BEFORE_SYNC(5) {
         @Override
         public Storage storage(Storage real) {
@@ -113,7 +116,7 @@ enum PlantedBug implements Mutation {
             };
         }
     },
-    /** A write that timed out is reported as not applied. */
+    /** The bug: a write that timed out is reported as not applied, although it may have been. */
     UNKNOWN_OUTCOME_REPORTED_AS_REFUSED(1) {
         @Override
         public ReplicatedKv clients(ReplicatedKv real) {
@@ -175,8 +178,8 @@ enum PlantedBug implements Mutation {
         }
     },
     /**
-     * The leader keeps serving for 1.5 election timeouts after its quorum lease, based on
-     * acknowledged heartbeats, has expired.
+     * The bug: the leader keeps serving for 1.5 election timeouts after its leader lease has
+     * expired. The lease is based on the heartbeats that a quorum has acknowledged.
      */
     FENCE_COUNTED_FROM_THE_REPLY(8) {
         @Override
@@ -200,7 +203,10 @@ enum PlantedBug implements Mutation {
         this.firstSeed = firstSeed;
     }
 
-    /** Returns the seed at which the search starts, which is known to expose the bug. */
+    /**
+     * Returns a simulation seed that is known to expose this bug. The search for a failing seed
+     * starts there.
+     */
     long firstSeed() {
         return firstSeed;
     }
@@ -213,7 +219,7 @@ enum PlantedBug implements Mutation {
         return new Forwarding.Parts(real.log(), ordered, real);
     }
 
-    /** Delays each write until the next call. */
+    /** A faulty log that acknowledges each write but performs it only at the next call. */
     private static final class WriteBehindLog extends Forwarding.Log {
         private HardState state;
         private List<LogRecord> entries;
@@ -274,7 +280,10 @@ enum PlantedBug implements Mutation {
         }
     }
 
-    /** Acknowledges a write to one key immediately, and performs it later or never. */
+    /**
+     * A faulty key-value store that acknowledges a single-key write immediately, and performs it
+     * later or never.
+     */
     private static final class AnswerFirst extends Forwarding.Kv {
         private final String end;
         private final boolean carriesOut;

@@ -40,9 +40,9 @@ class PlantedBugsTest {
     }
 
     /**
-     * Asserts that some seed exposed the bug. After a change to production code, the recorded first
-     * seed may no longer expose it. The search then takes about 0.25 s per extra seed, until the
-     * recorded seed is updated.
+     * Asserts that some seed exposed the bug. A change to production code can make the bug's
+     * recorded seed pass. The test then tries further seeds, at about 0.25 s each, so update the
+     * recorded seed when that happens.
      */
     private static void requireFound(Enum<?> bug, long first, long found) {
         assertNotEquals(NONE, found, "not found: " + bug);

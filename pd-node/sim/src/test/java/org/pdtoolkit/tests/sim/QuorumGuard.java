@@ -31,7 +31,10 @@ final class QuorumGuard {
     /** The membership change whose outcome is unknown. It is retried until the outcome is known. */
     private Step pending;
 
-    /** Peer URLs of voters whose addition has an unknown outcome and may still be applied. */
+    /**
+     * The peer URLs of voters that may still be added, because the outcome of their add request is
+     * unknown.
+     */
     private final List<String> floating = new ArrayList<>();
 
     /**

@@ -60,8 +60,8 @@ final class Simulation {
         world = new World(seed);
         boolean compaction = world.chance(0.25);
         int founders = SIZES[world.random.nextInt(SIZES.length)];
-        // Only odd seeds change the membership, so that this feature does not alter the runs of
-        // even seeds.
+        // Enable membership changes only for odd seeds, so that the runs of even seeds stay
+        // unaffected by them.
         boolean changing = seed % 2 != 0;
         boolean strict = !changing || world.chance(0.4);
         options =

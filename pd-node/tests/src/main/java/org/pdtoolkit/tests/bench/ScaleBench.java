@@ -21,8 +21,8 @@ public final class ScaleBench {
     private static final int FACTOR = 10;
 
     /**
-     * Sets how many items are added one request at a time, to measure the cost of a single
-     * addition: the smaller item count divided by this value.
+     * One in this many items of the small run is added with its own request, to measure the cost of
+     * a single addition. The large run adds the same number individually.
      */
     private static final int SAMPLE_SHARE = 10;
 

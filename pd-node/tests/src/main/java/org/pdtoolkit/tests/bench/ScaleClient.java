@@ -169,8 +169,8 @@ public final class ScaleClient {
     }
 
     /**
-     * Returns the JSON fields of the key range from {@code fromTable} up to, but excluding, {@code
-     * untilTable}.
+     * Returns the JSON fields for a key range that covers the TiDB tables with ids in {@code
+     * [fromTable, untilTable)}.
      */
     public static String range(int fromTable, int untilTable) {
         return "\"start_key\":\"%s\",\"end_key\":\"%s\"".formatted(key(fromTable), key(untilTable));

@@ -65,7 +65,8 @@ public final class KvWriter implements AutoCloseable {
                     .getHeader()
                     .hasError();
         } catch (StatusRuntimeException e) {
-            // The write may or may not have been applied. It is never retried.
+            // Count the write as unacknowledged and do not retry it; it may or may not have been
+            // applied.
             return false;
         }
     }
@@ -91,9 +92,9 @@ public final class KvWriter implements AutoCloseable {
     }
 
     /**
-     * Returns a key under the prefix.
+     * Returns this writer's key prefix followed by {@code end}.
      *
-     * @param end a number, or {@code :}, which sorts after all numbers
+     * @param end a key number, or {@code ":"} for a range end that sorts after all numbered keys
      */
     private ByteString key(Object end) {
         return prefix.concat(ByteString.copyFromUtf8(end.toString()));

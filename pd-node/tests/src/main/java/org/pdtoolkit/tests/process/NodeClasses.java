@@ -61,7 +61,9 @@ public final class NodeClasses {
         return List.of("-cp", classPath(first, all));
     }
 
-    /** Returns the jars of the distribution, the project's own first. */
+    /**
+     * Returns the jars of the distribution, with this project's jars before the third-party ones.
+     */
     private static List<String> ofProduct() {
         Path lib;
         try {
@@ -86,7 +88,10 @@ public final class NodeClasses {
                 .collect(Collectors.joining(File.pathSeparator));
     }
 
-    /** Returns the archive. The first test process creates it while the others wait. */
+    /**
+     * Returns the class-data (CDS) archive. The first test process creates it while the others
+     * wait.
+     */
     private static Path archive(List<String> first, List<String> product, Path folder)
             throws IOException {
         long version = 0;
@@ -147,8 +152,8 @@ public final class NodeClasses {
         }
         List<String> lines = new ArrayList<>();
         for (String name : List.of("pd1", "pd2", "tool")) {
-            // Drop only the lines that an earlier class list contained. Duplicates within one list
-            // must stay, because each stands for a different lambda.
+            // Skip the entries that an earlier process's class list already contributed. Keep
+            // duplicates within one list, because each stands for a different lambda.
             Set<String> known = Set.copyOf(lines);
             Files.readAllLines(work.resolve(name + ".classes")).stream()
                     .filter(line -> !line.contains(" source: "))

@@ -15,8 +15,8 @@ public final class Ports {
     private static final int GIVEN = Integer.getInteger("test.ports", 0);
 
     /**
-     * Concurrent test processes, including those of other modules, use separate port ranges. Maven
-     * numbers the processes across all modules (see pom.xml).
+     * The number of separate port ranges. Each concurrent test JVM uses its own range, selected by
+     * the number that Maven assigns to it across all modules (see pom.xml).
      */
     private static final int PROCESSES = 10;
 

@@ -114,8 +114,8 @@ public final class TsoClient implements AutoCloseable {
     }
 
     /**
-     * Runs the request loop. Like PD's client, it rediscovers the leader immediately when a working
-     * stream fails.
+     * Runs the request loop. When an established TSO stream fails, it looks up the leader again
+     * immediately, as PD's client does.
      */
     private void run() {
         long cluster = 0;

@@ -52,7 +52,7 @@ final class DiscoveryRunner implements AutoCloseable {
         return discovery(name, peerPort, more).initialCluster();
     }
 
-    /** Runs discovery asynchronously; see {@link #awaitResult}. */
+    /** Starts discovery in the background. Pass the returned future to {@link #awaitResult}. */
     Future<InitialCluster> discoverAsync(String name, int peerPort) {
         return CompletableFuture.supplyAsync(() -> discover(name, peerPort), threads);
     }

@@ -149,7 +149,7 @@ final class RegistryProcess implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns the key prefix of a token. */
+    /** Returns the etcd key prefix under which the registry stores a discovery token's data. */
     static String prefix(String token) {
         return "/_etcd/registry/" + token + "/";
     }

@@ -33,7 +33,10 @@ class ReadmeCommandsTest {
     private static final Pattern MAN_COMMAND = Pattern.compile("`man ([^`]+)`");
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-    /** Three members, whose ports are ten apart. */
+    /**
+     * The number of consecutive ports to reserve for the playground's three members, whose ports
+     * are ten apart.
+     */
     private static final int PORTS = 22;
 
     /** Commands that run only with {@code --help}, and the reason for each. */

@@ -84,7 +84,8 @@ class JetcdAdminTest {
     // ---- maintenance --------------------------------------------------------------------------
 
     /**
-     * Must run first, right after all members have become ready, when all of them know the leader.
+     * Tests that all members report the same status. Must run first: right after startup, all
+     * members are known to agree on the leader.
      */
     @Test
     @Order(1)
@@ -277,7 +278,10 @@ class JetcdAdminTest {
         return GetOption.builder().withRange(bytes(end)).build();
     }
 
-    /** Permissions are checked for both branches, whichever is taken. */
+    /**
+     * Tests that a transaction needs permission for both its success and failure branches,
+     * whichever is taken.
+     */
     @Test
     void transactionsAreAuthorizedAsAWhole() throws Exception {
         Op mine = Op.put(bytes("a/1"), bytes("1"), PutOption.DEFAULT);
@@ -416,8 +420,8 @@ class JetcdAdminTest {
         String nobody =
                 switch (transport()) {
                     case PLAIN -> "INVALID_ARGUMENT: etcdserver: user name is empty";
-                    // Without a token, the user comes from the certificate, and that user does not
-                    // exist.
+                    // Without a token, the user name comes from the client certificate, and no such
+                    // user exists.
                     case TLS -> DENIED;
                 };
         String wrong =
@@ -464,7 +468,10 @@ class JetcdAdminTest {
         }
     }
 
-    /** Every member accepts the token, so no client has to authenticate again. */
+    /**
+     * Tests that an auth token stays valid on every member after the leader is killed, so that no
+     * client has to authenticate again.
+     */
     @Test
     @Order(Integer.MAX_VALUE)
     void aTokenOutlivesTheLeader() throws Exception {

@@ -28,8 +28,8 @@ import org.pdtoolkit.tests.process.NodeProcess;
 /** Three members that serve only etcd's API, and jetcd clients for them. */
 final class JetcdCluster implements AutoCloseable {
     /**
-     * Whether members and clients use TLS. With TLS, both present certificates from one CA. Until a
-     * client logs in, it acts as the user {@code node}, which its certificate names.
+     * Whether members and clients use TLS. With TLS, both present certificates from one CA, and a
+     * client that has not logged in acts as {@code node}, the user named in its certificate.
      */
     enum Transport {
         PLAIN,

@@ -236,8 +236,8 @@ class JetcdTest {
     // ---- a killed leader ----------------------------------------------------------------------
 
     /**
-     * Leased keys, locks, elections and their waiters survive, and a watch receives each event
-     * exactly once.
+     * Tests that leased keys, locks, elections and their waiters survive a leader kill, and that a
+     * watch receives each event exactly once.
      */
     @Test
     @Order(Integer.MAX_VALUE)
@@ -299,7 +299,10 @@ class JetcdTest {
         JetcdCluster.untilDone("key " + key, () -> kv.txn().If(absent).Then(put).commit());
     }
 
-    /** A leased key, a lock and an election. The lock and the election each have one waiter. */
+    /**
+     * The state that must survive the leader kill: a leased key, and a lock and an election with
+     * one waiting client each.
+     */
     private static final class Waiting {
         private final Client survivors;
         private final long lease;

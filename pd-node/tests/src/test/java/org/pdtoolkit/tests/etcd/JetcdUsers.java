@@ -17,10 +17,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Creates the users root and alice, and removes them on close. Alice's role may read and write a/…,
- * read b/…, and write w.
+ * Creates the users root and alice, and removes them on close. Alice may read and write keys under
+ * {@code a/}, read keys under {@code b/}, and write the key {@code w}.
  *
- * <p>All clients start at the same member, so each sees the others' changes.
+ * <p>All clients first connect to the same member, so each sees the others' changes.
  */
 final class JetcdUsers implements AutoCloseable {
     private final JetcdCluster cluster;

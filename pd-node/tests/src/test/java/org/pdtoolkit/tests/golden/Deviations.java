@@ -33,7 +33,8 @@ final class Deviations {
     static Deviations of(RecordingSet set) throws IOException {
         List<String> lines = new ArrayList<>(resourceLines(set.id() + "-deviations.txt"));
         if (set == RecordingSet.CTL) {
-            // pdctl prints the server's response, so the known HTTP deviations apply too.
+            // Also load the known HTTP API differences, because pdctl prints the server's HTTP
+            // response.
             lines.addAll(resourceLines("http-deviations.txt"));
         }
         return new Deviations(set.id(), lines);

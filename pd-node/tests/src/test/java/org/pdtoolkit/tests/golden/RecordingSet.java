@@ -18,7 +18,9 @@ enum RecordingSet {
     ETCD("wire/etcd-golden", 60),
     /** pd-ctl commands, recorded with PD and replayed with pdctl. */
     CTL("pd-http/golden", 10),
-    /** The HTTP requests of the same scenarios, replayed without pdctl. */
+    /**
+     * The HTTP requests of the recorded pd-ctl scenarios, sent directly instead of through pdctl.
+     */
     HTTP("pd-http/golden", 10),
     /** gRPC calls and the commands that scheduling sends to stores, recorded with PD. */
     GRPC("wire/pd-golden", 10);

@@ -107,7 +107,8 @@ record Replay(Scenario scenario, Tools tools, Deviations deviations) {
                         .redirectInput(new File("/dev/null"))
                         .redirectErrorStream(true)
                         .redirectOutput(directory.resolve("player.log").toFile());
-        // The user's own settings for pd-node and pdctl must not affect the replay.
+        // Remove the user's environment settings for pd-node and pdctl, so that they cannot affect
+        // the replay.
         Map<String, String> environment = builder.environment();
         environment.keySet().removeIf(name -> name.matches("(PD|PDCTL|ETCD)_.*"));
         environment.put("XDG_CONFIG_HOME", directory.toString());

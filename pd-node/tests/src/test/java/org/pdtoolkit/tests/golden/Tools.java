@@ -93,8 +93,8 @@ record Tools(List<String> client, Set<String> unsupportedCases) {
     }
 
     /**
-     * Returns the command line of pdctl. The recordings start it more than 800 times, so it gets a
-     * class-data archive. If the archive cannot be created, the JVM starts without it.
+     * Returns the command line that runs pdctl. The replay starts pdctl more than 800 times, so a
+     * class-data archive is used to speed up startup, if one can be created.
      */
     private static List<String> pdctl() throws IOException, InterruptedException {
         Path jars = PDCTL_JARS.toAbsolutePath().normalize();

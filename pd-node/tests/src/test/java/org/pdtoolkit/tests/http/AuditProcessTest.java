@@ -75,9 +75,10 @@ class AuditProcessTest {
     private String url;
 
     /**
-     * The audit log records a change only if it can read the old and new state within one second,
-     * which an overloaded machine can exceed. The test then retries on a new cluster; one attempt
-     * must record every change.
+     * Tests that configuration changes are audited and that the records survive a leader change.
+     * The audit log must read the old and new state within one second, which can fail on an
+     * overloaded machine. The test then retries on a new cluster; one attempt must record every
+     * change.
      */
     @Test
     void changesAreRecordedAndOutliveTheLeader() {

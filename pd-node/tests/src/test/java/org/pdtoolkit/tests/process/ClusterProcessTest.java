@@ -55,7 +55,10 @@ class ClusterProcessTest {
         cluster.close();
     }
 
-    /** {@link StaticClusterTest} covers the same for one and five members. */
+    /**
+     * Tests that the cluster and member ids survive a restart. {@link StaticClusterTest} does the
+     * same for one and five members.
+     */
     @Test
     @Tag("long")
     void itKeepsItsIdsThroughARestart() {

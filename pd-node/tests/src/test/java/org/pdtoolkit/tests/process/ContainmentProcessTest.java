@@ -44,10 +44,13 @@ class ContainmentProcessTest {
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-    /** TiDB's largest number of partitions. */
+    /** The maximum number of partitions of a TiDB table. */
     private static final int PARTITIONS = 8_192;
 
-    /** One key for each kind of persisted record that the leader loads and that may be deleted. */
+    /**
+     * The keys that the test makes unreadable: one for each kind of record that the leader loads
+     * and that an administrator may delete.
+     */
     private static final List<String> RECORDS =
             List.of(
                     "affinity_groups/a",
@@ -119,7 +122,7 @@ class ContainmentProcessTest {
                 .build();
     }
 
-    /** Returns the status and the body, separated by a space. */
+    /** Sends an HTTP request and returns the response status and body, separated by a space. */
     private static String send(String url, String method) {
         try {
             HttpResponse<String> response =

@@ -52,9 +52,9 @@ class FullHeapTest {
     }
 
     /**
-     * Compacts without waiting for completion (physical=false), as etcdctl does. The compaction
-     * must proceed promptly on an idle node: at one step per second it would take 100 seconds and
-     * the test would time out.
+     * Tests that an asynchronous compaction (physical=false, as etcdctl sends it) proceeds promptly
+     * on an idle node. At one compaction step per second it would take 100 seconds, and the test
+     * would time out.
      */
     @Test
     void anAsynchronousCompactionFreesSpaceWithoutFurtherWrites() {

@@ -194,9 +194,9 @@ class JoinTest {
     }
 
     /**
-     * A member that crashed after being added, but before its first log entry, resumes from its
-     * {@code join} file. The member already counts towards the quorum, so the cluster would stay
-     * unavailable if it gave up.
+     * Tests that a joining member resumes from its {@code join} file if it crashed after being
+     * added but before writing its first log entry. It must not give up: it already counts towards
+     * the quorum, so the cluster would stay unavailable.
      */
     @Test
     void aMemberThatCrashedAfterBeingAddedResumesAndWaitsForTheCluster()
@@ -214,8 +214,8 @@ class JoinTest {
     }
 
     /**
-     * A member that was killed or disconnected after being added, but before it persisted the
-     * response, reuses its entry in the member list.
+     * Tests that a joining member reuses its entry in the member list if it was added but never
+     * persisted the response, because it was killed or disconnected.
      */
     @Test
     void aMemberThatMissedTheAddResponseReusesItsEntry() {
@@ -227,7 +227,10 @@ class JoinTest {
         assertEquals(2, list().size());
     }
 
-    /** An unstarted member with a different peer URL blocks further joins. */
+    /**
+     * Checks that a join is rejected while another added member, with a different peer URL, has not
+     * started yet.
+     */
     private void anotherMemberThatHasNotStartedKeepsNewOnesOut() {
         members()
                 .memberAdd(

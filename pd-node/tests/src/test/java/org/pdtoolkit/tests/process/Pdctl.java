@@ -20,7 +20,9 @@ final class Pdctl {
         Assumptions.assumeTrue(Files.isDirectory(LIB), "pdctl is not packaged: " + LIB);
     }
 
-    /** Returns the exit code and the output, separated by a space. */
+    /**
+     * Runs pdctl against the cluster and returns its exit code and output, separated by a space.
+     */
     static String run(LocalCluster cluster, String... words) {
         List<String> command =
                 new ArrayList<>(

@@ -172,7 +172,7 @@ class PlaygroundScriptTest {
         return script.toString();
     }
 
-    /** Responds with 200 to every request at that port. */
+    /** Starts an HTTP server on the port that responds with 200 to every request. */
     private HttpServer serve(int port) throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", port), 0);
         server.createContext(
@@ -214,7 +214,7 @@ class PlaygroundScriptTest {
         Process start = begin();
         Path pid = directory.resolve("stores/pid");
         LocalCluster.await("the stores", Duration.ofSeconds(20), () -> Files.exists(pid));
-        // Process.destroy() would also close the output stream.
+        // Use the process handle, because Process.destroy() would also close the output stream.
         start.toHandle().destroy();
         ScriptResult said = end(start);
 

@@ -150,7 +150,10 @@ class SnapshotProcessTest {
         }
     }
 
-    /** Returns how many writes were acknowledged before the snapshot was requested. */
+    /**
+     * Saves a snapshot during concurrent writes, and returns how many writes were acknowledged
+     * before it was requested.
+     */
     private static int saveUnderWrites(LocalCluster cluster, Path file) throws Exception {
         AtomicInteger acknowledged = new AtomicInteger();
         AtomicBoolean enough = new AtomicBoolean();
@@ -259,7 +262,7 @@ class SnapshotProcessTest {
         }
     }
 
-    /** A watch receives the events of both the old cluster and the restored one. */
+    /** Asserts that the user alice can watch events from both before and after the restore. */
     private static void assertAliceMayReadHistory(String url) throws Exception {
         try (EtcdSession alice = login(url, "alice", "secret")) {
             assertEquals(List.of("v1", "v2", "v3"), values(watchHistory(alice)));

@@ -16,7 +16,7 @@ public final class WovenJar {
     /**
      * Writes the jar.
      *
-     * @param changed bytecode by class name
+     * @param changed the instrumented bytecode, by class name
      * @param called the test class that the instrumented code calls
      */
     public static void write(Path jar, Map<String, byte[]> changed, Class<?> called)

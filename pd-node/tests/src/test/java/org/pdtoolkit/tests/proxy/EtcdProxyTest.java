@@ -278,12 +278,12 @@ class EtcdProxyTest {
 
             @Override
             public void onError(Throwable failure) {
-                // Ignored: the test fails later because responses are missing.
+                // Ignore the stream error; the test fails later because responses are missing.
             }
 
             @Override
             public void onCompleted() {
-                // Ignored: the test fails later because responses are missing.
+                // Ignore the end of the stream; the test fails later if responses are missing.
             }
         };
     }

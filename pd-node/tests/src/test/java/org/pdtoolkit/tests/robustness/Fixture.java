@@ -50,7 +50,10 @@ final class Fixture {
                     "micro-service",
                     "cluster-version");
 
-    /** Settings that the API omits while they have their default value. */
+    /**
+     * The config settings that PD's HTTP API omits from responses while they have their default
+     * value.
+     */
     private static final Map<String, Object> HIDDEN =
             Map.of(
                     "schedule.halt-scheduling",
@@ -237,7 +240,10 @@ final class Fixture {
         return ByteString.copyFrom(HexFormat.of().parseHex(Values.key(region)));
     }
 
-    /** Returns the id of a learner that never starts, or 1 if the cluster refuses to add one. */
+    /**
+     * Returns the member id of a learner that is never started, adding one if necessary. Returns 1
+     * if the cluster rejects the request.
+     */
     private long learner() {
         ClusterGrpc.ClusterBlockingStub members =
                 ClusterGrpc.newBlockingStub(cluster.channel(leader));

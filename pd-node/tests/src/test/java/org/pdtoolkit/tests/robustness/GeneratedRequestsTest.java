@@ -69,8 +69,8 @@ class GeneratedRequestsTest {
                             + "|SplitRegions|SplitAndScatter|regions/split|scatter(Region)?$");
 
     /**
-     * Matches the routes and RPCs that are called only rarely: they take no input, and are
-     * expensive or delete all regions.
+     * Matches the routes and RPCs that this test calls only rarely, because they take no input and
+     * either are expensive or delete all regions.
      */
     private static final Pattern COSTLY =
             Pattern.compile(
@@ -97,9 +97,9 @@ class GeneratedRequestsTest {
     private long seed;
 
     /**
-     * The short run. It uses long election timeouts because it shares the machine with other tests,
-     * so it detects a stalled consensus thread only if the stall exceeds them. The long run uses
-     * the default timeouts.
+     * Runs the short version of the test. It shares the machine with other tests and therefore uses
+     * long election timeouts, so it misses shorter stalls of the consensus thread. The long version
+     * uses the default timeouts.
      */
     @Test
     @Tag("slow")

@@ -11,9 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.net.port.RawBytesMarshaller;
 
 /**
- * A gRPC call of any method, with serialized messages.
+ * A gRPC call of any method, with messages as raw bytes.
  *
- * @param first the first response; never completes if there is none
+ * @param first a future for the first response; never completes if there is none
  */
 record RawRpc(
         ClientCall<byte[], byte[]> call,

@@ -38,9 +38,9 @@ import org.pdtoolkit.wire.v3lockpb.LockGrpc;
 /** Generates gRPC calls and requests to the JSON gateway from the protobuf descriptors. */
 final class RpcGenerator {
     /**
-     * The prefix of every key sent to the key-value APIs. It sorts after PD's own keys, so no write
-     * or range deletion reaches those: a client that may delete them can stop the cluster by
-     * design.
+     * The prefix of every key sent to the key-value APIs. It sorts after PD's own keys, so that no
+     * generated write or range deletion touches them. Deleting PD's keys is expected to stop the
+     * cluster.
      */
     static final ByteString KEY_PREFIX = ByteString.copyFromUtf8("~");
 
@@ -114,8 +114,8 @@ final class RpcGenerator {
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException(e);
         }
-        // Replace some numbers with bad ones, because JSON can hold numbers that no protobuf field
-        // can.
+        // Replace some numbers in the JSON text with invalid ones, because JSON can express numbers
+        // that do not fit any protobuf field.
         String json =
                 QUOTED_NUMBER
                         .matcher(body)
@@ -215,7 +215,10 @@ final class RpcGenerator {
         return values.plausible(path, index, List.of("a", "b", "c"));
     }
 
-    /** Decodes a value that looks like hex, as region keys do. */
+    /**
+     * Converts a string to bytes. A hex string, such as a region key, is decoded; any other is
+     * encoded as UTF-8.
+     */
     private static ByteString bytes(String value) {
         boolean hex = value.length() % 2 == 0 && value.chars().allMatch(HexFormat::isHexDigit);
         return ByteString.copyFrom(

@@ -74,8 +74,8 @@ final class TimestampWatch implements AutoCloseable {
             if (client.answered() != answered) {
                 answered = client.answered();
                 if (delaysBefore != null) {
-                    // For the time before the first schedstat sample, only this polling thread's
-                    // own delay is known, so count that as CPU starvation.
+                    // No schedstat sample covers the start of the gap. For that part, use this
+                    // polling thread's own wake-up delay as the estimate of CPU starvation.
                     long late = Math.max(0, sampledAt - progressAt - GAP_NANOS_MIN - POLL_NANOS);
                     long starved = late + longestIncrease(delaysBefore, runQueueDelays());
                     gaps.add(

@@ -236,8 +236,7 @@ final class Values {
     /**
      * Returns a plausible value for a field.
      *
-     * @param index the list position of the value, or of its nearest ancestor that is a list
-     *     element
+     * @param index the position of the field, or of its nearest enclosing element, in a list
      * @param otherwise the values to choose from if {@code values.txt} has no row for the field
      */
     String plausible(String path, int index, List<String> otherwise) {
@@ -297,7 +296,7 @@ final class Values {
         return any(REALS);
     }
 
-    /** Returns a JSON number, which need not fit any type. */
+    /** Returns a JSON number literal that may be out of range for every numeric type. */
     String badNumber() {
         return switch (random.nextInt(6)) {
             case 0 -> Long.toUnsignedString(badInteger());

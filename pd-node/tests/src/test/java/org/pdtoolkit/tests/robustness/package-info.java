@@ -1,2 +1,2 @@
-/** Oversized and generated requests against real processes with a heap of 256 MiB. */
+/** Sends oversized and randomly generated requests to real processes with a heap of 256 MiB. */
 package org.pdtoolkit.tests.robustness;

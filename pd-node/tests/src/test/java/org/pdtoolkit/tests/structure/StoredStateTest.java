@@ -36,13 +36,16 @@ class StoredStateTest {
             Pattern.compile(
                     String.join(
                             "|",
-                            // A relative path with a slash, other than a media type or a route.
+                            // Matches a relative storage key with a slash, but not a media type or
+                            // a route.
                             "\"(?!application/|text/|api/)[a-z][a-z_-]*/[^\" ]*\"",
-                            // An absolute key.
+                            // Matches an absolute storage key, such as /pd/cluster_id.
                             "\"/(pd/(\"|cluster_id|\\\\\\\\d|%)|tidb/|global/|keyspaces/tidb)",
-                            // A path without a slash that cannot be an ordinary word.
+                            // Matches the storage keys that have no slash but cannot be ordinary
+                            // words.
                             "\"(config_seeded|config_ttl|service_middleware|alloc_id)\"",
-                            // Any literal that is used as a path.
+                            // Matches any string literal that is passed to a method as a storage
+                            // key.
                             "(\\.key|keys\\.(of|apply)|records(\\(\\))?\\.(get|under)"
                                     + "|([wW]rites(\\(\\))?)\\s*\\.(put|delete))\\(\\s*\"[^\"]"));
 
@@ -103,7 +106,7 @@ class StoredStateTest {
                         OwnerThreadKv.class.getSimpleName(),
                         // Any member may append to the audit log.
                         AuditStore.class.getSimpleName(),
-                        // These write client data, which etcd authentication protects.
+                        // These services write client data, which etcd authentication protects.
                         MetaStorageService.class.getSimpleName(),
                         GlobalConfigCalls.class.getSimpleName()),
                 writers,

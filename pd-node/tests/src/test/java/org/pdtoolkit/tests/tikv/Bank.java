@@ -48,9 +48,9 @@ final class Bank implements AutoCloseable {
 
     enum Outcome {
         COMMITTED,
-        /** Failed before the commit was sent. */
+        /** The transfer failed before its commit request was sent. */
         ABORTED,
-        /** The commit was sent and not acknowledged. */
+        /** The commit request was sent but not acknowledged, so the transfer may have committed. */
         UNKNOWN
     }
 
@@ -108,8 +108,8 @@ final class Bank implements AutoCloseable {
             commit(to, start, commit);
             return outcome;
         } catch (RuntimeException e) {
-            // Only the commit of the primary key determines the outcome. The next reader resolves
-            // any remaining lock.
+            // Count the failure but continue: only the commit of the primary key determines the
+            // outcome. The next reader resolves any remaining lock.
             count(e);
             return outcome;
         }

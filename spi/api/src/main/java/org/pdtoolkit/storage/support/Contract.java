@@ -29,9 +29,9 @@ public final class Contract {
         long expected = entries.get(0).index();
         if (expected < first || expected > last + 1) {
             throw new IllegalArgumentException(
-                    "first appended index "
+                    "cannot append to the log: the first entry's index "
                             + expected
-                            + " is outside ["
+                            + " is outside the allowed range ["
                             + first
                             + ", "
                             + (last + 1)
@@ -40,7 +40,7 @@ public final class Contract {
         for (LogRecord entry : entries) {
             if (entry.index() != expected) {
                 throw new IllegalArgumentException(
-                        "entries are not consecutive: got index "
+                        "log entries are not consecutive: got index "
                                 + entry.index()
                                 + ", expected "
                                 + expected);
@@ -57,7 +57,13 @@ public final class Contract {
     public static void requireIndex(long index, long lowest, long highest) {
         if (index < lowest || index > highest) {
             throw new IndexOutOfBoundsException(
-                    "index " + index + " is outside [" + lowest + ", " + highest + "]");
+                    "log index "
+                            + index
+                            + " is outside the allowed range ["
+                            + lowest
+                            + ", "
+                            + highest
+                            + "]");
         }
     }
 
@@ -103,7 +109,9 @@ public final class Contract {
     public static void requireReplacement(Batch.Write write) {
         if (write.value() == null || write.space() == Space.REGIONS) {
             throw new IllegalArgumentException(
-                    "replace accepts only puts into HISTORY and META, got " + write);
+                    "OrderedStore.replace accepts only puts into the key spaces HISTORY"
+                            + " and META, got "
+                            + write);
         }
     }
 }

@@ -47,9 +47,10 @@ public final class DataDirectory implements AutoCloseable {
      * Describes the disk format versions of a backend.
      *
      * @param backend name of the provider
-     * @param migrations element {@code i} upgrades version {@code i + 1} to {@code i + 2}, so the
-     *     current version is {@code migrations.size() + 1}
-     * @param unmarked detects the version of a directory without a {@code FORMAT} file
+     * @param migrations the format upgrades, in order: element {@code i} upgrades version {@code i
+     *     + 1} to {@code i + 2}, so the current version is {@code migrations.size() + 1}
+     * @param unmarked a function that detects the version of a directory without a {@code FORMAT}
+     *     file
      */
     public record Formats(String backend, List<Migration> migrations, Unmarked unmarked) {
         StorageFormat current() {
@@ -161,9 +162,9 @@ public final class DataDirectory implements AutoCloseable {
         if (marked.isPresent() && !marked.get().backend().equals(current.backend())) {
             throw new StorageException.Incompatible(
                     path.resolve(StorageFormat.FILE)
-                            + ": written by storage \""
+                            + ": the data directory was written by storage \""
                             + marked.get().backend()
-                            + "\", opened with \""
+                            + "\" and cannot be opened with \""
                             + current.backend()
                             + "\". Start with --storage "
                             + marked.get().backend()

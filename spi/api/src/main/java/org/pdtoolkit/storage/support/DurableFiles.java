@@ -53,7 +53,7 @@ public final class DurableFiles {
                 syncDirectory(directory);
             }
         } catch (AccessDeniedException e) {
-            return; // An unreadable directory is not ours, so it needs no sync.
+            return; // This process cannot have created an unreadable directory; skip it.
         }
     }
 

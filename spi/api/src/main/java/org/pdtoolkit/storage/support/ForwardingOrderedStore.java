@@ -11,7 +11,7 @@ import org.pdtoolkit.storage.OrderedStore;
  * <p>The delegate's threading rules apply.
  */
 public class ForwardingOrderedStore implements OrderedStore {
-    /** The delegate. */
+    /** The store to which all calls are forwarded. */
     protected final OrderedStore inner;
 
     public ForwardingOrderedStore(OrderedStore inner) {

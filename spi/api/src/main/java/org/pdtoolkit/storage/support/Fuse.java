@@ -18,7 +18,7 @@ public final class Fuse {
     public void check() {
         if (blown != null) {
             throw new StorageException.Failed(
-                    "storage is stopped by an earlier failure: " + blown, null);
+                    "storage is unusable because of an earlier failure: " + blown, null);
         }
         if (closed) {
             throw new IllegalStateException("storage is closed");

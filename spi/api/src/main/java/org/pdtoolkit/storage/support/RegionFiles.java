@@ -19,13 +19,13 @@ import org.pdtoolkit.storage.StorageException;
  * file by copying its live records to the newest. A fully copied file is deleted. The directory is
  * created by the first write; a missing directory is an empty store.
  *
- * <p>The threading rules of {@link RegionStore} apply. Call {@link #close} after the owner thread
+ * <p>The threading rules of {@link RegionStore} apply. Call {@link #close} after the writer thread
  * has stopped.
  */
 public final class RegionFiles implements RegionStore, AutoCloseable {
     private static final int PART_BYTES_MAX = 8 << 20;
 
-    /** Sets the minimum compaction work per write: 1/SLICES of the maximum file size. */
+    /** Each write compacts at least the maximum size of a region file divided by this value. */
     private static final int SLICES = 32;
 
     /**
@@ -39,7 +39,10 @@ public final class RegionFiles implements RegionStore, AutoCloseable {
     private final int partBytes;
     private RegionLog log;
 
-    /** The file being compacted, or {@code null}. {@link #copying} is its file number. */
+    /**
+     * The records of the file that is being compacted, or {@code null} if no compaction is in
+     * progress. {@link #copying} is the number of that file.
+     */
     private RegionScan copied;
 
     private int copying;

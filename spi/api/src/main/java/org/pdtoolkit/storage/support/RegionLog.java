@@ -45,7 +45,7 @@ final class RegionLog implements AutoCloseable {
     private static final int SIZE_BITS = 15;
     private static final int SIZE_MAX = (1 << SIZE_BITS) - 1;
 
-    /** The total and garbage bytes of one file. */
+    /** The total size of one region file and the size of its obsolete records, in bytes. */
     private static final class Part {
         private long bytes;
         private long garbage;
@@ -273,7 +273,7 @@ final class RegionLog implements AutoCloseable {
             IOException sorted = classify(path(parts.lastKey()), bytes, e);
             if (sorted instanceof NoSpaceException) {
                 channel.truncate(tail);
-                channel.force(true); // Keeps the partial write from reappearing later.
+                channel.force(true); // Sync, so that a crash cannot restore the partial write.
             }
             throw sorted;
         } finally {
@@ -328,7 +328,7 @@ final class RegionLog implements AutoCloseable {
                 append(0, RegionRecord.FORCED, null);
                 flush();
             } catch (NoSpaceException full) {
-                return; // Safe to skip: the sync marker is only a hint for recovery.
+                return; // Skip the sync marker; it is only a hint for crash recovery.
             } finally {
                 dirty = false;
             }
@@ -351,7 +351,7 @@ final class RegionLog implements AutoCloseable {
         long place = index.get(id);
         if (scan.isTombstone(record)) {
             if (place == RegionIndex.NONE && number != parts.firstKey()) {
-                append(id, RegionRecord.DELETED, null); // Keep the tombstone for older files.
+                append(id, RegionRecord.DELETED, null); // An older file may still hold the region.
             }
         } else if (place == place(number, scan.start(record), scan.size(record))) {
             Bytes value = scan.value(record);

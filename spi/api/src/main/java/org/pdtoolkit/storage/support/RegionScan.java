@@ -152,7 +152,10 @@ final class RegionScan {
         return end;
     }
 
-    /** Returns whether a torn write follows {@link #end} and must be truncated. */
+    /**
+     * Returns whether the file has an incomplete write after offset {@link #end}, which the caller
+     * must truncate.
+     */
     boolean torn() {
         return torn;
     }

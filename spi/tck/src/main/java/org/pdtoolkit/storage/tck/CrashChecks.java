@@ -9,8 +9,8 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk;
 
 /**
- * Checks that a storage recovers from each given post-crash disk. Many crashes leave identical disk
- * contents, which are checked only once.
+ * Checks that a storage recovers from the disk contents that a simulated crash left. Many crashes
+ * leave identical contents, which are checked only once.
  */
 final class CrashChecks {
     /** The contents of a disk. Hashed with CRC32C, which is much faster than the default hash. */
@@ -36,7 +36,7 @@ final class CrashChecks {
     private final BiConsumer<SimulatedDisk, String> check;
 
     /**
-     * @param check receives the disk and a description of the crash that produced it
+     * @param check the recovery check, which receives the disk and a description of the crash
      */
     CrashChecks(BiConsumer<SimulatedDisk, String> check) {
         this.check = check;

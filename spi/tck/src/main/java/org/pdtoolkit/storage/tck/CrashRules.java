@@ -75,9 +75,9 @@ interface CrashRules extends KitSubject {
             disk.losePowerAt(cut);
             int done = trial.run(history, disk);
             if (done != doneBefore) {
-                // Start a new checker only when another storage call has completed. The states
-                // allowed after a crash depend on the completed calls, not on which disk operation
-                // lost power.
+                // Reuse the checker, which skips disk contents that it has already seen, until
+                // another storage call completes. The allowed post-crash states depend only on the
+                // completed calls.
                 crashes = new CrashChecks((left, how) -> trial.check(history, done, left, how));
                 doneBefore = done;
             }

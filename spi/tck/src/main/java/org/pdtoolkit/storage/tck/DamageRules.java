@@ -30,8 +30,8 @@ interface DamageRules extends KitSubject {
     }
 
     /**
-     * Returns the distance between the byte offsets to corrupt. Each corruption needs one open of
-     * the storage, and the distance keeps their number within {@code opensMax}.
+     * Returns the distance between the byte offsets to corrupt. The storage is opened once per
+     * offset, so the distance is chosen to yield at most {@code opensMax} offsets.
      */
     private static int stride(SimulatedDisk disk, int opensMax) {
         long bytes = disk.files().values().stream().mapToLong(Integer::longValue).sum();

@@ -93,16 +93,16 @@ final class FaultHarness {
     }
 
     /**
-     * Returns the name of the storage call that was interrupted after {@code done} calls had
-     * completed.
+     * Returns the name of the storage call that a fault interrupted, given the number of calls that
+     * had completed before it.
      */
     static String nameOf(History history, int done) {
         return done < 0 || done >= history.length() ? "open or close" : history.step(done).name();
     }
 
     /**
-     * Opens the storage on {@code disk} and returns the recovered state. Also asserts that this
-     * state survives another power loss, because a node would act on it, and that new writes
+     * Opens the storage on {@code disk} and returns the recovered state. Asserts that this state
+     * survives another power loss, because a node would act on it. Also asserts that new writes
      * succeed and are durable.
      */
     Picture recover(SimulatedDisk disk, String where) {

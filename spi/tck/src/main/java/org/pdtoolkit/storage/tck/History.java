@@ -69,8 +69,8 @@ public final class History {
     }
 
     /**
-     * Returns how many of the first {@code count} calls the ordered store must retain after a
-     * crash: all up to the last call that made its state durable.
+     * Returns how many of the first {@code count} storage calls must survive a crash in the ordered
+     * store. These are the calls up to the last one that synced that store.
      */
     int durableStateAfter(int count) {
         for (int done = count; done > 0; done--) {

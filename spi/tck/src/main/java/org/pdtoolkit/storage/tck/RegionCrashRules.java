@@ -294,8 +294,8 @@ interface RegionCrashRules extends RegionRules {
     }
 
     /**
-     * A write fails on a full disk, and the caller makes a different write instead of retrying.
-     * After a crash, the failed write must not override the later one.
+     * Tests that a write that failed on a full disk, and was not retried, cannot reappear after a
+     * crash and override a later write.
      */
     @Test
     default void RGN_07_whatWasRefusedNeverFollowsALaterWrite() {

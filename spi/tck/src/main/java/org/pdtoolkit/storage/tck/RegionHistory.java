@@ -28,8 +28,8 @@ final class RegionHistory {
     private record Step(Kind kind, List<Write> writes) {}
 
     /**
-     * Counts the writes of a test run. After a crash, the store must contain at least the first
-     * {@code durable} writes and at most the first {@code begun}.
+     * How far a test run got, counted in writes: {@code begun} were started, and {@code durable}
+     * were synced. After a crash, the number of surviving writes must lie between the two.
      */
     static final class Progress {
         private int durable;
@@ -178,8 +178,8 @@ final class RegionHistory {
     }
 
     /**
-     * Asserts that {@code disk} holds an allowed prefix of the writes, and that the recovered store
-     * accepts new writes.
+     * Asserts that {@code disk} holds a prefix of the writes that includes all synced ones, and
+     * that the recovered store accepts new writes.
      */
     void check(FaultHarness trial, Progress progress, SimulatedDisk disk, String where) {
         TreeMap<Long, Bytes> found;

@@ -24,8 +24,8 @@ import org.pdtoolkit.storage.Storage;
  */
 interface RegionRules extends KitSubject {
     /**
-     * The constant part of the disk usage limit (rule RGN-04) for a backend opened with {@link
-     * #smallOptions}.
+     * The disk space that a region store may use in addition to three times its live data (rule
+     * RGN-04), when it is opened with {@link #smallOptions}.
      */
     long SPARE_BYTES = 64 << 10;
 

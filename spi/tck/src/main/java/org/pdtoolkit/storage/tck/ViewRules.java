@@ -32,8 +32,9 @@ interface ViewRules extends KitSubject {
     int COMMITS_MAX = 20_000;
 
     /**
-     * After commit {@code i}, the store holds exactly the keys below {@code i % 23}, each with the
-     * value {@code i}. A single scan therefore shows whether a view is consistent.
+     * Tests that concurrent readers never see a partial commit. After commit {@code i}, the store
+     * holds exactly the keys below {@code i % 23}, each with the value {@code i}, so a single scan
+     * shows whether a view is consistent.
      */
     @Test
     default void ORD_01_readersBesideTheOwnerSeeWholeStates() throws Exception {

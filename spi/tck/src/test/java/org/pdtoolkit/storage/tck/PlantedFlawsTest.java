@@ -30,8 +30,8 @@ import org.pdtoolkit.storage.tck.plain.Flaw;
 import org.pdtoolkit.storage.tck.plain.PlainStorageProvider;
 
 /**
- * Tests the compatibility kit itself: when a backend breaks a rule of the storage contract, the
- * kit's test for that rule must fail.
+ * Tests the storage compatibility kit itself. Injects a bug that breaks one rule of the storage
+ * contract, and checks that the kit's test for that rule fails.
  */
 @Tag("slow")
 class PlantedFlawsTest {

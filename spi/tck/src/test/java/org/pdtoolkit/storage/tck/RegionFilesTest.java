@@ -20,7 +20,10 @@ import org.pdtoolkit.storage.support.RegionFiles;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk.Survivors;
 
-/** Tests cases that depend on the region file format, which the generic kit cannot produce. */
+/**
+ * Tests {@code RegionFiles} in cases that depend on its file format, which the backend-independent
+ * compatibility kit cannot produce.
+ */
 class RegionFilesTest {
     /**
      * The value size at which a record fills exactly one disk block, the unit that a crash keeps or

@@ -49,7 +49,7 @@ enum CrashPoint {
     CAMPAIGN_WON_NOT_SERVING(
             at("placement.election.LeaderElection", "beginTerm").before(), Scenario.TRANSFER);
 
-    /** The member to crash (the victim), and the event that takes it to the crash point. */
+    /** Which member a test crashes, and the event that makes that member reach the crash point. */
     enum Scenario {
         /** Crashes the PD leader under load. */
         LEADER,

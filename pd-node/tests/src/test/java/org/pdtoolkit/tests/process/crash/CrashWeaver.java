@@ -48,7 +48,7 @@ final class CrashWeaver {
         WovenJar.write(jar, code, Crash.class);
     }
 
-    /** Binds the name of the crash point in the advice below. */
+    /** Marks the Byte Buddy advice parameter that receives the name of the crash point. */
     @Retention(RetentionPolicy.RUNTIME)
     @interface Name {}
 

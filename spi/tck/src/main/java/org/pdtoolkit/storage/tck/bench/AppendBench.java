@@ -77,7 +77,7 @@ final class AppendBench {
             long nanos = (long) (seconds * 1e9 / ROUNDS);
             Map<String, Timing> timings = new LinkedHashMap<>();
             for (Map.Entry<String, Timing.Work> work : works.entrySet()) {
-                new Timing().round(work.getValue(), 2 * nanos); // warm-up
+                new Timing().round(work.getValue(), 2 * nanos); // Warm up the JVM.
                 timings.put(work.getKey(), new Timing());
             }
             for (int i = 0; i < ROUNDS; i++) {

@@ -29,7 +29,7 @@ final class SnapshotBench {
         double raw = rawWrite(directory.resolve("raw-snapshot"), block, blocks);
         for (Map.Entry<String, Storage> entry : storages.entrySet()) {
             SnapshotStore store = entry.getValue().snapshots();
-            write(store, 1, block, blocks); // warm-up
+            write(store, 1, block, blocks); // Warm up the JVM.
             long started = System.nanoTime();
             SnapshotStore.SnapshotId id = write(store, 2, block, blocks);
             double written = Timing.seconds(started);

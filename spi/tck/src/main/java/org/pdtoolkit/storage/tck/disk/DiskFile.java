@@ -127,8 +127,8 @@ final class DiskFile implements DiskNode {
     }
 
     /**
-     * Returns random post-crash content. The size and each block come independently from any state
-     * since the last sync.
+     * Returns random file content that could remain after a crash. The file size and each block are
+     * picked independently from the versions since the last sync.
      */
     private byte[] someSurviving(Random random) {
         int[] sizes = new int[unforced.size() + 1];

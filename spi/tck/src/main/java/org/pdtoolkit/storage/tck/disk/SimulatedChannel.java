@@ -309,8 +309,8 @@ final class SimulatedChannel extends FileChannel {
     }
 
     /**
-     * Never blocks, because all lock holders are in this process, where an overlapping lock throws
-     * instead.
+     * Acquires the lock without blocking. All lock holders are in this process, so a conflicting
+     * lock causes an exception instead of a wait.
      */
     @Override
     public FileLock lock(long from, long size, boolean shared) throws IOException {

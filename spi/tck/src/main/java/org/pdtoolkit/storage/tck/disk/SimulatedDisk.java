@@ -117,8 +117,8 @@ public final class SimulatedDisk {
     }
 
     /**
-     * Returns whether the disk has lost power. If so, any exception that the caller saw is due to
-     * the crash.
+     * Returns whether the disk has lost power. A test uses this to tell exceptions caused by the
+     * simulated crash from real failures.
      */
     public synchronized boolean lostPower() {
         return dead;

@@ -176,8 +176,8 @@ final class SimulatedPath implements Path {
     @Override
     public URI toUri() {
         try {
-            // Prefix the number with "disk". URI would try to parse a bare number as an IP address,
-            // which throws and catches an exception internally and is slow.
+            // Prefix the disk ID with "disk". The URI class would try to parse a bare number as an
+            // IP address, which is slow because it throws an exception internally.
             String authority = "disk" + fileSystem.id();
             String path = toAbsolutePath().toString();
             return new URI(SimulatedProvider.SCHEME, authority, path, null, null);

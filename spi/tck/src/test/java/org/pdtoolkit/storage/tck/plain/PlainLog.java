@@ -15,8 +15,8 @@ final class PlainLog implements LogStore {
     private static final String FILE = "log";
 
     /**
-     * The whole log. {@code metadata} is {@code null} in a new log. {@code garbage} is used only
-     * when a {@link Flaw} is injected.
+     * The contents of the log file. {@code metadata} is {@code null} in a new log. {@code garbage}
+     * is used only when a bug ({@link Flaw}) is injected.
      */
     private record Content(
             Bytes metadata,

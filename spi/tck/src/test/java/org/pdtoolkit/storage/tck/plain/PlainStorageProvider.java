@@ -14,7 +14,10 @@ import org.pdtoolkit.storage.StorageProvider;
 
 /** The example backend {@code plain}. Thread-safe. */
 public final class PlainStorageProvider implements StorageProvider {
-    /** The open directories, tracked for the injected bugs that skip the file lock. */
+    /**
+     * The data directories that are currently open. Needed only when an injected bug skips the file
+     * lock.
+     */
     final Set<Path> held = new HashSet<>();
 
     private final Flaw flaw;
