@@ -11,8 +11,8 @@ import org.pdtoolkit.schedule.region.Region;
  * @param before the previously cached region; null if there was none, and the same object as {@code
  *     region} if nothing changed
  * @param displaced the overlapping regions that were removed from the cache
- * @param newer the newer cached region because of which the heartbeat was rejected as stale; null
- *     if the heartbeat was accepted
+ * @param newer if the heartbeat was rejected as stale, the cached region that is newer; otherwise
+ *     null
  */
 public record RegionChange(Region region, Region before, List<Region> displaced, Region newer) {
     static RegionChange none(Region known) {

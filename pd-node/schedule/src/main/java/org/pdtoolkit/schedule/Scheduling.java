@@ -38,8 +38,8 @@ public final class Scheduling {
     private static final long OPERATORS_MILLIS = 500;
 
     /**
-     * The largest decimal exponent that fits in a long. Users set {@code flow-round-by-digit} as
-     * high as 127 to ignore flow changes.
+     * The largest power of ten that fits in a long is 10^18. {@code flow-round-by-digit} is capped
+     * at this exponent, because users set it as high as 127 to ignore flow changes.
      */
     private static final int LONG_DIGITS = 18;
 

@@ -14,8 +14,8 @@ import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreStats;
 
 /**
- * Fake stores that execute commands immediately and report the result. They count the cost of the
- * moves, and the regions that return to a store they have left.
+ * Fake stores that execute commands immediately and report the result. They track the cost of all
+ * moves, and count how often a region moves back to a store that it had left.
  */
 public final class FakeStores {
     private static final long MIB = 1L << 20;

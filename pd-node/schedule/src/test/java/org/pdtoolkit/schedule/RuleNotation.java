@@ -13,13 +13,19 @@ import org.pdtoolkit.schedule.rule.Rule;
  * zone}, plus one learner. {@code 1 witness} means one voter without data.
  */
 public final class RuleNotation {
-    /** Label names, keyed by the first letter of their values. */
+    /**
+     * Store label names, keyed by the first letter of a label value. For example, {@code z1} is a
+     * value of the label {@code zone}.
+     */
     private static final Map<String, String> LABELS =
             Map.of("z", "zone", "r", "rack", "h", "host", "t", "type", "i", "id");
 
     private RuleNotation() {}
 
-    /** Parses rules r0, r1 and so on, which are in group {@code pd} and cover all keys. */
+    /**
+     * Parses placement rules such as {@code 3 /zone; 1 learner}. The rules get the ids r0, r1 and
+     * so on, belong to group {@code pd} and cover all keys.
+     */
     public static List<Rule> of(String texts) {
         List<Rule> rules = new ArrayList<>();
         for (String text : texts.split(";", -1)) {
@@ -72,7 +78,7 @@ public final class RuleNotation {
         };
     }
 
-    /** Parses store labels from a string such as {@code z1h2}. */
+    /** Parses store labels. For example, {@code z1h2} means zone z1 and host h2. */
     public static Map<String, String> labels(String places) {
         Map<String, String> labels = new TreeMap<>();
         for (String place : places.split("(?<=\\d)(?=[a-z])", -1)) {

@@ -47,8 +47,8 @@ final class AffinityChecker {
     private final RuleChecker rules;
 
     /**
-     * The last merge time of each region. The time at which this PD became leader counts as a merge
-     * time for every region.
+     * The time of each region's last merge, by region id. Every region is treated as if it had been
+     * merged when this member became PD leader.
      */
     private final Map<Long, Long> merged = new HashMap<>();
 

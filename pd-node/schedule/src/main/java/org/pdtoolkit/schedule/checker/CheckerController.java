@@ -127,8 +127,8 @@ public final class CheckerController {
     }
 
     /**
-     * Returns whether the running operator is a split that the store ignores, and that keeps the
-     * region from being repaired.
+     * Returns whether the running operator keeps the region from being repaired. That is the case
+     * for a split operator whose command the store ignores.
      */
     boolean blocksRepair(Operator running, Region region) {
         return split.isIgnored(running) && repair(region, DiagnosisListener.SILENT) != null;
@@ -242,8 +242,8 @@ public final class CheckerController {
     }
 
     /**
-     * Filters out a merge whose source or target region has only just absorbed another region,
-     * because TiKV would reject it.
+     * Returns the merge operators, or an empty list if the source or target region has only just
+     * absorbed another region. TiKV would reject such a merge.
      */
     private List<Operator> ifSettled(
             String checker, List<Operator> found, DiagnosisListener trail) {
@@ -340,7 +340,10 @@ public final class CheckerController {
         return fitCache;
     }
 
-    /** Returns the number of full region checks so far, excluding cache hits. */
+    /**
+     * Returns how many times a region has been matched against its placement rules so far. Hits in
+     * the {@link RuleFitCache} are not counted.
+     */
     int fitCount() {
         return fitCount;
     }

@@ -105,7 +105,8 @@ final class OrphanRepair {
 
     /**
      * Returns whether the peer's store has stopped sending heartbeats. Unlike {@link
-     * #disconnected}, never returns true just because this PD leader is new.
+     * #disconnected}, returns false if the PD leader was elected too recently to have received a
+     * heartbeat.
      */
     private boolean silent(Peer peer) {
         Store store = cluster.stores().get(peer.storeId());
@@ -147,7 +148,8 @@ final class OrphanRepair {
     }
 
     /**
-     * Returns an operator that removes one of several orphans while keeping a healthy one, or null.
+     * If the region has several orphan peers, returns an operator that removes one of them and
+     * keeps a healthy one. Returns null if none can be removed.
      */
     private Operator removeSpare() {
         boolean oneIsHealthy = false;

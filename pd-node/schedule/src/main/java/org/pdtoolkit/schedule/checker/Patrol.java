@@ -29,8 +29,8 @@ public final class Patrol {
     private static final int BATCH_MAX = 8_192;
 
     /**
-     * A full scan of all regions is divided into this many batches, one per tick, unless the
-     * resulting batch size would be below the minimum or above the maximum.
+     * The number of batches in a full scan of all regions; one batch is checked per tick. The
+     * resulting batch size is clamped to a minimum and a maximum.
      */
     private static final int BATCHES = 1_024;
 
@@ -169,8 +169,8 @@ public final class Patrol {
             // this region even if the check throws.
             reached = region;
             checkRegion(region, trail);
-            // Test the stop condition only after a region was matched against its rules. A cached
-            // result costs less than the test itself.
+            // Call {@code enough} only after a region was matched against its placement rules. A
+            // cache hit is cheaper than the call itself.
             if (check.fitCount() != fits && enough.getAsBoolean()) {
                 return looked;
             }

@@ -17,8 +17,8 @@ final class PriorityRegions {
     private static final int REGIONS_MAX = 1_280;
 
     /**
-     * The backoff step, in patrol intervals. A region's delay grows by this step after each check
-     * that finds the same number of voters missing.
+     * The increment of the recheck delay, in units of {@code patrol-region-interval}. A region's
+     * delay grows by this amount after each check that finds the same number of voters missing.
      */
     private static final long WAIT_INTERVALS = 10;
 

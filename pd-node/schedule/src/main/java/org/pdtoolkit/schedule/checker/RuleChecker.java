@@ -24,7 +24,10 @@ import org.pdtoolkit.schedule.rule.Rule;
 final class RuleChecker {
     static final String NAME = "rule-checker";
 
-    /** The counts in {@link #leaderMoves} are reset after this time without a leader move. */
+    /**
+     * The per-store counts of leader transfers ({@link #leaderMoves}) are reset after this time
+     * without a transfer.
+     */
     private static final long LEADER_MOVES_MILLIS = 300_000;
 
     private final Cluster cluster;

@@ -26,8 +26,8 @@ final class RuleFitCache {
     private static final int SLOTS_MIN = 1 << 10;
 
     /**
-     * The same hash multiplier as in {@code IdMap}, so that iterating over that map accesses this
-     * table sequentially.
+     * The hash multiplier. It equals that of the region cache's {@code IdMap}, so that a scan of
+     * all regions accesses this hash table sequentially.
      */
     private static final long SPREAD = 0x9E3779B97F4A7C15L;
 
@@ -50,7 +50,7 @@ final class RuleFitCache {
     private Settings settings;
     private List<StoreInputs> places = List.of();
 
-    /** Incremented whenever a change invalidates all entries. */
+    /** The cache generation, incremented whenever a change invalidates all cached results. */
     private long generation;
 
     /** The stores that are not up or are disconnected. Regions on these stores are never cached. */
@@ -153,8 +153,8 @@ final class RuleFitCache {
         if (print == 0 || regionId == 0) {
             return;
         }
-        // A patrol inserts regions in slot order, which would crowd one part of a small table, so
-        // size the table for all regions up front.
+        // Size the hash table for all regions up front. The region scan inserts regions in hash
+        // order, so in a small table they would all collide in one area.
         if (table.length / 4 < Math.max(size + 1, cluster.regions().size())) {
             grow();
         }

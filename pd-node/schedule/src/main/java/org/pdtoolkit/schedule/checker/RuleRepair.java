@@ -103,7 +103,7 @@ final class RuleRepair {
                 return replace(other, peer, "swap-fit");
             }
         }
-        throw new OperatorRefused("no store to add a peer");
+        throw new OperatorRefused("no suitable store was found for the region's missing peer");
     }
 
     private Operator addTo(Rule rule, Store store) {
@@ -191,7 +191,7 @@ final class RuleRepair {
             checker.noStore(region, pick);
             Operator operator = orphans.replaceWithOrphan(peer);
             if (operator == null) {
-                throw new OperatorRefused("no store to replace a peer");
+                throw new OperatorRefused("no suitable store was found for the replacement peer");
             }
             return operator;
         }
@@ -273,7 +273,8 @@ final class RuleRepair {
                     .build();
         }
         if (leads && rule.witness()) {
-            throw new OperatorRefused("the leader cannot be a witness");
+            throw new OperatorRefused(
+                    "the placement rule requires a witness, but the peer is the region's leader");
         }
         if (!peer.witness() && asWitness(rule)) {
             boolean wait =
@@ -291,7 +292,8 @@ final class RuleRepair {
                 return OperatorFactory.transferLeader(cluster, region, description, peer.storeId());
             }
         }
-        throw new OperatorRefused("no peer can become the leader");
+        throw new OperatorRefused(
+                "cannot transfer the leader: no peer is eligible to lead the region");
     }
 
     private Operator switchWitness(String description, Peer peer, boolean witness) {
@@ -329,8 +331,8 @@ final class RuleRepair {
     }
 
     /**
-     * Returns the stores of the region's peers that have the same engine (TiKV or TiFlash) as
-     * {@code like} and match a placement rule with the same role as {@code rule}.
+     * Returns the stores of those peers that have the same engine (TiKV or TiFlash) as the store
+     * {@code like}. Only peers whose placement rule has the same role as {@code rule} are included.
      */
     private List<Store> comparable(Rule rule, Store like) {
         List<Store> stores = new ArrayList<>();

@@ -62,8 +62,8 @@ final class SplitChecker {
     }
 
     /**
-     * Returns whether the running operator is a split at label boundaries that the store appears to
-     * ignore.
+     * Returns whether the store appears to ignore the running operator. Only operators that split a
+     * region at region label boundaries are considered.
      */
     boolean isIgnored(Operator running) {
         return running.description().equals(AT_LABELS)

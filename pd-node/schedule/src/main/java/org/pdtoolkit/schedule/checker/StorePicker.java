@@ -32,7 +32,7 @@ final class StorePicker {
         static final Pick LATER = new Pick(null, true);
     }
 
-    /** The isolation threshold for {@link #find} that accepts every store. */
+    /** Passed to {@link #find} as the minimum isolation score when any store is acceptable. */
     private static final double ANYWHERE = -1;
 
     private final Cluster cluster;
@@ -79,7 +79,7 @@ final class StorePicker {
     /** Selects a store to replace {@code old}, even if the isolation gets worse. */
     Pick toReplace(List<Store> all, long old) {
         List<Store> others = without(all, old);
-        // If the peer to replace is the only peer, prefer a store that is isolated from its current
+        // If the region has no other peer, prefer a store in a different location from the old
         // store, but do not require one.
         return find(others.isEmpty() ? all : others, others, ANYWHERE);
     }

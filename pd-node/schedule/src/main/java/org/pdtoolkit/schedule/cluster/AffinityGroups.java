@@ -55,8 +55,8 @@ public final class AffinityGroups {
         private long lostAt;
 
         /**
-         * Maps the id of each region that the checker has visited to whether the region is on the
-         * group's stores.
+         * For each region that the affinity checker has visited, whether the region is already on
+         * the group's stores. Keyed by region id.
          */
         private final Map<Long, Boolean> regions = new HashMap<>();
 
@@ -193,15 +193,18 @@ public final class AffinityGroups {
         }
     }
 
-    /** Invalidates the group's stores because they violate the placement rules. */
+    /**
+     * Marks the stores chosen for an affinity group as unusable, so that new ones are chosen.
+     * Called when those stores violate the placement rules.
+     */
     public void release(String id) {
         groups.get(id).become(Availability.LOST, cluster.now());
     }
 
     /**
-     * Offers the stores of a region that satisfies the placement rules as the stores of its group.
-     * A group without valid stores adopts them if they are available. Any other group keeps its
-     * voter stores, so only its leader store can change.
+     * Proposes the region's stores as the stores of its affinity group. The region must satisfy the
+     * placement rules. A group that has no usable stores adopts the proposed ones if they are
+     * available. Any other group keeps its voter stores, so only its leader store can change.
      */
     public void offer(String id, Region region) {
         GroupState standing = groups.get(id);
@@ -288,8 +291,8 @@ public final class AffinityGroups {
     }
 
     /**
-     * Returns whether automatic splits of the region must be rejected, because its affinity group
-     * would merge the resulting regions again immediately.
+     * Returns whether automatic splits of the region must be rejected, because the affinity checker
+     * would immediately merge the resulting regions again.
      */
     public boolean blocksAutoSplit(Region region) {
         long mib = cluster.settings().count(Setting.MAX_AFFINITY_MERGE_REGION_SIZE);

@@ -37,7 +37,7 @@ public final class DrainCheck {
 
     private final Cluster cluster;
 
-    /** Computed lazily; null until first used. */
+    /** Whether the cached regions cover the whole key space. Null until first computed. */
     private Boolean coversAllKeys;
 
     public DrainCheck(Cluster cluster) {

@@ -22,7 +22,10 @@ public final class Failures {
          */
         void onFailure(String source, Throwable cause);
 
-        /** Called when a record is found to be invalid, and again only if the reason changes. */
+        /**
+         * Called when a stored record is first found to be invalid. Called again for the same
+         * record only if the reason changes.
+         */
         default void onInvalidRecord(InvalidRecord record) {}
 
         /** Called when a stored record that was invalid has been overwritten or deleted. */

@@ -14,7 +14,8 @@ public interface PeerIds {
 
     /**
      * Records that an id is already in use, so that only higher ids are allocated from now on. The
-     * default implementation does nothing, which suits allocators whose ids no store shares.
+     * default implementation does nothing, which is safe if no store reports ids from another
+     * allocator.
      *
      * @param id the unsigned id
      * @return false if the id is so large that too few ids would remain above it; the id is then

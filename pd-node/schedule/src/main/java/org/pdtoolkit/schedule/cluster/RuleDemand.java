@@ -20,10 +20,11 @@ final class RuleDemand {
     private RuleDemand() {}
 
     /**
-     * Returns how much of {@code span} each group of equivalent rules applies to. Each map key is a
-     * representative rule without id, index and key range.
+     * Groups equivalent placement rules, and returns how much data in {@code span} each group
+     * applies to. Each map key is a rule that represents its group, with the id, index and key
+     * range cleared.
      *
-     * @param amount measures a key range, as its size or its number of regions
+     * @param amount returns the amount of data in a key range, as a size or a region count
      */
     static Map<Rule, Double> of(RuleSet rules, KeySpan span, ToDoubleFunction<KeySpan> amount) {
         Map<Rule, Double> demand = new LinkedHashMap<>();

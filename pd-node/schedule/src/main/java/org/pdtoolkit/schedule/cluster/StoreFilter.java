@@ -23,7 +23,7 @@ public final class StoreFilter {
 
     private static final List<String> SPECIAL_USES = List.of(HOT_REGION_USE, RESERVED_USE);
 
-    /** A store with fewer regions is assumed to belong to a new cluster. */
+    /** A store with fewer regions than this is assumed to belong to a new cluster. */
     private static final int NEW_STORE_REGIONS = 100;
 
     private static final long NEW_STORE_AVAILABLE_BYTES = 8L << 30;

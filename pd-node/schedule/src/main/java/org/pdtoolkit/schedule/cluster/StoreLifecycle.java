@@ -29,7 +29,10 @@ public final class StoreLifecycle {
      */
     private static final long FORGET_MILLIS = 30L * 24 * 3_600_000;
 
-    /** A cluster with fewer regions is new, and its stores start serving immediately. */
+    /**
+     * A cluster with fewer regions than this counts as new, and its stores move from Preparing to
+     * Serving immediately.
+     */
     private static final int NEW_CLUSTER_REGIONS = 100;
 
     /** A preparing store starts serving when it holds this fraction of its expected data. */

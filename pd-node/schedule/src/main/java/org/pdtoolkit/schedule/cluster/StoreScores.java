@@ -10,12 +10,12 @@ public final class StoreScores {
     private static final double MIB = 1L << 20;
     private static final double GIB = 1L << 30;
 
-    /** Region score formula v1: the score of a full store, which exceeds any total region size. */
+    /** The score of a full store in region score formula v1. It exceeds any total region size. */
     private static final double FULL_V1 = 1L << 30;
 
     /**
-     * Region score formula v2: the lower bound in GiB for the low-space threshold, which takes
-     * effect on small disks.
+     * The minimum free space, in GiB, below which region score formula v2 treats a store as low on
+     * space. It matters only for small disks.
      */
     private static final double FREE_GIB_MIN = 50;
 

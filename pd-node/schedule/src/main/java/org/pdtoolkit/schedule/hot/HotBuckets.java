@@ -131,8 +131,8 @@ public final class HotBuckets {
     }
 
     /**
-     * Keeps in the cache those parts of an old bucket's key range that lie outside the region whose
-     * buckets were just reported.
+     * Trims a cached bucket that overlaps a newly reported region: only the parts of the bucket
+     * outside the region's key range stay in the cache.
      */
     private void keepOutside(CachedBucket known, KeySpan region) {
         Bytes start = known.span().start();

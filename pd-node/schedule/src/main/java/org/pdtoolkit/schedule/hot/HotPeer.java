@@ -44,8 +44,11 @@ public final class HotPeer {
     private long seconds;
 
     /**
-     * @param fromNowOn whether the first heartbeat covers a full interval; if false, {@link
-     *     #antiCount()} starts at 0, so one cold interval removes the peer from the cache
+     * Creates the statistics of a peer that has become hot.
+     *
+     * @param fromNowOn whether the peer's first heartbeat covers a full heartbeat interval. If
+     *     false, {@link #antiCount()} starts at 0, so one interval of low load removes the peer
+     *     from the cache
      */
     HotPeer(Traffic traffic, long regionId, long storeId, boolean fromNowOn) {
         this.traffic = traffic;
@@ -83,10 +86,7 @@ public final class HotPeer {
         leads = storeId == leaderStore;
     }
 
-    /**
-     * Records the time of the latest heartbeat that could have reported this peer, whether or not
-     * it did.
-     */
+    /** Records the time of the latest heartbeat, even if that heartbeat did not list this peer. */
     void onHeartbeat(long now) {
         updatedAt = now;
     }

@@ -111,8 +111,8 @@ final class HotPeerCache {
             if (moved) {
                 peer.leaderMoved(peer.storeId() == leader, now);
             }
-            // Skip the first write load from a new leader, because the old leader has already
-            // reported part of it.
+            // After a leader transfer, ignore the write load in the new leader's first heartbeat,
+            // because the old leader has already reported part of that load.
             if (!(moved && traffic == Traffic.WRITE)
                     && peer.add(amounts, seconds, thresholds(peer.storeId(), now), true)) {
                 remove(peer);

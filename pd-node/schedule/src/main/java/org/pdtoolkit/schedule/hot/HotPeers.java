@@ -208,7 +208,8 @@ public final class HotPeers {
             Loads all = rates(traffic, store);
             Loads counted = all;
             if (traffic == Traffic.WRITE) {
-                // Exclude queries from the write load of peers, because followers serve no queries.
+                // Count no queries in this write load: it includes followers, which serve no
+                // queries.
                 counted = new Loads(all.bytes(), all.keys(), 0, 0);
             } else if (store.info().tiflash()) {
                 counted = Loads.NONE;

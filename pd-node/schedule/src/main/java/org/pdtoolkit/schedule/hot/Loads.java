@@ -4,9 +4,10 @@ import java.util.function.DoubleBinaryOperator;
 import java.util.function.DoubleUnaryOperator;
 
 /**
- * One value per {@link Dimension}: either rates per second or totals over an interval.
+ * One load value per {@link Dimension}: either rates per second or totals over an interval.
  *
- * @param cpu percent of a core; in a total, multiplied by the interval in seconds
+ * @param cpu the CPU usage in percent of a core; for totals, that percentage multiplied by the
+ *     interval in seconds
  */
 public record Loads(double bytes, double keys, double queries, double cpu) {
     public static final Loads NONE = new Loads(0, 0, 0, 0);

@@ -12,8 +12,8 @@ import java.util.function.ToDoubleFunction;
 /** The hot peers of one store, and the thresholds at which other peers become hot. */
 final class StorePeers {
     /**
-     * Once a store has this many hot peers, its hot thresholds rise to {@link #THRESHOLD_RATIO}
-     * times the load of its 60th hottest peer.
+     * The number of hot peers (60) at which a store's hot thresholds start to rise. From then on,
+     * the thresholds are {@link #THRESHOLD_RATIO} times the load of the store's 60th hottest peer.
      */
     private static final int RANK = 60;
 
@@ -31,8 +31,8 @@ final class StorePeers {
     private long thresholdsAt;
 
     /**
-     * The {@link #relativeLoad} of the coldest peer that was kept when the cache last overflowed,
-     * or 0 if it did not overflow. A new peer must be hotter than this to be cached.
+     * The load that a new peer must exceed to be cached. This is the {@link #relativeLoad} of the
+     * coldest peer that survived the last eviction, or 0 if the cache did not overflow.
      */
     private double coolest;
 

@@ -33,10 +33,11 @@ public record AddLearner(Peer peer, long sender, boolean light) implements Step 
     public String staleReason(Cluster cluster, Region region) {
         Peer there = region.peerOn(peer.storeId());
         if (there != null && there.id() != peer.id()) {
-            return "another peer is already on store " + Long.toUnsignedString(peer.storeId());
+            return "cannot add the learner: the region already has another peer on store "
+                    + Long.toUnsignedString(peer.storeId());
         }
         return there != null && !there.isLearner()
-                ? "the peer is already a voter"
+                ? "cannot add the peer as a learner: it is already a voter"
                 : Step.storeProblem(cluster, peer.storeId());
     }
 

@@ -122,8 +122,8 @@ public final class Hazards {
 
     /**
      * Returns the minimum number of voters that the region must keep while the steps run: the
-     * smaller of its voter counts before and after the steps. The minimum is lower if a voter
-     * temporarily becomes a learner in order to switch to or from witness.
+     * smaller of its voter counts before and after the steps. The minimum is lower if a voter must
+     * temporarily become a learner while its witness flag is switched.
      */
     public static int votersMin(Region region, List<Step> steps) {
         Set<Long> voters = new HashSet<>();

@@ -23,7 +23,10 @@ final class InfluenceSums {
      */
     private static final long SHOWN_AFTER_MILLIS = 60_000;
 
-    /** The remaining influence of an operator, and the region state it was computed for. */
+    /**
+     * The effect that an operator's unfinished steps will have on the stores, cached together with
+     * the step index and region state from which it was computed.
+     */
     private record Part(int step, Epoch epoch, Peer leader, long mib, Influence ahead) {
         boolean counted(Operator operator, Region region) {
             return step == operator.currentStep()

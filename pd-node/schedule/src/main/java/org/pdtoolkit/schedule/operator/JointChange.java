@@ -52,7 +52,7 @@ final class JointChange {
                 return missing;
             }
             if (role == PeerRole.DEMOTING_VOTER || (leaving && role == PeerRole.LEARNER)) {
-                return "a peer to be promoted is a " + roleName(role);
+                return "cannot promote the peer: its current role is " + roleName(role);
             }
             inside += role.joint() ? 1 : 0;
         }
@@ -63,15 +63,17 @@ final class JointChange {
                 return missing;
             }
             if (role == PeerRole.INCOMING_VOTER || (leaving && role == PeerRole.VOTER)) {
-                return "a peer to be demoted is a " + roleName(role);
+                return "cannot demote the peer: its current role is " + roleName(role);
             }
             inside += role.joint() ? 1 : 0;
         }
         long joint = region.peers().stream().filter(peer -> peer.role().joint()).count();
         if (inside != 0 && inside != promoted.size() + demoted.size()) {
-            return "only some of the peers are in the joint state";
+            return "only some of the peers that this step changes are in the joint state";
         }
-        return joint == inside ? null : "other peers are in the joint state";
+        return joint == inside
+                ? null
+                : "the region's joint state includes peers that this step does not change";
     }
 
     private static String roleName(PeerRole role) {
@@ -99,7 +101,10 @@ final class JointChange {
         return "promote " + name(peer, "learner") + onStore(peer) + " to voter";
     }
 
-    /** Formats the changes, each preceded by a comma. */
+    /**
+     * Formats the promotions and demotions for a step description, each preceded by a comma: {@code
+     * , promote learner peer 7 on store 4 to voter}.
+     */
     static String text(List<Peer> promoted, List<Peer> demoted) {
         StringBuilder text = new StringBuilder();
         for (Peer peer : promoted) {

@@ -53,8 +53,9 @@ final class JointPlan {
             changeVotes(false);
             transferLeader();
         } else {
-            // The old leader is demoted and the new leader is promoted, so both are voters only
-            // during the joint state. Transfer the leadership then.
+            // Transfer the leadership while the region is in the joint state. The old leader is
+            // being demoted and the new one promoted, so that is the only time when both are
+            // voters.
             changeVotes(true);
         }
     }
@@ -75,8 +76,8 @@ final class JointPlan {
         if (leaderToo) {
             transferLeader();
         }
-        // Leave the joint state only after several changes. Stores apply a single change without
-        // entering it.
+        // Add a step that leaves the joint state only if several peers change role. TiKV applies a
+        // single change without entering the joint state.
         if (changes && promoted.size() + demoted.size() != 1) {
             draft.steps.add(new LeaveJoint(promoted, demoted));
         }

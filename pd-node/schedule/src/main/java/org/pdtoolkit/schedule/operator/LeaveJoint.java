@@ -45,7 +45,7 @@ public record LeaveJoint(List<Peer> promoted, List<Peer> demoted) implements Ste
         Peer leader = region.leader();
         Peer there = leader == null ? null : region.peerOn(leader.storeId());
         return there != null && there.role() == PeerRole.DEMOTING_VOTER
-                ? "the leader would be demoted"
+                ? "cannot leave the joint state: the region's leader would be demoted to learner"
                 : null;
     }
 

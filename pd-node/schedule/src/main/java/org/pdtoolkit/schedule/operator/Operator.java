@@ -101,7 +101,8 @@ public final class Operator {
     }
 
     /**
-     * Creates the passive operator for the target of a merge, with the same timeout as this one.
+     * Creates the companion operator for the target region of a merge. That operator sends no
+     * commands and has the same timeout as this one.
      */
     Operator partner(Region region, Step step) {
         List<Step> passive = List.of(step);
@@ -254,8 +255,8 @@ public final class Operator {
     }
 
     /**
-     * Returns the kind whose schedule limit this operator has counted against since it started, or
-     * null if there is none.
+     * Returns the operator kind whose schedule limit this operator counts against, or null if there
+     * is none. The kind is fixed when the operator starts.
      */
     OperatorKind countedAs() {
         return countedAs;

@@ -24,8 +24,8 @@ final class OperatorBrief {
             return "add peer: store " + added;
         }
         if (!draft.toRemove.isEmpty() && !draft.toPromote.isEmpty()) {
-            // PD prints the removed stores under "promote" and the promoted stores under "rm". Keep
-            // that mistake, because users search logs for this text.
+            // Reproduce a bug in PD's text, because users search logs for it: the removed stores
+            // are printed after "promote" and the promoted stores after "rm".
             return "promote peer: store " + removed + ", rm peer: store " + promoted;
         }
         if (!draft.toRemove.isEmpty()) {

@@ -81,9 +81,9 @@ public final class OperatorController {
     }
 
     /**
-     * Adds operators to the waiting queue, then starts the same number of queued operators, which
-     * need not be the same ones. The two operators of a merge must be adjacent in the list. An
-     * operator may be substituted by one that resumes an interrupted replacement ({@link
+     * Adds operators to the waiting queue. For each one added, starts one operator from the queue,
+     * which may be a different one. The two operators of a merge must be adjacent in the list. An
+     * operator may be substituted by one that resumes an interrupted peer replacement ({@link
      * ResumableReplacements}).
      *
      * @return the number of operators added to the queue

@@ -56,7 +56,10 @@ final class OperatorDraft {
     final List<Step> steps = new ArrayList<>();
     final Set<OperatorKind> kinds = EnumSet.noneOf(OperatorKind.class);
 
-    /** For each store with a new peer, the number of steps after which the peer exists. */
+    /**
+     * For each store that gets a new peer, the number of operator steps up to and including the one
+     * that adds the peer.
+     */
     private final Map<Long, Integer> addedAfter = new HashMap<>();
 
     Map<Long, Rule.Role> roles = Map.of();
@@ -81,7 +84,10 @@ final class OperatorDraft {
                         && Feature.JOINT_CONSENSUS.supported(cluster.settings());
     }
 
-    /** Computes the changes needed to reach the wanted peers, and returns the operator's brief. */
+    /**
+     * Computes the changes needed to reach the wanted peers, and returns a short summary of them
+     * ({@link Operator#brief}).
+     */
     String compare(Map<Long, Peer> wanted) {
         if (wanted.values().stream().allMatch(Peer::isLearner)) {
             throw new OperatorRefused("cannot create operator: target peers have no voter");
@@ -242,8 +248,8 @@ final class OperatorDraft {
     }
 
     /**
-     * Returns the number of steps after which the store's new peer exists, or 0 for an original
-     * peer.
+     * Returns the number of operator steps up to and including the one that adds the store's peer,
+     * or 0 if the region already had that peer.
      */
     int addedAfter(long storeId) {
         return addedAfter.getOrDefault(storeId, 0);

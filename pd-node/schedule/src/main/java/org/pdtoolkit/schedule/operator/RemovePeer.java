@@ -30,7 +30,8 @@ public record RemovePeer(Peer peer, boolean light, boolean fromDownStore) implem
     public String staleReason(Cluster cluster, Region region) {
         Peer leader = region.leader();
         return leader != null && leader.storeId() == peer.storeId()
-                ? "the leader is on store " + Long.toUnsignedString(peer.storeId())
+                ? "cannot remove the peer: it is the region's leader, on store "
+                        + Long.toUnsignedString(peer.storeId())
                 : null;
     }
 

@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.PriorityQueue;
 
 /**
- * Schedules the next check of each running operator, in case its region sends no heartbeat. The
- * delay is measured from the last check. PD measures it from the operator's start, and so resends
- * commands that it has only just sent.
+ * Schedules the next check of each running operator, so that its command is resent if its region
+ * sends no heartbeat. The delay is measured from the last check. PD measures it from the operator's
+ * start, and so resends commands that it has only just sent.
  */
 final class ResendQueue {
     private static final long FAST_MILLIS = 2_000;

@@ -55,9 +55,9 @@ final class ResumableReplacements {
     }
 
     /**
-     * Returns an operator that resumes the region's interrupted peer replacement if the new
-     * operator {@code found} would undo or restart that replacement. Otherwise returns {@code
-     * found}.
+     * Returns the operator to run for the region. If the new operator {@code found} would undo or
+     * restart an interrupted peer replacement, the result is an operator that resumes that
+     * replacement. Otherwise the result is {@code found}.
      */
     Operator resumeOrKeep(Operator found) {
         Region region = cluster.regions().get(found.regionId());

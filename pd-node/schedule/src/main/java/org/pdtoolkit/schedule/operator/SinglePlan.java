@@ -15,8 +15,8 @@ import org.pdtoolkit.schedule.store.Store;
  */
 final class SinglePlan {
     /**
-     * One round of the plan: a group of steps that adds, promotes and removes at most one peer
-     * each. Every part is optional.
+     * A group of operator steps that adds at most one peer, promotes at most one and removes at
+     * most one. Every part is optional.
      *
      * @param leaderFirst the leader's store while the peer is added; 0 keeps the current leader
      * @param leaderThen the leader's store while the peer is removed; 0 keeps the current leader
@@ -84,8 +84,9 @@ final class SinglePlan {
     }
 
     /**
-     * Returns the candidates for the next {@link Round} of steps. They come from the first kind of
-     * change that is possible, in this order: replace, promote, remove, add.
+     * Returns the candidates for the next group of operator steps. Tries peer replacements,
+     * promotions, removals and additions in that order, and returns the candidates of the first
+     * kind that has any.
      */
     private List<Round> rounds() {
         List<Round> rounds = replacements();
@@ -116,8 +117,8 @@ final class SinglePlan {
     }
 
     /**
-     * Returns the candidate {@link Round}s that replace a peer with one of the same role, or
-     * replace a voter with a learner while another learner is promoted.
+     * Returns the candidate groups of steps that replace a peer. Either the new peer has the same
+     * role as the old one, or a learner replaces a voter while another learner is promoted.
      */
     private List<Round> replacements() {
         List<Round> rounds = new ArrayList<>();

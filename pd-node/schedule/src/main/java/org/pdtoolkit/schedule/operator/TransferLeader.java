@@ -45,10 +45,13 @@ public record TransferLeader(long from, long to, List<Long> any) implements Step
     private static String problem(Cluster cluster, Region region, long storeId) {
         Peer peer = region.peerOn(storeId);
         if (peer == null) {
-            return "no peer on store " + Long.toUnsignedString(storeId);
+            return "cannot transfer the leader: the region has no peer on store "
+                    + Long.toUnsignedString(storeId);
         }
         return peer.isLearner()
-                ? "the peer on store " + Long.toUnsignedString(storeId) + " is a learner"
+                ? "cannot transfer the leader: the peer on store "
+                        + Long.toUnsignedString(storeId)
+                        + " is a learner"
                 : Step.storeProblem(cluster, storeId);
     }
 

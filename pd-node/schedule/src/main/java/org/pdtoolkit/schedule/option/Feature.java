@@ -41,7 +41,10 @@ public enum Feature {
                 || Arrays.compare(parts(version), since) >= 0;
     }
 
-    /** Parses a version into major, minor, patch, and 0 for a pre-release or 1 for a release. */
+    /**
+     * Parses a version string into four numbers: major, minor, patch, and a flag that is 0 for a
+     * pre-release and 1 for a release.
+     */
     private static int[] parts(String version) {
         int[] parts = {0, 0, 0, version.contains("-") ? 0 : 1};
         String[] numbers = version.replaceFirst("^v", "").split("[-+]", 2)[0].split("\\.", -1);

@@ -17,8 +17,8 @@ public record RegionSizes(long maxMib, long splitMib, long maxKeys, long splitKe
     public static final RegionSizes DEFAULT = new RegionSizes(144, 96, 1_440_000, 960_000);
 
     /**
-     * Returns whether a region of this size would be split immediately, leaving a part small enough
-     * to be merged again.
+     * Returns whether TiKV would immediately split a region of this size and leave a remainder so
+     * small that PD would merge it again.
      *
      * @param smallMib the maximum size of a region that is merged
      * @param smallKeys the maximum number of keys in a region that is merged

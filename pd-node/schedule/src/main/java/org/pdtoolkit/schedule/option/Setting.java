@@ -22,7 +22,10 @@ public enum Setting {
     MAX_SNAPSHOT_COUNT("schedule.max-snapshot-count", COUNT, 64L),
     MAX_PENDING_PEER_COUNT("schedule.max-pending-peer-count", COUNT, 64L),
     MAX_MERGE_REGION_SIZE("schedule.max-merge-region-size", COUNT, 54L),
-    /** 0 means {@code max-merge-region-size} times 10,000. */
+    /**
+     * The maximum number of keys in a region that may be merged. 0 means {@code
+     * max-merge-region-size} times 10,000.
+     */
     MAX_MERGE_REGION_KEYS("schedule.max-merge-region-keys", COUNT, 0L),
     SPLIT_MERGE_INTERVAL("schedule.split-merge-interval", DURATION, 3_600_000L),
     SWITCH_WITNESS_INTERVAL("schedule.switch-witness-interval", DURATION, 3_600_000L),

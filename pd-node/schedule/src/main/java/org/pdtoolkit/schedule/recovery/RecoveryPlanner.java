@@ -131,8 +131,8 @@ final class RecoveryPlanner {
         for (PeerReport newest : reported.all()) {
             long id = newest.region().id();
             PeerReport leader = lacksQuorum(newest.region()) ? reported.forcedLeader(id) : null;
-            // Skip a region that has no force leader yet: it comes from a split that was only just
-            // discovered.
+            // Skip a region that has no force leader yet. Such a region results from a split that
+            // the recovery has only just discovered.
             if (leader != null) {
                 plans.of(leader.storeId()).demotions.add(new Demotion(id, lost(leader)));
                 affected.add(leader.region());

@@ -61,8 +61,8 @@ final class ReportedRegions {
     }
 
     /**
-     * Returns the region's peers that should be on a surviving store but are missing from that
-     * store's report, because an earlier recovery step tombstoned them.
+     * Returns the region's peers that no longer exist although their stores survived. An earlier
+     * recovery step tombstoned these peers, so their stores do not report them.
      */
     private static List<Peer> orphans(
             Region region, List<PeerReport> reports, StoreLiveness survivors) {

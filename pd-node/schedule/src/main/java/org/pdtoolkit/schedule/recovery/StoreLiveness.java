@@ -35,7 +35,8 @@ record StoreLiveness(Set<Long> lost, Set<Long> alive, boolean autoDetect) {
     /**
      * Returns whether one voter set (old or new) of a joint configuration has a live majority.
      *
-     * @param other the role that votes in this set, in addition to {@code VOTER}
+     * @param other the role that votes in addition to {@code VOTER}: {@code DEMOTING_VOTER} for the
+     *     old set, {@code INCOMING_VOTER} for the new set
      */
     private boolean quorum(Region region, PeerRole other) {
         int more = 0;

@@ -192,8 +192,8 @@ public final class UnsafeRecovery {
     }
 
     /**
-     * Validates a store's peer report, because recovery plans are derived from its key range, and
-     * because new regions must not reuse its ids.
+     * Validates a peer report from a store. Recovery plans are derived from the reported key range,
+     * and new regions must not reuse the reported ids.
      */
     private void validate(PeerReport report) {
         Region region = report.region();

@@ -39,7 +39,7 @@ final class IdMap {
         /** A bitmap of the 64 slots that are in use. {@link #slots} holds only those slots. */
         private long used;
 
-        /** Each element is a region or a child node. */
+        /** The occupied slots of this trie node. Each element is a region or a child node. */
         private Object[] slots = NOTHING;
 
         Node(Object owner) {

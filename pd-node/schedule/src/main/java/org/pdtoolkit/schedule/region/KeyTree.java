@@ -17,7 +17,7 @@ import org.pdtoolkit.bytes.Bytes;
 final class KeyTree {
     private static final int FANOUT = 32;
 
-    /** Null if the tree is empty. */
+    /** The root node, or null if the tree is empty. */
     private Node root;
 
     /**
@@ -30,11 +30,14 @@ final class KeyTree {
         private final Object owner;
         private final boolean leaf;
 
-        /** Entries in a leaf, child nodes otherwise. */
+        /**
+         * The node's contents: {@link RegionStart} entries in a leaf, child nodes in an inner node.
+         */
         private final Object[] slots = new Object[FANOUT];
 
         /**
-         * A lower bound for this subtree's keys that is greater than all keys of the left sibling.
+         * The separator key: at most the lowest key of this subtree, and greater than all keys of
+         * the left sibling.
          */
         private Bytes low;
 

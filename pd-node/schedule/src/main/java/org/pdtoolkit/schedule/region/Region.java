@@ -38,16 +38,17 @@ public final class Region {
     private final RegionDetails details;
 
     /**
-     * The value of {@link Regions#leadership}, which counts this member's elections as PD leader,
-     * when the region's heartbeat arrived. May also be {@link #NEVER} or {@link #JUST_NOW}.
+     * Identifies the PD leadership period in which this region's heartbeat arrived: the value of
+     * the counter {@link Regions#leadership} at that time. May also be one of the markers {@link
+     * #NEVER} and {@link #JUST_NOW}.
      */
     private int reportedIn;
 
     private static final int NEVER = 0;
 
     /**
-     * The value of {@link #reportedIn} for a region from a heartbeat that has not been added to the
-     * region cache yet.
+     * Marker value of {@link #reportedIn}: the region comes from a heartbeat but has not been added
+     * to the region cache yet.
      */
     private static final int JUST_NOW = -1;
 
@@ -173,9 +174,10 @@ public final class Region {
     }
 
     /**
-     * Records the current value of {@link Regions#leadership} in a region from a new heartbeat,
-     * which marks it as reported to the current PD leader. Must be called before this region is
-     * published to other threads.
+     * Marks this region as having sent a heartbeat to the current PD leader. Must be called before
+     * this region is published to other threads.
+     *
+     * @param leadership the current value of {@link Regions#leadership}
      */
     void stampLeadership(int leadership) {
         if (reportedIn == JUST_NOW) {
@@ -208,8 +210,8 @@ public final class Region {
 
     /**
      * Returns whether the regions differ only in size, load, Raft term and the down time of peers.
-     * Missing buckets in the newer heartbeat {@code other} are not a difference, because stores
-     * report buckets separately.
+     * If {@code other}, the newer heartbeat, has no buckets, buckets are not compared, because
+     * stores report them separately.
      */
     boolean sameButForLoad(Region other) {
         return sameKeys(other)

@@ -60,10 +60,7 @@ public record RegionFlow(
 
     private static final long MIB = 1L << 20;
 
-    /**
-     * The shortest heartbeat interval for which rates are computed. The next constant is the
-     * longest.
-     */
+    /** The shortest heartbeat interval for which rates are computed. */
     private static final long INTERVAL_SECONDS_MIN = 3;
 
     private static final long INTERVAL_SECONDS_MAX = 300;
@@ -100,8 +97,8 @@ public record RegionFlow(
     }
 
     /**
-     * Returns whether size and keys are equal, and read and written bytes are equal after rounding
-     * to the unit.
+     * Returns whether both heartbeats report the same size and key count, and the same bytes read
+     * and written after rounding to a multiple of {@code unit}.
      */
     boolean similar(RegionFlow other, long unit) {
         return sizeMib == other.sizeMib

@@ -30,11 +30,11 @@ public final class RegionIndex extends Regions {
     /**
      * Returns the cached region that makes {@code candidate} stale, or null if there is none. That
      * is an overlapping region with a higher version, or the same region with a higher version,
-     * conf_ver or term. An equal epoch is not stale: the leader or the load may have changed.
+     * conf_ver or Raft term. An equal epoch is not stale: the leader or the load may have changed.
      *
-     * <p>A region recreated by unsafe recovery has version and conf_ver 1 and is never stale. A
-     * region with that epoch that covers all keys is still checked, because it may be the cluster's
-     * first region, reported before its first split.
+     * <p>A region whose version and conf_ver are both 1 is assumed to be recreated by unsafe
+     * recovery and is never stale. The exception is a region that covers all keys, which may be the
+     * cluster's first region, reported before its first split.
      */
     public Region newerThan(Region candidate) {
         Epoch epoch = candidate.epoch();
@@ -146,7 +146,10 @@ public final class RegionIndex extends Regions {
         return overlapped;
     }
 
-    /** See {@link RegionReader#bucketsEnabled()}. */
+    /**
+     * Sets whether region buckets are enabled in the stores' configuration. Clients get buckets
+     * only if they are.
+     */
     public void enableBuckets(boolean enabled) {
         bucketsChanged |= enabled != bucketsEnabled;
         bucketsEnabled = enabled;

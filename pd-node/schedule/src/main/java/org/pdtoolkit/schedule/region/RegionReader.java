@@ -36,8 +36,8 @@ public interface RegionReader {
     boolean reported(Region region);
 
     /**
-     * Returns whether a heartbeat changes only the size and load of a region that has already sent
-     * a heartbeat to the current PD leader.
+     * Returns whether a heartbeat is routine: the region has already sent a heartbeat to the
+     * current PD leader, and at most its size and load have changed.
      */
     default boolean isRoutine(Region report) {
         Region known = get(report.id());

@@ -18,7 +18,7 @@ public final class RegionValidator {
      * ids left above it.
      */
     public static final String ID_TOO_LARGE =
-            "an id is too close to 2^64 to have been allocated by PD; get ids from AllocID";
+            "an id in the request is too large (close to 2^64); use only ids returned by AllocID";
 
     private RegionValidator() {}
 
@@ -32,13 +32,13 @@ public final class RegionValidator {
         }
         List<Peer> peers = region.peers();
         if (peers.size() > PEERS_MAX) {
-            return "more than " + PEERS_MAX + " peers";
+            return "the region has more than " + PEERS_MAX + " peers";
         }
         for (int i = 1; i < peers.size(); i++) {
             long storeId = peers.get(i).storeId();
             for (int k = 0; k < i; k++) {
                 if (peers.get(k).storeId() == storeId) {
-                    return "two peers on store " + Long.toUnsignedString(storeId);
+                    return "the region has two peers on store " + Long.toUnsignedString(storeId);
                 }
             }
         }

@@ -37,9 +37,9 @@ public final class DrAutoSync {
     }
 
     /**
-     * Returns the next transition, or empty if none is due.
+     * Returns the next DR state transition, or empty if none is due.
      *
-     * @param knows returns whether a store has acknowledged the current status
+     * @param knows returns whether a store has acknowledged the current DR state
      * @param recovered returns whether all regions are replicated to both zones; called only in
      *     {@code SYNC_RECOVER}
      * @param unixMillis the current time

@@ -21,10 +21,12 @@ final class Boundaries {
     private record Boundary(Bytes key, int starts, int ends) {}
 
     /**
-     * The overlap summary of a subtree of boundaries, scanned in key order.
+     * The summary of a subtree of range boundaries, used to find the maximum number of overlapping
+     * ranges.
      *
-     * @param change the number of ranges that start minus the number that end
-     * @param peak the highest value that this difference reaches during the scan
+     * @param change the number of ranges that start in the subtree minus the number that end in it
+     * @param peak the highest running total of starts minus ends, taking the boundaries in key
+     *     order
      */
     private record Depth(int change, int peak) {}
 
@@ -108,7 +110,7 @@ final class Boundaries {
         return first;
     }
 
-    /** Returns the keys between the nearest boundaries on both sides of {@code key}. */
+    /** Returns the key range between the nearest range boundaries on either side of {@code key}. */
     KeySpan segment(Bytes key) {
         Bytes start = Bytes.EMPTY;
         Bytes end = Bytes.EMPTY;

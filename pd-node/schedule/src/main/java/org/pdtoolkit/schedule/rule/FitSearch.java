@@ -13,12 +13,14 @@ import org.pdtoolkit.schedule.store.StoreTable;
 /**
  * Searches for the best assignment of a region's peers to its placement rules.
  *
- * <p>An earlier rule gets the best available peers, regardless of later rules. Ties go to the
- * choice that is better for a later rule, then to the first one found. Peers are tried in a fixed
- * order, healthy ones first, so that the result is stable across heartbeats. The results match PD's
- * {@code placement.fitRegion}, which tries all subsets. Unlike PD, this class picks peers greedily
- * for a rule with more than {@link #COMBINATIONS_MAX} combinations, so a region with dozens of
- * extra peers is still cheap.
+ * <p>Rules are served in order: each rule gets the best peers that earlier rules have left. Among
+ * equally good choices, the one that is better for a later rule wins, and then the first one found.
+ * Peers are tried in a fixed order, healthy ones first, so that the result is stable across
+ * heartbeats.
+ *
+ * <p>The results match PD's {@code placement.fitRegion}, which tries all subsets. Unlike PD, this
+ * class picks peers greedily for a rule with more than {@link #COMBINATIONS_MAX} combinations, so a
+ * region with dozens of extra peers is still cheap.
  */
 final class FitSearch {
     /**
@@ -281,7 +283,7 @@ final class FitSearch {
         steps++;
         int pair = Math.min(peer, other) * stores.length + Math.max(peer, other);
         if (Double.isNaN(apart[index][pair])) {
-            // Rules allow only peers on known stores, so neither store is null.
+            // No null check is needed: a placement rule only matches peers on known stores.
             List<String> labels = rules.get(index).locationLabels();
             apart[index][pair] = Isolation.between(stores[peer], stores[other], labels);
             steps += labels.size();
@@ -322,7 +324,10 @@ final class FitSearch {
         return ways > COMBINATIONS_MAX;
     }
 
-    /** Returns the next higher number with the same number of set bits, or 0 for 0. */
+    /**
+     * Returns the next higher number with the same number of set bits, which is the next subset of
+     * the same size. Returns 0 if {@code subset} is 0.
+     */
     private static long nextOfSameSize(long subset) {
         if (subset == 0) {
             return 0;

@@ -6,8 +6,8 @@ import org.pdtoolkit.schedule.region.KeySpan;
  * A placement rule with its group. The natural order is the order in which rules apply: by group
  * index, group id, rule index and rule id.
  *
- * @param serial a number that identifies this version of the rule among all {@link RuleSet}s
- *     derived from one another; changes when the rule or its group changes
+ * @param serial a version number that changes whenever the rule or its group changes; comparable
+ *     only between {@link RuleSet}s that were derived from one another
  */
 record RankedRule(Rule rule, RuleGroup group, long serial) implements Comparable<RankedRule> {
     /** Returns a search key that sorts before every rule of the same group. */

@@ -35,7 +35,8 @@ public final class RegionLabels {
     private static final Totals NOTHING = new Totals(0, 0, LabelRule.Label.NEVER);
 
     /**
-     * An empty index, ordered by descending rule index so that the first rule with a label wins.
+     * An empty key range index. It orders label rules by descending priority ({@link
+     * LabelRule#index}), so the first rule that sets a label wins.
      */
     private static final SpanIndex<Range> NO_RANGES =
             new SpanIndex<>(
@@ -59,8 +60,8 @@ public final class RegionLabels {
     private final SpanIndex<Range> ranges;
 
     /**
-     * A separate key range index for each label that scheduling looks up for every region, by label
-     * key. These lookups take the same time however many label rules overlap.
+     * Key range indexes by label key, one for each of the labels that scheduling looks up for every
+     * region. They keep the lookup time independent of how many label rules overlap.
      */
     private final Map<String, SpanIndex<Range>> byLabel;
 

@@ -133,8 +133,9 @@ public final class RuleChange {
         Map<Rule.Key, Rule> stamped = new TreeMap<>(rules);
         stamped.replaceAll((key, rule) -> rule == null ? null : stamped(rule, nowSeconds));
         RuleSet changed = old.with(stamped, groups);
-        // If this change fixes all stored rules and groups that could not be parsed, scheduling
-        // will resume, so validate the whole key space instead of only the changed ranges.
+        // Normally only the changed key ranges are validated. Validate the whole key space if this
+        // change fixes the last stored rules and groups that could not be parsed, because
+        // scheduling then resumes.
         boolean repaired =
                 unreadableRules.size() + unreadableGroups.size() > 0
                         && rules.keySet().containsAll(unreadableRules)

@@ -276,8 +276,9 @@ public final class RuleSet {
     }
 
     /**
-     * Returns a hash of the rules that contain {@code span}, or 0 if a rule boundary lies inside
-     * it. Hashes are comparable only between sets that were derived from one another.
+     * Returns a hash of the placement rules that cover {@code span}, or 0 if a rule boundary lies
+     * inside the span. Hashes from two rule sets are comparable only if one set was derived from
+     * the other.
      */
     public int stamp(KeySpan span) {
         long hash = 0;

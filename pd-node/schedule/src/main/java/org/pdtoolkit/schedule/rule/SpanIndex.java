@@ -124,8 +124,8 @@ final class SpanIndex<T> {
         List<T> found = new ArrayList<>();
         Bytes from = Bytes.EMPTY;
         for (KeySpan span : Spans.union(spans)) {
-            // Avoid duplicates: skip items that start before "from", because the search of the
-            // previous span has already found them.
+            // Avoid duplicates: skip items that start before the key {@code from}, because the
+            // search of the previous span has already found them.
             overlapping(tree.root(), from, span, found);
             from = span.end();
         }

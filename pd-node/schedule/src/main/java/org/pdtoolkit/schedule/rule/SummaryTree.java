@@ -23,7 +23,7 @@ final class SummaryTree<E, S> {
         S summarize(S left, E element, S right);
     }
 
-    /** A subtree; an empty one is null. */
+    /** A tree node. An empty subtree is represented by null. */
     record Node<E, S>(Node<E, S> left, E element, Node<E, S> right, S summary, int height) {}
 
     private final Comparator<? super E> order;
@@ -41,7 +41,7 @@ final class SummaryTree<E, S> {
         return new SummaryTree<>(order, summarizer, null);
     }
 
-    /** Returns null if the tree is empty. */
+    /** Returns the root node, or null if the tree is empty. */
     Node<E, S> root() {
         return root;
     }
@@ -102,8 +102,8 @@ final class SummaryTree<E, S> {
     }
 
     /**
-     * Passes the elements that {@code old} lacks, or has with another value, to {@code action} in
-     * order. Subtrees that both versions share are skipped.
+     * Passes to {@code action}, in order, each element that was added or changed since the earlier
+     * version {@code old}. Subtrees that both versions share are skipped.
      */
     void addedSince(SummaryTree<E, S> old, Consumer<E> action) {
         addedSince(root, old, action);

@@ -40,8 +40,11 @@ final class BalanceHotRegion implements Scheduler {
     private static final HotKind[] KINDS = HotKind.values();
 
     /**
-     * Identifies a search for a move by its time and by whether it tried revert moves, so that a
-     * failed search is not repeated with the same inputs.
+     * Records a failed search for a hot peer move, so that the search is not repeated with the same
+     * inputs.
+     *
+     * @param at the time of the search
+     * @param movedBack whether the search also tried moving a second peer in the opposite direction
      */
     private record Attempt(long at, boolean movedBack) {}
 
@@ -67,8 +70,8 @@ final class BalanceHotRegion implements Scheduler {
 
     private long comparedAt;
 
-    // Whether the stores supported query statistics and CPU statistics in the last scheduling
-    // round.
+    // Whether the stores reported query statistics when the scheduler last ran. The next field
+    // records the same for CPU statistics.
     private boolean queries;
     private boolean cpu;
 
@@ -154,8 +157,8 @@ final class BalanceHotRegion implements Scheduler {
         Solution found =
                 new HotSearch(cluster, operators, config, rank, history, stores, skips)
                         .best(attempt.movedBack());
-        // Swapping two peers between the stores (a move plus a revert move) costs more than one
-        // move, so the next search tries swaps only if this one found no good single move.
+        // Try swapping two peers between the stores in the next search only if this search found no
+        // good single move, because a swap costs more than one move.
         boolean good =
                 found != null && found.move().verdict().rank() != 2 && found.move().back() == null;
         if (good || !config.usesRankV2()) {

@@ -170,7 +170,9 @@ final class BalanceRange implements Scheduler {
             Optional<RangeJob> oldest = more.stream().filter(RangeJob::ended).findFirst();
             if (oldest.isEmpty()) {
                 throw SchedulerRequestException.invalid(
-                        JOBS_MAX + " jobs are pending; cancel one or retry later");
+                        JOBS_MAX
+                                + " balance-range jobs are pending, which is the limit; cancel"
+                                + " one or retry later");
             }
             more.remove(oldest.get());
         }

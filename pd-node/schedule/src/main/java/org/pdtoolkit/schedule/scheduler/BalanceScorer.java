@@ -30,9 +30,10 @@ final class BalanceScorer {
     private static final double LEADERS_TOLERATED = 5;
 
     /**
-     * How much the leader tolerance grows for each peer on a disconnected store. Balancing leaders
-     * precisely during the outage would be wasted work: either the store returns and takes its
-     * leaders back, or its peers are replaced, which allows more direct leader transfers.
+     * How much the tolerated leader imbalance grows for each peer on a disconnected store.
+     * Balancing leaders precisely during an outage would be wasted work: either the store returns
+     * and takes its leaders back, or its peers are replaced, after which leaders can be balanced
+     * with fewer transfers.
      */
     private static final double DISCONNECTED_TOLERANCE_RATIO = 0.01;
 

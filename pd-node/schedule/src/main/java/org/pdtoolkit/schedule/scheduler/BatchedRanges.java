@@ -10,7 +10,7 @@ import org.pdtoolkit.schedule.scheduler.Scheduler.ConfigUpdate;
  * The configuration of a scheduler that is restricted to key ranges and has a batch size.
  *
  * @param spans the key ranges to schedule
- * @param batch the maximum number of operators per round
+ * @param batch the maximum number of operators per scheduler run
  */
 record BatchedRanges(List<KeySpan> spans, int batch) {
     private static final String RANGES = "ranges";

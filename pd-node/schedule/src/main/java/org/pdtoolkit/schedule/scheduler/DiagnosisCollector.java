@@ -87,8 +87,8 @@ final class DiagnosisCollector implements DiagnosisListener {
     }
 
     /**
-     * Returns the severity of a skip reason. The severity levels follow PD's {@code
-     * plan/status.go}; fractional values rank the reasons that are part of normal operation.
+     * Returns the severity of a skip reason; higher is more severe. The whole-number levels follow
+     * PD's {@code plan/status.go}. Fractional values order the harmless reasons among themselves.
      */
     private static double weight(Reason reason) {
         return switch (reason) {

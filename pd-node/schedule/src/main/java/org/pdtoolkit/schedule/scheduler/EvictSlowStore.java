@@ -101,8 +101,8 @@ final class EvictSlowStore implements Scheduler {
     }
 
     /**
-     * Returns the id of the slow store if exactly one store is slow and has the maximum slow score,
-     * or else 0.
+     * Returns the id of the store to evict for a slow disk, or 0 if there is none. A store is
+     * chosen only if it is the only slow store and has the maximum slow score.
      */
     private long slowDisk() {
         List<Store> slow =
@@ -151,7 +151,14 @@ final class EvictSlowStore implements Scheduler {
         if (evicted != 0) {
             all.add(new Eviction(evicted, "slow disk"));
         }
-        networks.paused().forEach(id -> all.add(new Eviction(id, "slow network, no new leaders")));
+        networks.paused()
+                .forEach(
+                        id ->
+                                all.add(
+                                        new Eviction(
+                                                id,
+                                                "slow network; leader transfers to"
+                                                        + " the store are paused")));
         networks.evicted().forEach(id -> all.add(new Eviction(id, "slow network")));
         return all;
     }

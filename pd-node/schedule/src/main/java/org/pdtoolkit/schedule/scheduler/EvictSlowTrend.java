@@ -94,8 +94,9 @@ final class EvictSlowTrend implements Scheduler {
     }
 
     /**
-     * Returns the id of the only store with rising latency and falling throughput, if that store
-     * affects enough other stores, or else 0.
+     * Returns the id of the store suspected of being slow, or 0 if there is none. That store must
+     * be the only one with rising latency and falling throughput, and it must affect enough other
+     * stores.
      */
     private long slowest() {
         List<Store> up = up();

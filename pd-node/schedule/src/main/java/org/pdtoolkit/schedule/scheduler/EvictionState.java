@@ -8,8 +8,8 @@ import org.pdtoolkit.schedule.store.StoreStats;
  * from memory.
  *
  * <p>A new PD leader starts the default schedulers before loading their configurations, so the
- * persisted list applies until the scheduler's first round. After that, the list in memory is
- * newer, and a configuration change must not overwrite it with the persisted one.
+ * persisted list applies until the scheduler first runs. After that, the list in memory is newer,
+ * and a configuration change must not overwrite it with the persisted one.
  */
 final class EvictionState {
     private final Runnable markStores;
@@ -24,8 +24,8 @@ final class EvictionState {
     }
 
     /**
-     * Restores the persisted evictions by running {@code fromRecord}. Does nothing once the
-     * scheduler has run a round, because its in-memory state is then newer.
+     * Restores the persisted list of evicted stores by running {@code fromRecord}. Does nothing
+     * once the scheduler has run, because its in-memory list is then newer.
      */
     void restore(Runnable fromRecord) {
         if (!running) {

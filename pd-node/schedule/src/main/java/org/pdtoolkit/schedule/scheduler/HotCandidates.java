@@ -22,7 +22,7 @@ final class HotCandidates {
     private final Parameters question;
     private final List<HotPeer> peers;
 
-    /** The hot peers that may be moved now. Null until first use, like {@link #tenth}. */
+    /** The hot peers that may be moved now. Computed lazily; null until first use. */
     private List<Candidate> movable;
 
     private Loads tenth;
@@ -67,7 +67,10 @@ final class HotCandidates {
         return hottest.stream().filter(one -> question.movable().test(one.peer())).toList();
     }
 
-    /** Takes peers alternately from both sorted lists, up to {@code most} peers. */
+    /**
+     * Returns up to {@code most} of the hottest peers, taken alternately from two lists that are
+     * each sorted by one load dimension.
+     */
     private static List<Candidate> hottest(
             List<Candidate> byFirst, List<Candidate> bySecond, int most) {
         Set<Candidate> hottest = new LinkedHashSet<>();

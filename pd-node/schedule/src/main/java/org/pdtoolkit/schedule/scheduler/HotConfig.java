@@ -155,8 +155,8 @@ final class HotConfig {
     }
 
     /**
-     * Returns whether both tolerance ratios are positive, so that stores are compared with the
-     * average load.
+     * Returns whether stores are compared with the average load, which is the case if {@code
+     * src-tolerance-ratio} and {@code dst-tolerance-ratio} are both positive.
      */
     boolean comparesWithAverage() {
         return number(HotSetting.SRC_TOLERANCE_RATIO) > 0

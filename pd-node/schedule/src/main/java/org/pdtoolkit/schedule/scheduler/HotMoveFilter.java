@@ -18,7 +18,7 @@ import org.pdtoolkit.schedule.store.StoreLimits;
 
 /**
  * Checks whether a hot peer may move to a store. Only the few promising moves are checked, and the
- * result for each region is cached for the round.
+ * result for each region is cached for one run of the scheduler.
  */
 final class HotMoveFilter {
     /**
@@ -139,9 +139,9 @@ final class HotMoveFilter {
             return Reason.STORE_NOT_MATCH_RULE;
         }
         if (kind.leaders() && there == null) {
-            // The target store has no peer of the region. Reject it when balancing write leaders,
-            // because moving a peer does not reduce the write load; such leaders only transfer to
-            // existing peers.
+            // The target store has no peer of the region. Reject it when balancing the write load
+            // of leaders, which only uses transfers to existing peers: moving a peer would not
+            // reduce the write load.
             Reason reason =
                     kind == HotKind.WRITE_LEADER
                             ? Reason.STORE_NOT_MATCH_RULE

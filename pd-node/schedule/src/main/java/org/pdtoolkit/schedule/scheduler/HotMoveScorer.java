@@ -44,8 +44,8 @@ final class HotMoveScorer {
     private final double nearly;
 
     /**
-     * The tolerated overshoot. A move may exceed the load that balances the two stores by this
-     * fraction of the additional load that would reverse their imbalance.
+     * How far a move may overshoot the point at which both stores have equal load. Given as a
+     * fraction of the overshoot that would fully reverse their imbalance.
      */
     private final double beyond;
 
@@ -123,16 +123,16 @@ final class HotMoveScorer {
     }
 
     /**
-     * Returns the minimum load to move so that the less loaded store reaches {@code ratio} times
-     * the load of the other store.
+     * Returns the least load that must move for the target store's load to reach {@code ratio}
+     * times the source store's load.
      */
     private static double lower(double high, double low, double ratio) {
         return (high * ratio - low) / (1 + ratio);
     }
 
     /**
-     * Returns the maximum load to move so that the source store, which then has the lower load,
-     * keeps at least {@code ratio} times the load of the target store.
+     * Returns the most load that may move before the source store's load drops below {@code ratio}
+     * times the target store's load.
      */
     private static double upper(double high, double low, double ratio) {
         return (high - low * ratio) / (1 + ratio);

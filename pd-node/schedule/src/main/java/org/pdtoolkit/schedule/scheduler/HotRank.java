@@ -64,8 +64,9 @@ abstract class HotRank {
     abstract Verdict verdict(HotStore from, HotStore to, double firstMoved, double secondMoved);
 
     /**
-     * Returns whether the condition holds in the load dimensions that this formula uses to classify
-     * a store as hot or cold.
+     * Returns whether the condition holds in the load dimensions (such as bytes or keys) that
+     * decide whether a store is overloaded or underloaded. Each rank formula chooses these
+     * dimensions.
      */
     abstract boolean holdsInKeyDimensions(Predicate<Dimension> condition);
 
@@ -87,7 +88,8 @@ abstract class HotRank {
     abstract int comparePeers(HotMove some, HotMove other);
 
     /**
-     * Returns the dimensions that a move of this rank improves, as a label value of PD's metrics.
+     * Returns the metric label value that names the load dimensions improved by a move of this
+     * rank.
      */
     abstract String improvedDimensions(int rank);
 

@@ -7,7 +7,10 @@ import org.pdtoolkit.schedule.scheduler.HotMove.Verdict;
 
 /** Ranks a move by its {@link HotMoveScorer} scores in both dimensions. */
 final class HotRankV2 extends HotRank {
-    /** The load of unfinished moves counts as zero if it is below one byte, key or query. */
+    /**
+     * The threshold below which the load of unfinished moves counts as zero: one byte, key or query
+     * per second.
+     */
     private static final double NOTHING = 1;
 
     private final HotMoveScorer firstZones;

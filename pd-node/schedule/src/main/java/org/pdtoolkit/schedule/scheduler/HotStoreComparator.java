@@ -15,14 +15,14 @@ final class HotStoreComparator {
     private final double countStep;
 
     /**
-     * The highest load of any store, where each store counts with the lower of its current and
-     * predicted load ({@link HotStore#least}).
+     * The highest load among all stores. For each store, the lower of its current and predicted
+     * load is used ({@link HotStore#least}).
      */
     private final Loads hottest;
 
     /**
-     * The lowest load of any store, where each store counts with the higher of its current and
-     * predicted load ({@link HotStore#most}).
+     * The lowest load among all stores. For each store, the higher of its current and predicted
+     * load is used ({@link HotStore#most}).
      */
     private final Loads coolest;
 

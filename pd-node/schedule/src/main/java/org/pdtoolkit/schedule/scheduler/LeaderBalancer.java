@@ -54,6 +54,8 @@ final class LeaderBalancer {
     }
 
     /**
+     * Runs one scheduling round and returns the leader transfer operators that it creates.
+     *
      * @param batch the maximum number of operators, each for a different region
      */
     List<Operator> round(BalanceScope scope, int batch, DiagnosisListener trail) {

@@ -27,8 +27,8 @@ import org.pdtoolkit.schedule.store.Store;
  * Transfers all leaders away from the given stores, as fast as the limits allow.
  *
  * <p>Leaders go to the stores with the fewest leaders. An operator may list several followers as
- * acceptable targets. It lists only those from which balance-leader would not move the leader
- * again.
+ * acceptable targets. A follower is listed only if the balance-leader scheduler would not move the
+ * leader away from it again.
  */
 final class LeaderEviction {
     private final Cluster cluster;
@@ -54,6 +54,8 @@ final class LeaderEviction {
     }
 
     /**
+     * Runs one scheduling round and returns the leader transfer operators that it creates.
+     *
      * @param stores the key ranges to evict leaders from, keyed by store id
      * @param batch the maximum number of leaders to evict per store
      */

@@ -145,8 +145,9 @@ final class RegionBalancer {
         }
 
         /**
-         * Picks a region, and picks once more if the first is small. A small region needs as many
-         * commands to move as a large one, improves the balance less, and may soon be merged.
+         * Picks a random region on the source store, and picks a second time if that region is
+         * small. A small region needs as many commands to move as a large one, improves the balance
+         * less, and may soon be merged.
          */
         private Region pickPreferringLarge(Store source) {
             Region first = pick(source);

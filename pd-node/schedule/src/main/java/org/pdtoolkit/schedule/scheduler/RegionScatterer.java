@@ -108,8 +108,8 @@ public final class RegionScatterer {
     }
 
     /**
-     * Starts the operator that {@link #scatter} has just returned. If the operator is rejected,
-     * usually by a store's remove-peer limit, subtracts the region from its scatter group's
+     * Starts the operator that {@link #scatter} has just returned. The operator may be rejected,
+     * usually by a store's remove-peer limit. The region is then removed from its scatter group's
      * per-store counts.
      */
     public boolean start(Operator operator) {

@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Limits how many regions of a store a balancing scheduler tries in one round. The store's quota
- * halves after each round that creates no operator for it, and resets on success.
+ * Limits how many regions of a store a balancing scheduler tries in one run. The store's quota
+ * halves after each run that creates no operator for the store, and resets on success.
  */
 final class RetryQuota {
     private static final int MOST = 10;

@@ -20,12 +20,15 @@ final class ScatterRange implements Scheduler {
     static final String START = "start-key";
     static final String END = "end-key";
 
-    /** Suffix of the configuration entry that holds a key in hex if the key is not valid UTF-8. */
+    /**
+     * The suffix of a configuration entry whose value is a hex-encoded start or end key. Such
+     * entries are used for keys that are not valid UTF-8.
+     */
     private static final String HEX = "-hex";
 
     /**
-     * Scanning the key range takes time, so the scheduling interval grows by 1 ms for every this
-     * many regions in the range.
+     * The number of regions in the key range that adds 1 ms to the scheduling interval. Larger
+     * ranges are scheduled less often, because scanning them takes longer.
      */
     private static final int REGIONS_A_MILLI = 100;
 

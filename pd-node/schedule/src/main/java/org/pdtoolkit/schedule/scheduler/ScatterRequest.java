@@ -27,8 +27,8 @@ public final class ScatterRequest {
     private static final int REGIONS_A_CALL = 1_024;
 
     /**
-     * How many consecutive calls of {@link #work} may wait for new peer ids to be allocated before
-     * the attempt counts as failed.
+     * The maximum number of consecutive {@link #work} calls that may wait for new peer ids. After
+     * that, the scatter attempt counts as failed.
      */
     private static final int WAITS_MAX = 600;
 

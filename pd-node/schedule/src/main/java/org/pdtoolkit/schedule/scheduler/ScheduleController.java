@@ -87,8 +87,8 @@ final class ScheduleController {
     }
 
     /**
-     * Delays the next round if none of the submitted operators is still waiting or running, for
-     * example because the waiting queue was full and rejected them all.
+     * Delays the scheduler's next run if none of the operators that it submitted is still waiting
+     * or running, for example because the waiting queue was full and rejected them all.
      */
     void offered(List<Operator> found) {
         if (found.stream().allMatch(operator -> operator.status().ended())) {
@@ -96,7 +96,7 @@ final class ScheduleController {
         }
     }
 
-    /** Delays the next round after one that threw an exception. */
+    /** Delays the scheduler's next run after it has thrown an exception. */
     void failed() {
         nextAt = cluster.now() + RETRY_AFTER_FAILURE_MILLIS;
     }
@@ -154,8 +154,8 @@ final class ScheduleController {
 
     private void record(Result result) {
         if (!results.isEmpty() && result.at() - results.peekFirst().at() < RESULT_MILLIS) {
-            // Replace the newest result but keep its timestamp, so that a scheduler that runs
-            // constantly still adds one result per second.
+            // Replace the newest diagnostic result but keep its timestamp. A scheduler that runs
+            // constantly thus adds one result per second to the history.
             Result last = results.removeFirst();
             result = new Result(result.status(), last.at(), result.reasons(), result.verdicts());
         }
@@ -165,7 +165,7 @@ final class ScheduleController {
         }
     }
 
-    /** Returns the diagnosis, or null before the first round. */
+    /** Returns the scheduler's diagnosis, or null if the scheduler has not run yet. */
     Diagnosis diagnosis() {
         Result last = results.peekFirst();
         if (last == null) {
@@ -180,8 +180,8 @@ final class ScheduleController {
     }
 
     /**
-     * Summarizes the most recent consecutive results with this status, giving newer results more
-     * weight.
+     * Summarizes the latest consecutive diagnostic results that have the given status. Newer
+     * results get more weight.
      */
     private String summary(Status status) {
         if (status != Status.PENDING && status != Status.NORMAL) {

@@ -18,12 +18,12 @@ import org.pdtoolkit.schedule.scheduler.SchedulerRequestException.Problem;
  */
 public interface Scheduler {
     /**
-     * The interval between rounds while the scheduler has work. The schedule limits and store
-     * limits then determine how fast it creates operators.
+     * The interval between runs while the scheduler has work. The schedule limits and store limits
+     * then determine how fast it creates operators.
      */
     long INTERVAL_BUSY_MILLIS = 1;
 
-    /** The minimum interval after a round that created no operator. */
+    /** The minimum interval after a scheduler run that created no operator. */
     long INTERVAL_MIN_MILLIS = 10;
 
     /** The maximum interval, reached when the scheduler is idle. */
@@ -49,12 +49,18 @@ public interface Scheduler {
     /** Returns whether the scheduler's operators have reached their schedule limit. */
     boolean limitReached();
 
-    /** Returns the interval after a round that created no operator, given the previous interval. */
+    /**
+     * Returns the interval to wait after a run that created no operator, given the previous
+     * interval.
+     */
     default long nextInterval(long millis) {
         return Math.min(Math.max(millis, INTERVAL_MIN_MILLIS) * 13 / 10, INTERVAL_MAX_MILLIS);
     }
 
-    /** Returns the interval before the first round and after a round that created operators. */
+    /**
+     * Returns the interval to wait before the scheduler's first run, and after each run that
+     * created operators.
+     */
     default long firstInterval() {
         return INTERVAL_BUSY_MILLIS;
     }
@@ -130,7 +136,7 @@ public interface Scheduler {
 
     /**
      * Marks the stores that this scheduler affects, for example by pausing leader transfers to
-     * them. Called before the first round.
+     * them. Called before the scheduler first runs.
      */
     default void start() {}
 

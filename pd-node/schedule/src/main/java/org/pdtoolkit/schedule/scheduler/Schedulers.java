@@ -83,9 +83,8 @@ public final class Schedulers {
     private final Map<String, Map<String, Object>> stored = new HashMap<>();
 
     /**
-     * The configurations known to be persisted, keyed by scheduler name. After a failed write, an
-     * entry differs from the scheduler's current configuration, which triggers a retry of the
-     * write.
+     * The configurations known to be persisted, keyed by scheduler name. If a write fails, the
+     * entry here differs from the scheduler's current configuration, so the write is retried.
      */
     private final Map<String, Map<String, Object>> durable = new HashMap<>();
 
@@ -363,7 +362,7 @@ public final class Schedulers {
         running.clear();
     }
 
-    /** Returns the scheduler's diagnosis, or null before its first round. */
+    /** Returns the scheduler's diagnosis, or null if the scheduler has not run yet. */
     public Diagnosis diagnosis(String name) {
         ScheduleController turn = running.get(name);
         return turn == null
@@ -386,8 +385,8 @@ public final class Schedulers {
     }
 
     /**
-     * Returns the configurations with unpersisted state, such as a detected slow store, keyed by
-     * scheduler name.
+     * Returns the configurations that must be persisted because their scheduler has changed its own
+     * state, for example by detecting a slow store. Keyed by scheduler name.
      */
     public Map<String, Map<String, Object>> takeChanges() {
         Map<String, Map<String, Object>> changes = new TreeMap<>();

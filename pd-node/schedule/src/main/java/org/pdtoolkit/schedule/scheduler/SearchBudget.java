@@ -6,11 +6,11 @@ import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Limits the work of a scheduler round to a multiple of the number of stores.
+ * Limits how many target stores one scheduler run examines, to a multiple of the number of stores.
  *
  * <p>If the placement rules forbid every move, for example between zones of different sizes, a full
- * search compares every source with every target. A round stops when its budget is exhausted, and
- * the next round continues with the next source.
+ * search compares every source store with every target store. A run stops when its budget is
+ * exhausted, and the next run continues with the next source store.
  */
 final class SearchBudget {
     private static final int TARGETS_PER_STORE = 4;

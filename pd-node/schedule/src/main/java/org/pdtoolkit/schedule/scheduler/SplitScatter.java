@@ -162,8 +162,9 @@ public final class SplitScatter {
     }
 
     /**
-     * Returns the scatter group of the region. The group is the table index that contains the whole
-     * region, or else the region's table, or else the regions that result from the same split.
+     * Returns the scatter group of the region. This is the first of the following that applies: the
+     * table index that contains the whole region, the region's table, or the set of regions that
+     * result from the same split.
      */
     private static Group group(Region region, long parent) {
         TableKey key = TableKey.of(region.startKey());

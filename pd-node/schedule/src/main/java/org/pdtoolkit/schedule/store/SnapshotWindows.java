@@ -33,8 +33,9 @@ final class SnapshotWindows {
     }
 
     /**
-     * Returns the index of the lowest-priority sliding window that has free capacity and that an
-     * operator of this priority may use, or -1 if there is none.
+     * Returns the index of the sliding window to charge a snapshot to, or -1 if there is none.
+     * Among the windows that this priority may use, picks the lowest-priority one with free
+     * capacity.
      */
     private int openFor(Priority priority) {
         for (int i = 0; i <= priority.ordinal(); i++) {
@@ -67,10 +68,10 @@ final class SnapshotWindows {
 
     /**
      * Adjusts the limit on in-flight snapshot data, based on how long a snapshot took. Does nothing
-     * while the lowest-priority window has free capacity, because then the limit has not delayed
-     * any operator.
+     * while the lowest-priority sliding window has free capacity, because then the limit has not
+     * delayed any operator.
      *
-     * @param error the controller's error signal; positive if the store was fast and can send more
+     * @param error the feedback signal; positive if the store was fast and can send more snapshots
      *     concurrently
      */
     void feedback(double error) {

@@ -94,8 +94,9 @@ public final class Store {
     }
 
     /**
-     * Marks the store as registered before this member became PD leader. Its time without
-     * heartbeats is measured from {@code termStart}, the time of the election.
+     * Marks the store as registered before this member became PD leader. The store's time without
+     * heartbeats is then measured from {@code termStart}, the time at which this member was
+     * elected.
      */
     public void inherit(long termStart) {
         inheritedAt = termStart;

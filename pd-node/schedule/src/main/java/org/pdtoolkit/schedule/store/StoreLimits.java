@@ -110,8 +110,8 @@ public final class StoreLimits {
     }
 
     /**
-     * Returns a snapshot's size to the store's limit once the snapshot has ended, successfully or
-     * not. Does nothing for peer additions and removals.
+     * Releases the capacity that a snapshot took from the store limit, once the snapshot has ended,
+     * successfully or not. Does nothing for peer additions and removals.
      */
     public void release(long storeId, Change change, long cost) {
         if (change == Change.SEND_SNAPSHOT) {

@@ -134,7 +134,8 @@ class PatrolTest {
     @ValueSource(booleans = {true, false})
     void regionsRepairedTogetherAreSpread(boolean ruled) {
         scenario.with(Setting.ENABLE_PLACEMENT_RULES, ruled).store("4").store("5");
-        // Disable the store limit, so that it cannot be what spreads the peers.
+        // Disable the store limit, so that the test shows that store selection alone spreads the
+        // new peers.
         scenario.with(Setting.DEFAULT_ADD_PEER_LIMIT, 0.0);
         put(1, 5, "1*,2");
         OperatorController operators = new OperatorController(cluster);

@@ -14,7 +14,7 @@ import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreStats;
 
 class ReplicaCheckerTest {
-    /** The table of test cases. The MAX column is the configured number of replicas. */
+    /** The table of test cases. The MAX column is the {@code max-replicas} setting. */
     private static final String CASES =
             """
             ID  | STORES               | MAX | REGION   | DONE

@@ -81,8 +81,9 @@ class RuleCheckerTest {
     }
 
     /**
-     * Both rules match the three stores of type t1, but the learner rule matches no other store. A
-     * voter therefore moves away to make room for a learner (cases U23 and U24).
+     * The voter rule and the learner rule both match the three stores of type t1, but the learner
+     * rule matches no other store. A voter must therefore move away to make room for a learner
+     * (cases U23 and U24).
      */
     @Test
     void aPeerMakesRoomWhereOnlyOtherRulesCanBeServed() {

@@ -20,7 +20,9 @@ class HotBucketsTest {
     private final HotBuckets buckets = new HotBuckets(() -> now);
 
     /**
-     * @param borders one letter per boundary; {@code .} for an unbounded end
+     * Reports the buckets of a region {@code times} times.
+     *
+     * @param borders the bucket boundaries, one letter per key; {@code .} for an unbounded end
      * @param loads one letter per bucket: {@code h} for hot or {@code c} for cold
      */
     private void report(long regionId, String borders, String loads, int times) {

@@ -132,8 +132,8 @@ class HotPeersTest {
     }
 
     /**
-     * After 30 seconds of heavy reads, a region counts as hot for merging and balancing. The hot
-     * region scheduler may move it only after three minutes (case H6).
+     * After 30 seconds of heavy reads, a region counts as hot, so the merge checker and the balance
+     * schedulers skip it. The hot region scheduler may move it only after three minutes (case H6).
      */
     @Test
     void halfAMinuteOfReadsIsHotForOthersAndThreeMinutesForTheHotScheduler() {

@@ -398,7 +398,7 @@ class OperatorControllerTest {
     @Test
     void anUnreachableStoreCancelsTheOperator() {
         Region region = region(1, "{1*,2}");
-        // The store of a later step is checked just like the store of the current step.
+        // An unreachable store cancels the operator even if only a later step needs that store.
         Operator operator = operator(region, "x", lead(1, 2), add(3));
         operators.add(operator);
         long lastHeard = cluster.now();

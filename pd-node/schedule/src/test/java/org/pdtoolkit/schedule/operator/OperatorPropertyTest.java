@@ -204,7 +204,10 @@ class OperatorPropertyTest {
         assertTrue(finished > 700, "finished " + finished);
     }
 
-    /** Returns null if there is nothing to change or no peer may be the leader. */
+    /**
+     * Builds an operator that moves the region to the wanted peers. Returns null if there is
+     * nothing to change or no peer may be the leader.
+     */
     private static Operator build(Run run, Map<Long, Peer> wanted) {
         try {
             return OperatorBuilder.of(run.cluster, run.known, "test").peers(wanted).build();

@@ -82,8 +82,8 @@ final class FakeRecoveryStores {
     }
 
     /**
-     * Replicates the force leader's state to the other peers, and removes peers that it does not
-     * know.
+     * Replicates the force leader's state to the region's other peers, and deletes peers that are
+     * not in the force leader's peer list.
      */
     private void lead(long leader, long id, Region region) {
         long term = 1 + peers.get(leader).get(id).term();

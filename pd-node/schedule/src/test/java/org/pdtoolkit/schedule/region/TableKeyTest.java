@@ -15,7 +15,7 @@ class TableKeyTest {
         return Bytes.wrap(HexFormat.of().parseHex(text));
     }
 
-    /** The examples come from the MyRocks page that describes this encoding. */
+    /** Checks the memcomparable key encoding against the examples in the MyRocks documentation. */
     @ParameterizedTest
     @CsvSource(
             useHeadersInDisplayName = true,

@@ -40,7 +40,10 @@ class RuleSetTest {
         assertEquals(List.of(RuleGroup.plain("pd")), FRESH.groups());
     }
 
-    /** Rules and groups are written as id:index, with an exclamation mark for override. */
+    /**
+     * In the table, each rule and rule group is written as id:index. An exclamation mark means that
+     * its override flag is set.
+     */
     @ParameterizedTest(name = "{0}")
     @CsvSource(
             useHeadersInDisplayName = true,

@@ -46,8 +46,10 @@ class BalanceHotRegionTest {
     }
 
     /**
-     * @param rates each store's byte and key rates in units of 2^20 per second, such as {@code
-     *     15/15 20/14}; a single number sets both
+     * Sets the load that each store reports.
+     *
+     * @param rates each store's byte rate and key rate, in units of 2^20 per second. {@code 15/15
+     *     20/14} describes two stores; a single number sets both rates
      */
     private void stores(boolean written, String rates) {
         long id = 0;

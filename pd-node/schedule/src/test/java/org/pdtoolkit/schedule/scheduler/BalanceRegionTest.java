@@ -37,7 +37,7 @@ class BalanceRegionTest {
         return new BalanceRegion(crowd.cluster, crowd.operators, Map.of());
     }
 
-    /** Returns the source and target store of the move, taken from the operator's brief. */
+    /** Returns the source and target store of the move, taken from the operator's summary text. */
     private static String move(SchedulerFixture crowd) {
         List<Operator> found = crowd.rounds(scheduler(crowd));
         return found.isEmpty()
@@ -117,7 +117,10 @@ class BalanceRegionTest {
         assertTrue(small > 0 && small < 100, small + " of 300");
     }
 
-    /** The average region size is 9.99 MiB, so a tolerance of 10 regions is 99 MiB, not 90. */
+    /**
+     * The average region size must not be rounded down: at 9.99 MiB, a tolerance of 10 regions is
+     * 99 MiB, not 90.
+     */
     @Test
     void theToleranceIsOfRegionsOfTheExactAverageSize() {
         SchedulerFixture crowd =

@@ -24,7 +24,10 @@ import org.pdtoolkit.schedule.store.StoreStats;
 final class SchedulerFixture {
     private static final long GIB = 1L << 30;
 
-    /** The number of rounds to try. Schedulers pick at random, so one empty round proves little. */
+    /**
+     * How many times to run a scheduler. Schedulers pick at random, so one run without an operator
+     * proves little.
+     */
     private static final int ROUNDS = 50;
 
     final Cluster cluster = Fixture.cluster();

@@ -81,8 +81,8 @@ final class Simulation {
         }
         settings =
                 Settings.DEFAULTS
-                        // Patrolling once a second is enough here, and takes a tenth of the CPU
-                        // time.
+                        // Run the region patrol only once a second, which is enough for the
+                        // simulation and takes a tenth of the CPU time.
                         .with(Setting.PATROL_REGION_INTERVAL, 1_000L)
                         .with(Setting.MAX_STORE_DOWN_TIME, 120_000L)
                         .with(Setting.SPLIT_MERGE_INTERVAL, 600_000L)

@@ -28,7 +28,10 @@ class StoreLimitsTest {
         return Arrays.stream(Priority.values()).map(limits.windows(1)::used).toList();
     }
 
-    /** Each peer is added the given number of milliseconds after the first. */
+    /**
+     * Checks the add-peer store limit. Each row lists the times at which peers are added, in
+     * milliseconds after the first.
+     */
     @ParameterizedTest
     @CsvSource(
             useHeadersInDisplayName = true,
