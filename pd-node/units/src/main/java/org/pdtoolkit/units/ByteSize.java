@@ -18,7 +18,7 @@ public final class ByteSize {
     private static final Pattern SIZE =
             Pattern.compile("(\\d+(?:\\.\\d+)?)\\s*([kmgtp]?)(i?b)?", Pattern.CASE_INSENSITIVE);
 
-    /** Bounds the input, because parsing a number takes time quadratic in its length. */
+    /** Maximum input length. Needed because parsing a number takes time quadratic in its length. */
     private static final int CHARS_MAX = 100;
 
     private static final MathContext PD_DIGITS = new MathContext(4);

@@ -32,7 +32,7 @@ public final class GoDuration {
                     "ns",
                     1L);
 
-    /** Bounds the input, because parsing a number takes time quadratic in its length. */
+    /** Maximum input length. Needed because parsing a number takes time quadratic in its length. */
     private static final int DURATION_CHARS_MAX = 1_024;
 
     private static final Pattern PART = Pattern.compile("(\\d+\\.?\\d*|\\.\\d+)([^.\\d]*)");

@@ -1,8 +1,8 @@
 package org.pdtoolkit.wire;
 
 /**
- * Carries a catalogue error to the client. Code shared by gRPC and HTTP throws it, and each adapter
- * converts it to its own response format.
+ * Carries an {@link ErrorRow} from the error catalogue to the client. Code shared by gRPC and HTTP
+ * throws this exception, and each API converts it to its own response format.
  */
 public final class ApiException extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -7,7 +7,7 @@ import org.pdtoolkit.wire.pdpb.ErrorType;
 
 /** Catalogue of errors about stores and regions. See {@link ErrorCatalogue} for the conventions. */
 public enum ClusterErrors implements ErrorRow {
-    // Stores.
+    // Errors about stores.
     STORE_NOT_FOUND("PD-1601", refused(), "invalid store ID %s, not found", Hints.STORE),
     HEARTBEAT_STORE_NOT_FOUND("PD-1602", refused(), "store %s not found", Hints.STORE),
     STORE_REMOVED(
@@ -65,7 +65,7 @@ public enum ClusterErrors implements ErrorRow {
             "invalid cluster %s, mismatch cluster id %s",
             "use the cluster id that GetMembers returns"),
 
-    // Heartbeat streams.
+    // Errors on heartbeat streams.
     REPORT_STORE_NOT_FOUND("PD-1621", unknown(), "invalid store ID %s, not found", Hints.STORE),
     REPORT_INVALID("PD-1622", refused(), "invalid request region, %s", Hints.STORE_BUG),
     REPORT_WITHOUT_PEERS(
@@ -91,7 +91,7 @@ public enum ClusterErrors implements ErrorRow {
             "region syncer stopped",
             "reconnect to the new leader, which GetMembers returns"),
 
-    // Region lookups.
+    // Errors of region lookups.
     REGION_NOT_FOUND(
             "PD-1631",
             ErrorForm.header(ErrorType.REGION_NOT_FOUND, 404),
@@ -121,7 +121,8 @@ public enum ClusterErrors implements ErrorRow {
             "PD-1642",
             ErrorForm.header(ErrorType.INCOMPATIBLE_VERSION, 400),
             "batch_split incompatible with current cluster version %s",
-            "upgrade the oldest store; a new cluster has no version until the first PutStore"),
+            "upgrade the oldest store; in a new cluster, wait for the first PutStore,"
+                    + " which sets the cluster version"),
     SCHEDULING_HALTED(
             "PD-1643",
             refused().named("cluster:ErrSchedulingIsHalted"),
@@ -154,7 +155,8 @@ public enum ClusterErrors implements ErrorRow {
             "automatic splits are off in an affinity group: split manually, or delete the group"),
     SPLIT_REPORT_INVALID("PD-1647", refused(), "invalid split region", Hints.STORE_BUG),
 
-    // Operators. A message may contain an unfilled format specifier, because PD sends it that way.
+    // Errors about operators. One message contains a literal "%d", because PD sends it with the
+    // placeholder unfilled.
     OPERATOR_NOT_FOUND(
             "PD-1661",
             ErrorForm.header(ErrorType.REGION_NOT_FOUND, 404),
@@ -200,7 +202,7 @@ public enum ClusterErrors implements ErrorRow {
             "PD-1654",
             invalidValue().named("cluster:ErrNotBootstrapped"),
             "TiKV cluster not bootstrapped, please start TiKV first",
-            "start a TiKV: the first one bootstraps the cluster");
+            "start a TiKV store; the first store bootstraps the cluster");
 
     private final ErrorDefinition definition;
 

@@ -20,7 +20,7 @@ public enum ConfigErrors implements ErrorRow {
             "PD-1805",
             refused(500),
             "%s has already been deprecated",
-            "use its replacement: enable-... instead of disable-..., store-limit"
+            "use the replacement setting: enable-* instead of disable-*, or store-limit"
                     + " instead of store-balance-rate"),
     NOT_WHILE_RUNNING(
             "PD-1806",
@@ -31,7 +31,8 @@ public enum ConfigErrors implements ErrorRow {
             "PD-1807",
             refused(400),
             "unsupported ttl config %s",
-            "only some limits support a TTL, and their names need the prefix 'schedule.'"),
+            "only some scheduling settings support a TTL; give the name with the prefix"
+                    + " 'schedule.'"),
     TEMPORARY_LIVES(
             "PD-1808",
             refused(400),
@@ -41,10 +42,10 @@ public enum ConfigErrors implements ErrorRow {
     TOO_LARGE(
             "PD-1810",
             refused(400),
-            "the settings would take %s bytes; the limit is %s",
+            "the stored configuration would take %s bytes, but the limit is %s",
             "remove entries from the settings that are lists or maps"),
 
-    // Scheduling.
+    // Errors about scheduling settings.
     RANGE("PD-1811", refused(500), "%s should between %s and %s", Hints.RANGE),
     WORKERS("PD-1812", refused(500), "%s should be between %s and %s", Hints.RANGE),
     NEGATIVE("PD-1813", refused(500), "%s should be non-negative", Hints.RANGE),
@@ -61,7 +62,7 @@ public enum ConfigErrors implements ErrorRow {
             "%s %s is invalid",
             "leader-schedule-policy is count or size; key-type is table, raw or txn"),
 
-    // Replication.
+    // Errors about replication settings.
     LABEL_FORMAT(
             "PD-1821",
             refused(500),
@@ -96,7 +97,7 @@ public enum ConfigErrors implements ErrorRow {
             "invalid replication mode: %s",
             "the modes are majority and dr-auto-sync"),
 
-    // Server settings.
+    // Errors about server settings.
     FLOW_ROUNDING(
             "PD-1831",
             refused(500).named("server:ErrConfiguration"),

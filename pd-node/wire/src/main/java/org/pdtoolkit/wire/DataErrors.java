@@ -8,7 +8,7 @@ import org.pdtoolkit.wire.pdpb.ErrorType;
  * {@link ErrorCatalogue} for the conventions.
  */
 public enum DataErrors implements ErrorRow {
-    // Garbage collection.
+    // Errors about GC safe points and barriers.
     TXN_SAFE_POINT_DECREASES(
             "PD-1701",
             refused("gc:ErrDecreasingTxnSafePoint"),
@@ -72,7 +72,7 @@ public enum DataErrors implements ErrorRow {
             "the GC safe point in key %s cannot be parsed: %s",
             "delete the key with etcdctl; the next GC run writes it again"),
 
-    // Keyspaces.
+    // Errors about keyspaces.
     KEYSPACE_NOT_FOUND(
             "PD-1721",
             ErrorForm.header(ErrorType.ENTRY_NOT_FOUND, 500).named("keyspace:ErrKeyspaceNotFound"),
@@ -134,7 +134,7 @@ public enum DataErrors implements ErrorRow {
             "PD-1732",
             refused("keyspace:ErrUnsupportedOperationInKeyspace"),
             "%s",
-            "this can be set only when the keyspace is created"),
+            "this keyspace setting can be set only when the keyspace is created"),
     KEYSPACE_SPLIT_TIMEOUT(
             "PD-1733",
             refused("keyspace:ErrRegionSplitTimeout"),
@@ -152,7 +152,7 @@ public enum DataErrors implements ErrorRow {
             "keyspace %s would take %s bytes, expected at most %s",
             "remove entries from its config"),
 
-    // Resource groups.
+    // Errors about resource groups.
     RESOURCE_GROUP_NOT_FOUND(
             "PD-1741",
             failed("resourcemanager:ErrGroupNotExists", 404),
@@ -217,7 +217,7 @@ public enum DataErrors implements ErrorRow {
             "PD-1753",
             failed("", 500),
             "the stored resource group %s cannot be parsed; create it again or delete it",
-            "pdctl doctor shows the key and the reason"),
+            "run 'pdctl doctor' to see the key and the parse error"),
 
     // Global config and watches.
     GLOBAL_CONFIG_PATH(
@@ -251,7 +251,7 @@ public enum DataErrors implements ErrorRow {
             "too many global config names: %s, expected at most %s",
             "load the whole path, or split the request"),
 
-    // HTTP requests.
+    // Errors about malformed HTTP requests.
     BODY_NOT_READ(
             "PD-1781",
             ErrorForm.grpc(Status.Code.INVALID_ARGUMENT, 400).named("gin:ErrBindJSON"),

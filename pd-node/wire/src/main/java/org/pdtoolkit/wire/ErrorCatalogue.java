@@ -70,14 +70,14 @@ public enum ErrorCatalogue implements ErrorRow {
             "not leader and follower handling not allowed",
             "send the request to the leader, or set pd-allow-follower-handle"),
 
-    // Timestamps.
+    // Errors of timestamp allocation (TSO).
     TSO_NOT_LEADER("PD-1101", tso(), "requested pd is not leader of cluster", Hints.ASK_LEADER),
     TSO_NOT_LEADER_ANYMORE("PD-1102", tso(), "requested is not leader anymore", Hints.ASK_LEADER),
     TSO_NOT_READY(
             "PD-1103",
             tso(),
             "timestamp in memory isn't initialized",
-            "the leader is persisting its first TSO window: retry"),
+            "the new PD leader is still initializing its timestamp allocator: retry"),
     TSO_EXHAUSTED(
             "PD-1104",
             tso(),
@@ -106,7 +106,7 @@ public enum ErrorCatalogue implements ErrorRow {
                     "tso:ErrGetAllocator",
                     "get allocator failed, "),
             "%s allocator not found, generate timestamp failed",
-            "no member with enable-local-tso has that zone label"),
+            "no member with enable-local-tso has this dc-location as its zone label"),
     NOT_ALLOCATOR(
             "PD-1109",
             tso(),
@@ -122,24 +122,24 @@ public enum ErrorCatalogue implements ErrorRow {
             "PD-1111",
             header(ErrorType.UNKNOWN, 500),
             "dc-location %s is not found",
-            "no member with enable-local-tso has that zone label"),
+            "no member with enable-local-tso has this dc-location as its zone label"),
     TOO_MANY_DC_LOCATIONS(
             "PD-1112",
             header(ErrorType.UNKNOWN, 500),
             "the number of dc-location meets the upper limit",
             "at most 15 dc-locations can use local TSO over the lifetime of a cluster"),
 
-    // Bootstrap, in the order of validation.
+    // Bootstrap errors, in the order in which a request is validated.
     NOT_BOOTSTRAPPED(
             "PD-1201",
             header(ErrorType.NOT_BOOTSTRAPPED, 500),
             "cluster is not bootstrapped",
-            "start a TiKV: the first one bootstraps the cluster"),
+            "start a TiKV store; the first store bootstraps the cluster"),
     CLUSTER_NOT_BOOTSTRAPPED(
             "PD-1202",
             header(ErrorType.NOT_BOOTSTRAPPED, 500).named("cluster:ErrNotBootstrapped"),
             "TiKV cluster not bootstrapped, please start TiKV first",
-            "start a TiKV: the first one bootstraps the cluster"),
+            "start a TiKV store; the first store bootstraps the cluster"),
     ALREADY_BOOTSTRAPPED(
             "PD-1203",
             header(ErrorType.ALREADY_BOOTSTRAPPED, 409),
@@ -284,7 +284,7 @@ public enum ErrorCatalogue implements ErrorRow {
             "PD-2010",
             precondition(),
             "etcdserver: lease already exists",
-            "grant with id 0 to let the server choose"),
+            "request the lease with id 0, so that the server chooses an unused id"),
     ETCD_LEASE_TTL_TOO_LARGE(
             "PD-2011",
             grpc(Status.Code.OUT_OF_RANGE, 400),
@@ -329,7 +329,7 @@ public enum ErrorCatalogue implements ErrorRow {
     ETCD_WATCH_CANCELED(
             "PD-2023", canceled(), "etcdserver: watch canceled", "open the watch again"),
 
-    // Members.
+    // Errors of etcd membership changes.
     ETCD_MEMBER_EXISTS(
             "PD-2024",
             precondition(),
@@ -436,7 +436,7 @@ public enum ErrorCatalogue implements ErrorRow {
             "etcdserver: revision of auth store is old",
             "authenticate again"),
 
-    // Cluster state.
+    // etcd errors about the health and version of the cluster.
     ETCD_NOT_CAPABLE(
             "PD-2050",
             precondition(),
@@ -501,8 +501,8 @@ public enum ErrorCatalogue implements ErrorRow {
     ETCD_DEADLINE_EXCEEDED(
             "PD-2063", deadline(), "etcdserver: context deadline exceeded", Hints.OUTCOME_UNKNOWN),
 
-    // Errors whose message lacks the "etcdserver:" prefix, or whose gRPC code etcd does not choose
-    // deliberately. Clients compare only the message.
+    // etcd errors that lack the "etcdserver:" prefix or have no gRPC code of their own. Clients
+    // recognize them only by their message.
     ETCD_STREAM_SORT(
             "PD-2064",
             unimplemented(),

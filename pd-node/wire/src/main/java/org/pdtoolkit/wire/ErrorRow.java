@@ -51,8 +51,8 @@ public interface ErrorRow {
     }
 
     /**
-     * Formats the message as {@code [PD:class:Name]message}, or without the prefix if the error has
-     * no name.
+     * Formats the message with PD's error name as a prefix, as in {@code
+     * [PD:core:ErrStoreNotFound]store 1 not found}. An error without a name gets no prefix.
      */
     default String namedText(Object... arguments) {
         String name = form().name();

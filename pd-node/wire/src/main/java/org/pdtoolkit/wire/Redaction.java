@@ -5,13 +5,13 @@ package org.pdtoolkit.wire;
  * log statement that may contain user data passes that part through {@link #redact}.
  */
 public enum Redaction {
-    /** Logged unchanged. */
+    /** User data is logged unchanged. */
     OFF,
-    /** Replaced by a question mark. */
+    /** User data is replaced by a question mark. */
     ON,
     /**
-     * Enclosed in ‹ and ›, so that a tool can remove the data later. These two characters are
-     * doubled where they occur in the data.
+     * User data is enclosed in ‹ and ›, so that a tool can remove it later. These two characters
+     * are doubled where they occur in the data.
      */
     MARKER;
 

@@ -59,7 +59,7 @@ public enum RequestErrors implements ErrorRow {
             "%s is specified multiple times",
             "use only one spelling of the option"),
 
-    // Stores.
+    // Errors about stores.
     STORE_UNKNOWN(
             "PD-1904",
             refused(500).named("core:ErrStoreNotFound"),
@@ -143,13 +143,18 @@ public enum RequestErrors implements ErrorRow {
             "PD-1922",
             refused(400),
             "current store limit version:%s not support %s limit",
-            "these limits require store-limit-version v1"),
-    RATE_UNSET("PD-1923", refused(400), "rate unset", "send rate in peers per minute"),
+            "store limits in peers per minute can be read or set only if"
+                    + " store-limit-version is v1"),
+    RATE_UNSET(
+            "PD-1923",
+            refused(400),
+            "rate unset",
+            "set the field 'rate' to a number of peers per minute"),
     RATE_BAD(
             "PD-1924",
             refused(400),
             "invalid rate which should be larger than 0",
-            "send rate in peers per minute"),
+            "set the field 'rate' to a number of peers per minute"),
     TYPE_BAD("PD-1925", refused(400), "bad format type", "the types are add-peer and remove-peer"),
     TYPE_UNKNOWN("PD-1926", refused(400), "unknown type", "the types are add-peer and remove-peer"),
     PROGRESS_MISSING(
@@ -158,7 +163,7 @@ public enum RequestErrors implements ErrorRow {
             "no progress found for %s",
             "only stores that are preparing or being removed report progress"),
 
-    // Regions.
+    // Errors about regions.
     REGION_UNKNOWN(
             "PD-1928",
             refused(500).named("region:ErrRegionNotFound"),
@@ -209,7 +214,7 @@ public enum RequestErrors implements ErrorRow {
             "region_ids is invalid",
             "send region_ids as a list of integers"),
 
-    // Operators.
+    // Errors about operators.
     OPERATOR_FIELD(
             "PD-1939", refused(400), "%s", "send the operator's name and all of its arguments"),
     OPERATOR_NOT_FOUND(
@@ -272,12 +277,15 @@ public enum RequestErrors implements ErrorRow {
             "checker not found",
             "the checkers are learner, replica, rule, split, merge and joint-state"),
     PAUSE_MISSING(
-            "PD-1953", refused(400), "missing pause time", "send delay in seconds; 0 resumes"),
+            "PD-1953",
+            refused(400),
+            "missing pause time",
+            "set the field 'delay' to the pause in seconds, or to 0 to resume"),
     PAUSE_NEGATIVE(
             "PD-1954",
             refused(400),
             "delay cannot be negative",
-            "send delay in seconds; 0 resumes"),
+            "set the field 'delay' to the pause in seconds, or to 0 to resume"),
     SCHEDULER_FIELD(
             "PD-1955", refused(400), "%s", "send the scheduler's name and all of its arguments"),
     OPTION_MISSING(

@@ -15,11 +15,12 @@ import org.pdtoolkit.wire.JsonTree;
 public record AuditRecord(
         Request request, long status, String result, List<FieldChange> changes, String note) {
     /**
-     * The request and its caller.
+     * The audited HTTP request and its caller.
      *
-     * @param member the member that served the request
+     * @param member the PD member that served the request
      * @param certificate the name in the caller's TLS certificate
-     * @param via the address and certificate name of the forwarding member, or the empty string
+     * @param via the address and certificate name of the member that forwarded the request; empty
+     *     if it was not forwarded
      * @param target the path and query of the request URL
      * @param body the beginning of the request body
      */

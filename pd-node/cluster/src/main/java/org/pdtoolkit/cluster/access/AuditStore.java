@@ -37,7 +37,7 @@ import org.pdtoolkit.wire.JsonTree;
  * <p>Thread-safe; no method blocks.
  */
 public final class AuditStore {
-    /** The number of records that can be read back. */
+    /** The number of most recent audit records that can be read back. */
     public static final int KEPT_MAX = 2_000;
 
     /**
@@ -109,7 +109,10 @@ public final class AuditStore {
         return new Append(record, missed);
     }
 
-    /** An append that can be retried without storing its record twice. */
+    /**
+     * The write of one audit record to the KV store. It can be retried without storing the record
+     * twice.
+     */
     public final class Append {
         private final AuditRecord record;
         private final long missed;

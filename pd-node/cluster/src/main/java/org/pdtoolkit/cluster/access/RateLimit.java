@@ -1,7 +1,7 @@
 package org.pdtoolkit.cluster.access;
 
 /**
- * The rate limit and concurrency limit of one service label.
+ * The rate limit and concurrency limit of one API endpoint, which PD calls a service label.
  *
  * @param rate requests per second; 0 for unlimited
  * @param burst the size of the token bucket

@@ -19,7 +19,10 @@ public record ServiceMiddlewareConfig(boolean audit, Limits http, Limits grpc) {
     private static final String AUDIT = "audit";
     private static final String ENABLE_AUDIT = "enable-audit";
 
-    /** The rate limits of one protocol, by service label. */
+    /**
+     * The rate limits of either the HTTP or the gRPC API, keyed by service label (PD's name for an
+     * endpoint).
+     */
     public record Limits(boolean on, Map<String, RateLimit> byName) {
         public Limits {
             byName = Map.copyOf(byName);
@@ -30,7 +33,8 @@ public record ServiceMiddlewareConfig(boolean audit, Limits http, Limits grpc) {
         }
 
         /**
-         * Returns a copy with the limit for {@code name} replaced, or removed if it is unlimited.
+         * Returns a copy in which the endpoint {@code name} has the given limit. If {@code limit}
+         * is unlimited, the endpoint's entry is removed.
          */
         public Limits with(String name, RateLimit limit) {
             Map<String, RateLimit> changed = new TreeMap<>(byName);

@@ -34,7 +34,10 @@ public final class ServiceMiddlewareStore {
         this.kv = kv;
     }
 
-    /** Reads this member's copy, which needs no quorum and may be stale. */
+    /**
+     * Reads the configuration from this member's local KV store. The read needs no quorum and may
+     * be stale.
+     */
     public CompletableFuture<Versioned> readLocal() {
         return kv.read(Op.Range.of(key()).asSerializable())
                 .thenApply(ServiceMiddlewareStore::decode);

@@ -33,7 +33,8 @@ public record Barrier(Bytes id, long ts, long expirySeconds) {
     }
 
     /**
-     * Returns a placeholder for a record that cannot be parsed. It blocks GC until it is removed.
+     * Returns a placeholder for a stored barrier that cannot be parsed. The placeholder blocks GC
+     * until the barrier is deleted.
      */
     public static Barrier unreadable(Bytes id) {
         return new Barrier(id, 0, NEVER);

@@ -11,8 +11,8 @@ public final class BarrierIds {
     private BarrierIds() {}
 
     /**
-     * Returns an id for a JSON or protobuf string: unchanged if it is UTF-8, otherwise with {@code
-     * \xNN} escapes, so that different ids remain distinguishable.
+     * Formats a barrier id for use in a JSON or protobuf string. Valid UTF-8 is returned unchanged.
+     * Other ids get {@code \xNN} escapes, so that different ids remain distinguishable.
      */
     public static String display(Bytes id) {
         String decoded = id.toUtf8();

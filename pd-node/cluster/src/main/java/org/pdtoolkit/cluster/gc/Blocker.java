@@ -3,10 +3,10 @@ package org.pdtoolkit.cluster.gc;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * A barrier or TiDB transaction that prevents the txn safe point from advancing.
+ * A GC barrier or TiDB transaction that prevents the txn safe point from advancing.
  *
  * @param id the barrier id, or the id of the TiDB server
- * @param expirySeconds as in {@link Barrier}
+ * @param expirySeconds the Unix time of expiry, or {@link Barrier#NEVER}
  */
 public record Blocker(Kind kind, Bytes id, long ts, long expirySeconds) {
     public enum Kind {

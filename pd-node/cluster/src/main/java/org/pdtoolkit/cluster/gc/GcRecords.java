@@ -43,7 +43,10 @@ final class GcRecords {
         this.unreadable = unreadable;
     }
 
-    /** Returns the key of the counter that every change of the GC state increments. */
+    /**
+     * Returns the key of the GC revision counter, which is incremented on every change of the GC
+     * state.
+     */
     Bytes revision() {
         return kv.key(KeyPath.GC_REVISION);
     }
@@ -199,7 +202,8 @@ final class GcRecords {
                 return number.longValue();
             }
         }
-        throw new IllegalArgumentException(name + " is not a timestamp");
+        throw new IllegalArgumentException(
+                name + " is not a timestamp: expected an unsigned 64-bit integer");
     }
 
     private static long expiry(Map<?, ?> fields, String name) {
@@ -207,7 +211,8 @@ final class GcRecords {
         if (value == null || value instanceof Long) {
             return value instanceof Long seconds && seconds > 0 ? seconds : Barrier.NEVER;
         }
-        throw new IllegalArgumentException(name + " is not a Unix time");
+        throw new IllegalArgumentException(
+                name + " is not a Unix time: expected an integer number of seconds");
     }
 
     /** Returns the writes that turn the stored state {@code before} into {@code after}. */

@@ -8,19 +8,28 @@ public final class GcRuleException extends RuntimeException {
 
     /** The violated rule. Each constant documents its {@link #arguments} in order. */
     public enum Reason {
-        /** Arguments: current txn safe point, target. */
+        /** The txn safe point would decrease. Arguments: current txn safe point, target. */
         TXN_SAFE_POINT_DECREASES,
-        /** Arguments: current GC safe point, target. */
+        /** The GC safe point would decrease. Arguments: current GC safe point, target. */
         GC_SAFE_POINT_DECREASES,
-        /** Arguments: current GC safe point, target, txn safe point. */
+        /**
+         * The GC safe point would exceed the txn safe point. Arguments: current GC safe point,
+         * target, txn safe point.
+         */
         GC_SAFE_POINT_BEYOND_TXN,
-        /** Arguments: barrier timestamp, txn safe point. */
+        /**
+         * The barrier is older than the txn safe point. Arguments: barrier timestamp, txn safe
+         * point.
+         */
         BARRIER_TOO_LATE,
-        /** Arguments: barrier timestamp, txn safe point, keyspace of that safe point. */
+        /**
+         * The global barrier is older than a keyspace's txn safe point. Arguments: barrier
+         * timestamp, txn safe point, keyspace.
+         */
         GLOBAL_BARRIER_TOO_LATE,
-        /** Argument: the barrier id. */
+        /** The barrier id is reserved. Argument: the barrier id. */
         BARRIER_ID_RESERVED,
-        /** Arguments: name and value of the invalid parameter. */
+        /** A request parameter is invalid. Arguments: its name and value. */
         ARGUMENT
     }
 

@@ -29,8 +29,9 @@ import org.pdtoolkit.bytes.Bytes;
  */
 public final class GcRules {
     /**
-     * Id of the service safe point that older PD servers kept for TiDB's GC worker. It blocks
-     * nothing, but is kept equal to the txn safe point so that an older server could take over.
+     * Id of the service safe point that older PD servers kept for TiDB's GC worker. This entry does
+     * not block GC. It is kept equal to the txn safe point so that an older PD server can still
+     * become leader.
      */
     public static final Bytes GC_WORKER = Bytes.utf8("gc_worker");
 
@@ -157,8 +158,8 @@ public final class GcRules {
     }
 
     /**
-     * Like {@link #deleteBarrier}, but also accepts {@link #GC_WORKER}, whose barrier blocks
-     * nothing.
+     * Deletes a service safe point. Unlike {@link #deleteBarrier}, also accepts the reserved id
+     * {@link #GC_WORKER}, whose barrier does not block GC.
      */
     public static GcChange<Optional<Barrier>> removeService(GcState state, Bytes id) {
         Optional<Barrier> deleted = Optional.ofNullable(state.barriers().get(id));
@@ -168,8 +169,7 @@ public final class GcRules {
     /**
      * Sets a global barrier, which applies to all keyspaces.
      *
-     * @param newest the largest txn safe point of any keyspace, including the one shared under
-     *     unified GC
+     * @param newest the largest of all txn safe points, both keyspace-level and unified
      */
     public static GcChange<Barrier> setGlobalBarrier(
             GcState state,

@@ -29,7 +29,8 @@ public record GcState(
     /**
      * The oldest running transaction of a TiDB server.
      *
-     * @param server the id that the server uses in its key
+     * @param server the TiDB server's id, taken from the etcd key in which it publishes its min
+     *     start TS
      */
     public record Session(Bytes server, long startTs) {}
 

@@ -29,8 +29,9 @@ final class GcStore {
     static final int WAITING_MAX = 4_096;
 
     /**
-     * The number of operations per nested transaction. Large writes are nested, because a
-     * transaction allows at most 128 operations along any one path through its nesting.
+     * The number of operations per nested transaction. A KV transaction allows at most 128
+     * operations along any one nesting path, so a large write is split into nested transactions of
+     * this size.
      */
     private static final int GROUP_OPS = 64;
 

@@ -86,7 +86,7 @@ public final class SafePoints {
     }
 
     /**
-     * Returns the scope whose safe points a request for this keyspace may advance.
+     * Returns the keyspace's {@link GcScope} for a request that advances a safe point.
      *
      * @throws ApiException if the keyspace does not exist or uses unified GC
      */
@@ -129,7 +129,10 @@ public final class SafePoints {
                 s -> GcRules.advanceGcSafePoint(s, target));
     }
 
-    /** Advances the GC safe point for a legacy client; see {@link GcRules#raiseGcSafePoint}. */
+    /**
+     * Advances the GC safe point for a legacy client. A target below the current value is ignored
+     * instead of rejected.
+     */
     public CompletableFuture<GcRules.Advance> raiseGcSafePoint(long keyspaceId, long target) {
         return change(
                 advanceableScope(keyspaceId),

@@ -18,8 +18,8 @@ import org.pdtoolkit.wire.DataErrors;
  */
 public final class ServiceSafePoints {
     /**
-     * Service id of BR. Its safe point maps to a global barrier, because a backup covers all
-     * keyspaces.
+     * Service id of BR, TiDB's backup and restore tool. Its safe point maps to a global barrier,
+     * because a backup covers all keyspaces.
      */
     private static final Bytes BACKUP = Bytes.utf8("native_br");
 

@@ -70,7 +70,7 @@ final class KeyspaceBounds {
                 });
     }
 
-    /** Returns whether regions are split at both ends of the span. */
+    /** Returns whether both ends of the key range are region boundaries. */
     static boolean isSplit(RegionReader regions, KeySpan span) {
         return beginsAt(regions, span.start()) && beginsAt(regions, span.end());
     }

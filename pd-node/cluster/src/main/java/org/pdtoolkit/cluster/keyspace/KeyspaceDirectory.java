@@ -23,8 +23,8 @@ public final class KeyspaceDirectory {
     public static final long ID_MAX = 0xffffff;
 
     /**
-     * Keyspace config key that selects the range at which regions are split: {@code txn} or {@code
-     * raw}.
+     * Keyspace config key that selects which of the keyspace's two key ranges, {@code txn} or
+     * {@code raw}, is split into its own regions.
      */
     static final String BOUND_TYPE = "region_bound_type";
 

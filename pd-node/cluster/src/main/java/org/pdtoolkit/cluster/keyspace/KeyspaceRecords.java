@@ -17,8 +17,8 @@ import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
 
 /**
- * Encodes and validates the stored keyspace records, and creates the initial keyspaces. The records
- * do not affect scheduling.
+ * Encodes and validates the stored keyspace metadata, and creates the default and pre-allocated
+ * keyspaces. The metadata does not affect scheduling.
  */
 public final class KeyspaceRecords implements RecordReader {
 
@@ -64,13 +64,14 @@ public final class KeyspaceRecords implements RecordReader {
                 || keyspace.getName().isEmpty()
                 || keyspace.getState() == KeyspaceState.UNRECOGNIZED) {
             throw new IllegalArgumentException(
-                    "the keyspace has a wrong id, no name or an unknown state");
+                    "invalid keyspace metadata: its id does not match its key, its name"
+                            + " is empty, or its state is unknown");
         }
         return keyspace;
     }
 
     /**
-     * Parses an entry of the name index.
+     * Parses the keyspace id from an entry of the name-to-id index.
      *
      * @throws IllegalArgumentException if the value is not a decimal number
      */
@@ -93,7 +94,10 @@ public final class KeyspaceRecords implements RecordReader {
                 KeyspaceBounds.rule(id, kind));
     }
 
-    /** Adds the writes that create a keyspace, and returns it as clients see it. */
+    /**
+     * Adds the writes that create a keyspace to {@code writes}, and returns the keyspace metadata
+     * for the response.
+     */
     static KeyspaceMeta create(KeyspaceMeta created, Records records, Change.Writes writes) {
         MetaServiceGroups groups = MetaServiceGroups.of(records);
         KeyspaceMeta keyspace = groups.assigned(created, writes);
@@ -166,8 +170,8 @@ public final class KeyspaceRecords implements RecordReader {
     }
 
     /**
-     * Reports unreadable records. Nothing is cached, because {@link KeyspaceDirectory} parses on
-     * demand.
+     * Reports stored keyspace entries that cannot be parsed. Caches nothing, because {@link
+     * KeyspaceDirectory} parses them on demand.
      */
     @Override
     public void read(Set<String> changed, Records records, Scheduling into) {

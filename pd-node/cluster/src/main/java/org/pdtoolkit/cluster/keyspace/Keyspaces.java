@@ -108,8 +108,8 @@ public final class Keyspaces {
         if (wanted.isEmpty()) {
             writes.put(KeyPath.KEYSPACE_ALLOC_ID, Bytes.ofLong(id));
         }
-        // Wait for the region split only for a new keyspace. A split timeout removes the keyspace,
-        // and a keyspace that is being repaired already has data.
+        // Wait for the region split only if the keyspace is new. A split timeout removes the
+        // keyspace, which must not happen to an existing keyspace whose metadata is being repaired.
         boolean waits = !indexed && record.isEmpty() && KeyspaceSettings.of(records).waits();
         KeyspaceState state = waits ? KeyspaceState.DISABLED : KeyspaceState.ENABLED;
         KeyspaceMeta keyspace =
@@ -170,8 +170,9 @@ public final class Keyspaces {
                 state -> {
                     KeyspaceMeta now = directory.get(id).orElse(keyspace);
                     if (now.getState() != KeyspaceState.DISABLED) {
-                        // Keep the keyspace: an administrator has changed its state during the
-                        // wait, so it may already have data and GC barriers.
+                        // Do not remove the keyspace after the split timeout: an administrator
+                        // changed its state during the wait, so it may already have data and GC
+                        // barriers.
                         return Change.none(now);
                     }
                     Change.Writes writes = new Change.Writes();
@@ -232,8 +233,8 @@ public final class Keyspaces {
     private CompletableFuture<KeyspaceMeta> update(
             Supplier<Optional<KeyspaceMeta>> find, UnaryOperator<KeyspaceMeta> rule) {
         if (find.get().isEmpty()) {
-            // Check here, so that "keyspace not found" is also returned before the cluster is
-            // bootstrapped.
+            // Look up the keyspace before submitting the change, so that the client gets "keyspace
+            // not found" even if the cluster is not bootstrapped.
             throw new ApiException(DataErrors.KEYSPACE_NOT_FOUND);
         }
         return cluster.change(

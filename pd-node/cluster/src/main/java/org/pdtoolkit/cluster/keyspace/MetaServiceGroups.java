@@ -28,12 +28,12 @@ import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
  */
 public final class MetaServiceGroups {
 
-    /** Keyspace config key for the id of the keyspace's group. */
+    /** Keyspace config key that holds the id of the keyspace's meta-service group. */
     static final String GROUP = "meta_service_group_id";
 
     /**
-     * Keyspace config key for the addresses of the group. It is added to responses and never
-     * stored.
+     * Keyspace config key that holds the addresses of the keyspace's meta-service group. The entry
+     * is added to responses and is never stored.
      */
     static final String ADDRESSES = "meta_service_group_addrs";
 
@@ -158,7 +158,7 @@ public final class MetaServiceGroups {
         return group;
     }
 
-    /** Assigns a new keyspace to a group, if any group is enabled. */
+    /** Assigns a new keyspace to a meta-service group, if any group is enabled. */
     KeyspaceMeta assigned(KeyspaceMeta created, Change.Writes writes) {
         Group emptiest =
                 groups.values().stream()
@@ -217,7 +217,10 @@ public final class MetaServiceGroups {
                 : keyspace.toBuilder().putConfig(ADDRESSES, group.addresses()).build();
     }
 
-    /** Returns the keyspace without the group addresses, as it is stored. */
+    /**
+     * Returns the keyspace in its stored form, without the meta-service group addresses that
+     * responses include.
+     */
     static KeyspaceMeta withoutAddresses(KeyspaceMeta shown) {
         return shown.containsConfig(ADDRESSES)
                 ? shown.toBuilder().removeConfig(ADDRESSES).build()

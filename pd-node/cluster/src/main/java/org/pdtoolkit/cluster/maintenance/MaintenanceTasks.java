@@ -80,7 +80,8 @@ public final class MaintenanceTasks {
     }
 
     /**
-     * Ends the running task if its type and id match. Returns the running task, matching or not.
+     * Ends the running maintenance task if it has the given type and id. Returns the task that was
+     * running, even if it did not match.
      */
     public CompletableFuture<Optional<Task>> end(String type, String id) {
         return stored().thenCompose(

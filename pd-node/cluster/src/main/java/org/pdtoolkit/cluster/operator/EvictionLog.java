@@ -18,8 +18,8 @@ final class EvictionLog {
     private static final Logger LOG = LogManager.getLogger(EvictionLog.class);
 
     /**
-     * The schedulers from which {@link #logged} was computed. A different instance means that this
-     * member has become PD leader again, so all evictions must be logged again.
+     * The {@link Schedulers} instance seen by the last update. Each PD leadership term has its own
+     * instance; when it changes, all current evictions are logged again.
      */
     private WeakReference<Schedulers> term = new WeakReference<>(null);
 

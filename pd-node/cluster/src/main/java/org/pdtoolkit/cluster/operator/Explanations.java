@@ -52,7 +52,8 @@ public final class Explanations {
     }
 
     /**
-     * Returns the store states that restrict scheduling, and why schedulers last skipped the store.
+     * Explains a store: returns the store states that restrict scheduling, and the reason why each
+     * scheduler last skipped the store.
      */
     public CompletableFuture<List<Finding>> ofStore(long id) {
         return cluster.query(state -> explainStore(state, id));

@@ -28,8 +28,8 @@ public final class MultiStepRunner {
     static final int ITEMS_MAX = 262_144;
 
     /**
-     * Each request counts as at least this many items towards {@link #ITEMS_MAX}, which limits
-     * concurrent requests to 4,096.
+     * The minimum size that a request counts towards {@link #ITEMS_MAX}. This minimum limits the
+     * number of concurrent requests to 4,096.
      */
     static final int ITEMS_MIN = 64;
 

@@ -284,8 +284,9 @@ public final class OperatorRequests {
     }
 
     /**
-     * Returns whether {@code next} starts where {@code before} ends. The first and the last region
-     * share the empty key but are not adjacent.
+     * Returns whether {@code next} starts where {@code before} ends. An empty key does not count:
+     * the last region's end key and the first region's start key are both empty, but those regions
+     * are not adjacent.
      */
     private static boolean follows(Region next, Region before) {
         return !next.startKey().isEmpty() && next.startKey().equals(before.endKey());
@@ -299,7 +300,7 @@ public final class OperatorRequests {
         if (keys.stream().allMatch(region.startKey()::equals)) {
             throw new ApiException(
                     RequestErrors.OPERATOR_FIELD,
-                    "policy usekey needs a key that is not the region's start key");
+                    "split policy usekey needs a key that is not the region's start key");
         }
         for (Bytes key : keys) {
             if (!region.contains(key)) {

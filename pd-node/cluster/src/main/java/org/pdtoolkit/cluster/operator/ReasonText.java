@@ -13,8 +13,8 @@ import org.pdtoolkit.schedule.store.StoreLimits;
 import org.pdtoolkit.units.GoDuration;
 
 /**
- * Describes a {@link Reason} for users. A description names the setting or scheduler that causes
- * it, with the current value.
+ * Describes a scheduling {@link Reason} for users. If a setting or scheduler is the cause, the
+ * description names it and gives the setting's current value.
  *
  * <p>Not thread-safe; use only on the "regions" thread.
  */
@@ -75,17 +75,19 @@ final class ReasonText {
             case REGION_HAS_OPERATOR -> "the region already has a running operator";
             case REGION_NO_TARGET_STORE -> "no store can receive the peer";
             case NO_TARGET_REGION -> "no adjacent region is eligible for a merge";
-            case REGION_AT_RISK -> "the change would cost the region its quorum or a replica";
+            case REGION_AT_RISK -> "the change would make the region lose its quorum or a replica";
             case REGION_FITS -> "the region's replicas satisfy " + replicaPolicy();
             case REGION_RECENTLY_MERGED -> "the region's followers may still be applying a merge";
             case REGION_RECENTLY_SPLIT ->
-                    "the region was split within " + setting(Setting.SPLIT_MERGE_INTERVAL);
+                    "the region was split too recently to be merged; see "
+                            + setting(Setting.SPLIT_MERGE_INTERVAL);
             case REGION_NOT_SPLIT -> "the store did not perform a requested split; will retry";
             case REGION_TOO_LARGE -> mergeLimits();
             case REGION_TOO_LARGE_AFTER_MERGE -> "the merged region would be split again at once";
             case REGION_BORDER -> "a rule, label or table boundary separates the two regions";
             case RECENTLY_STARTED ->
-                    "the PD leader was elected within " + setting(Setting.SPLIT_MERGE_INTERVAL);
+                    "the PD leader was elected too recently to merge regions; see "
+                            + setting(Setting.SPLIT_MERGE_INTERVAL);
             case CHECKER_PAUSED -> "the checker is paused";
             case SCHEDULING_HALTED ->
                     state.cluster().recovering()

@@ -101,9 +101,9 @@ public final class RegionRequests {
         Map<Long, String> failures = done.failures();
         if (!failures.isEmpty()) {
             LOG.warn(
-                    "failed to scatter {} of {} regions; first error: {} (non-empty"
-                            + " regions count against the remove-peer store limit unless the"
-                            + " request sets skip_store_limit)",
+                    "failed to scatter {} of {} regions; first error: {}. Note that"
+                            + " scattering non-empty regions is subject to the remove-peer store"
+                            + " limit unless the request sets skip_store_limit",
                     failures.size(),
                     failures.size() + done.processed(),
                     failures.values().iterator().next());
@@ -126,8 +126,8 @@ public final class RegionRequests {
     }
 
     /**
-     * Starts an operator, retrying until ids for its new peers have been allocated. The first
-     * operator always has to wait for that allocation.
+     * Starts an operator, and retries until the ids for its new peers have been allocated. The
+     * first operator that needs peer ids always has to wait for the id allocator.
      */
     private static final class OperatorStart {
         private final Scheduling state;

@@ -170,8 +170,8 @@ public final class RegionSplits {
     }
 
     /**
-     * Blocks merges of the resulting regions for a while and queues them for the checkers. After a
-     * load-based split, the new regions are also scattered.
+     * Records an approved split: temporarily prevents merges of the resulting regions, and queues
+     * them for the checkers. After a load-based split, the new regions are also scattered.
      */
     private CompletableFuture<List<SplitID>> recordSplit(
             Region region, SplitReason reason, List<SplitID> split) {

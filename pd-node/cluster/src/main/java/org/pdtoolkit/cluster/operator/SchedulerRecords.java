@@ -28,8 +28,8 @@ import org.pdtoolkit.wire.RequestErrors;
 public final class SchedulerRecords implements RecordReader {
 
     /**
-     * Size limit for a scheduler's configuration after a request. Every change rewrites the whole
-     * record.
+     * Maximum size of a scheduler's stored configuration, in bytes. The size is limited because
+     * every change rewrites the whole configuration.
      */
     static final int RECORD_BYTES_MAX = 1 << 20;
 
@@ -120,7 +120,7 @@ public final class SchedulerRecords implements RecordReader {
         if (bytes > RECORD_BYTES_MAX) {
             throw new ApiException(
                     RequestErrors.SCHEDULER_FIELD,
-                    "the configuration of %s would have %d bytes, expected at most %d"
+                    "the configuration of %s would take %d bytes, but the limit is %d"
                             .formatted(name, bytes, RECORD_BYTES_MAX));
         }
     }

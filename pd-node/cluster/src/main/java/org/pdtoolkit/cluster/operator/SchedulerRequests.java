@@ -185,7 +185,9 @@ public final class SchedulerRequests {
         if (schedulers.names().size() >= SCHEDULERS_MAX) {
             throw new ApiException(
                     RequestErrors.SCHEDULER_FIELD,
-                    SCHEDULERS_MAX + " schedulers are running already; remove one first");
+                    SCHEDULERS_MAX
+                            + " schedulers are running already, which is the maximum; remove"
+                            + " one first");
         }
     }
 

@@ -38,7 +38,9 @@ public final class ClusterMetaRecords implements RecordReader {
             Cluster.parseFrom(value.asByteBuffer());
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalArgumentException(
-                    "not a metapb.Cluster; call PutClusterConfig to replace it", e);
+                    "the stored value is not a metapb.Cluster message; call"
+                            + " PutClusterConfig to replace it",
+                    e);
         }
     }
 

@@ -38,9 +38,8 @@ public final class ConfigDocument {
     private static final String REMOVE_PEER = "remove-peer";
 
     /**
-     * Top-level JSON key that marks the stored configuration as having lost settings to corruption.
-     * The key survives other writes, and is removed when an administrator sets {@code
-     * max-replicas}.
+     * Top-level JSON key that is present if the stored configuration was corrupt and may have lost
+     * settings. The key is removed only when an administrator sets {@code max-replicas}.
      */
     private static final String DAMAGED = "damaged";
 
@@ -126,12 +125,12 @@ public final class ConfigDocument {
         return JsonTree.encode(tree);
     }
 
-    /** Returns the value in effect: the stored one, or else the default. */
+    /** Returns a setting's effective value: the stored value, or else the default. */
     public <T> T get(Row<T> row) {
         return row.type().fromJson().apply(json(row));
     }
 
-    /** Returns the value in effect as a {@link JsonTree} value. */
+    /** Returns a setting's effective value as a {@link JsonTree} value. */
     public Object json(Row<?> row) {
         Object value = stored(row.names());
         if (value != null && !row.range().contains(value)) {
@@ -143,7 +142,7 @@ public final class ConfigDocument {
         return unset ? row.defaultJson() : value;
     }
 
-    /** Returns whether the record holds a value for the setting, valid or not. */
+    /** Returns whether a value is stored for the setting, even an invalid one. */
     public boolean isSet(Row<?> row) {
         return stored(row.names()) != null;
     }
@@ -172,8 +171,8 @@ public final class ConfigDocument {
     }
 
     /**
-     * Returns whether the setting must be set again to clear one of the {@link #problems}. If so,
-     * the setting must be written even when the new value equals the value in effect.
+     * Returns whether one of the {@link #problems} is cleared only by setting this setting again.
+     * If so, callers must write the setting even when its effective value does not change.
      */
     public boolean needsCorrection(Row<?> row) {
         return isOutOfRange(row) || (row.equals(MAX_REPLICAS) && isDamaged());
@@ -197,8 +196,9 @@ public final class ConfigDocument {
         List<String> problems = new ArrayList<>();
         if (isDamaged()) {
             problems.add(
-                    "the record was damaged and settings may be lost: check 'pdctl config show"
-                            + " all', then confirm with 'pdctl config set max-replicas N'");
+                    "the stored configuration record was damaged and settings may be"
+                            + " lost: check them with 'pdctl config show all', then clear this"
+                            + " warning with 'pdctl config set max-replicas N'");
         }
         for (Row<?> row : ConfigTable.rows()) {
             if (isOutOfRange(row)) {
@@ -215,7 +215,7 @@ public final class ConfigDocument {
     }
 
     /**
-     * Sets a setting.
+     * Returns a copy of this document with one setting changed.
      *
      * @throws ApiException if the value is outside the setting's range
      */

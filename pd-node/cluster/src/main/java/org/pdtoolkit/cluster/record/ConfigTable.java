@@ -60,7 +60,7 @@ public final class ConfigTable {
             return path.split("\\.");
         }
 
-        /** Returns the name of the setting in the errors of Go's decoder. */
+        /** Returns the name that Go's JSON decoder uses for this setting in error messages. */
         public String field() {
             return goField(path);
         }

@@ -24,8 +24,8 @@ public final class ControllerRows {
                     DURATION,
                     ANY_DURATION,
                     0L,
-                    "Time that a client waits for tokens before it enters degraded"
-                            + " mode; 0 disables it.");
+                    "Time that a client waits for resource group tokens before it"
+                            + " enters degraded mode; 0 disables degraded mode.");
     public static final Row<Long> LTB_MAX_WAIT_DURATION =
             ROWS.add(
                     "controller.ltb-max-wait-duration",
@@ -102,14 +102,15 @@ public final class ControllerRows {
                     STRING,
                     SHORT_STRING,
                     "",
-                    "Prometheus Pushgateway address, stored for clients.");
+                    "Address of the Prometheus Pushgateway for clients. pd-node only"
+                            + " stores this value.");
     public static final Row<Long> PUSH_METRICS_INTERVAL =
             ROWS.add(
                     "controller.push-metrics-interval",
                     DURATION,
                     ANY_DURATION,
                     0L,
-                    "Interval between metric pushes, stored for clients.");
+                    "Interval at which clients push metrics. pd-node only stores this value.");
 
     private ControllerRows() {}
 }

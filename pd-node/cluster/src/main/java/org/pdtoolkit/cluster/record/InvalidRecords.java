@@ -9,7 +9,8 @@ import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Failures.InvalidRecord;
 
 /**
- * Lists and deletes the stored records that the leader could not load.
+ * Lists and deletes the stored metadata entries, such as placement rules or stores, that the PD
+ * leader could not load.
  *
  * <p>Thread-safe; no method blocks.
  */
@@ -33,10 +34,13 @@ public final class InvalidRecords {
     }
 
     /**
-     * Returns whether {@link #delete} may delete the record at this path. Three kinds are excluded:
-     * the configuration, because its valid settings would be reset too; the cluster record, because
-     * its absence would allow a second bootstrap; and records that scheduling does not load,
-     * because they have their own API.
+     * Returns whether {@link #delete} may delete the stored entry at this path. It may not delete:
+     *
+     * <ul>
+     *   <li>the configuration, because its valid settings would be reset too;
+     *   <li>the cluster metadata, because the cluster could then be bootstrapped a second time;
+     *   <li>entries that scheduling does not load, because they have their own API.
+     * </ul>
      */
     public boolean isDeletable(String path) {
         return !path.equals(KeyPath.CONFIG)

@@ -23,7 +23,7 @@ public final class KeyspaceRows {
                     STRINGS,
                     KEYSPACE_NAMES,
                     null,
-                    "Keyspaces that a new leader creates if they do not exist.");
+                    "Keyspaces that a new PD leader creates if they do not exist.");
     public static final Row<Boolean> WAIT_REGION_SPLIT =
             ROWS.add(
                     "keyspace.wait-region-split",
@@ -44,7 +44,8 @@ public final class KeyspaceRows {
                     DURATION,
                     duration("1ms", "100ms"),
                     50L,
-                    "Interval at which a new keyspace is checked for its region split.");
+                    "Interval between checks of whether regions have been split for a"
+                            + " new keyspace.");
     public static final Row<Map<String, String>> META_SERVICE_GROUPS =
             ROWS.add(
                     "keyspace.meta-service-groups",

@@ -24,7 +24,10 @@ public record LenientJson(Object value, boolean complete) {
     private static final int NUMBER_CHARS_MAX = 400;
     private static final String PLACEHOLDER = "(unreadable)";
 
-    /** A parser without limits. Its allocations are bounded by the size of the stored value. */
+    /**
+     * A JSON parser factory without Jackson's size and nesting limits. Memory use is bounded by the
+     * size of the stored value.
+     */
     private static final JsonFactory UNCONSTRAINED =
             JsonFactory.builder()
                     .streamReadConstraints(

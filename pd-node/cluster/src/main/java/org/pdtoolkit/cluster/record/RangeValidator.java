@@ -5,8 +5,9 @@ import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.ConfigErrors;
 
 /**
- * Rejects a value outside a setting's range. A value that PD also rejects gets PD's message and
- * status, which clients compare; any other value gets a message that states the range.
+ * Rejects a value outside a setting's range. If PD also rejects the value, the error has PD's
+ * message and HTTP status, because clients compare them. Otherwise the message states the allowed
+ * range.
  *
  * <p>Source: the {@code Validate} methods in PD's {@code pkg/schedule/config/config.go} and {@code
  * server/config/config.go}.

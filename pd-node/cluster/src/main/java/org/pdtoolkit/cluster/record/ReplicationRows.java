@@ -50,7 +50,10 @@ public final class ReplicationRows {
                     "Places replicas by placement rules instead of max-replicas alone.");
     public static final Row<Boolean> ENABLE_PLACEMENT_RULES_CACHE =
             ROWS.add(
-                    Setting.ENABLE_PLACEMENT_RULES_CACHE, SWITCH, QUOTED_BOOLEAN, "Has no effect.");
+                    Setting.ENABLE_PLACEMENT_RULES_CACHE,
+                    SWITCH,
+                    QUOTED_BOOLEAN,
+                    "Accepted for compatibility with PD; has no effect.");
     public static final Row<String> ISOLATION_LEVEL =
             ROWS.add(
                     Setting.ISOLATION_LEVEL,
@@ -63,8 +66,8 @@ public final class ReplicationRows {
                     STRING,
                     REPLICATION_MODE_NAME,
                     "majority",
-                    "majority commits on a Raft majority; dr-auto-sync also waits for"
-                            + " the DR site.");
+                    "Replication mode: majority commits a write on a Raft majority;"
+                            + " dr-auto-sync also waits for the DR site.");
     public static final Row<String> DR_LABEL_KEY =
             ROWS.add(
                     "replication-mode.dr-auto-sync.label-key",
@@ -92,21 +95,21 @@ public final class ReplicationRows {
                     INT,
                     whole(0, 1024),
                     0L,
-                    "Has no effect.");
+                    "Accepted for compatibility with PD; has no effect.");
     public static final Row<Long> DR_REPLICAS =
             ROWS.add(
                     "replication-mode.dr-auto-sync.dr-replicas",
                     INT,
                     whole(0, 1024),
                     0L,
-                    "Has no effect.");
+                    "Accepted for compatibility with PD; has no effect.");
     public static final Row<Long> DR_WAIT_STORE_TIMEOUT =
             ROWS.add(
                     "replication-mode.dr-auto-sync.wait-store-timeout",
                     DURATION,
                     ANY_DURATION,
                     60_000L,
-                    "Time without a heartbeat after which a store counts as failed.");
+                    "Time without a heartbeat after which dr-auto-sync treats a store as failed.");
     public static final Row<Long> DR_WAIT_RECOVER_TIMEOUT =
             ROWS.add(
                     "replication-mode.dr-auto-sync.wait-recover-timeout",

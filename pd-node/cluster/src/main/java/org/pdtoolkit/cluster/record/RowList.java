@@ -12,7 +12,7 @@ final class RowList {
     private final List<Row<?>> rows = new ArrayList<>();
 
     /** Adds a setting that scheduling reads. The path and the default come from {@link Setting}. */
-    @SuppressWarnings("unchecked") // ConfigDocumentTest checks that the two types agree.
+    @SuppressWarnings("unchecked") // ConfigDocumentTest checks that the default is of type T.
     <T> Row<T> add(Setting setting, SettingType<T> type, ValueRange range, String help) {
         return add(setting.path(), type, range, (T) setting.defaultValue(), help);
     }

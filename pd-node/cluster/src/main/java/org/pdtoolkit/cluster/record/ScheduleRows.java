@@ -55,7 +55,7 @@ public final class ScheduleRows {
                     Setting.MAX_MERGE_REGION_KEYS,
                     UINT64,
                     whole(0, 10_000_000_000_000_000L),
-                    "Most keys in a region that is merged; 0 means"
+                    "Maximum number of keys in a region that may be merged; 0 means"
                             + " max-merge-region-size times 10,000.");
     public static final Row<Long> SPLIT_MERGE_INTERVAL =
             ROWS.add(
@@ -167,20 +167,20 @@ public final class ScheduleRows {
                     Setting.DEFAULT_ADD_PEER_LIMIT,
                     FLOAT64,
                     STORE_RATE,
-                    "Peers added per minute to a store that joins later.");
+                    "Default store limit for new stores: peers that may be added per minute.");
     public static final Row<Double> DEFAULT_REMOVE_PEER_LIMIT =
             ROWS.add(
                     Setting.DEFAULT_REMOVE_PEER_LIMIT,
                     FLOAT64,
                     STORE_RATE,
-                    "Peers removed per minute from a store that joins later.");
+                    "Default store limit for new stores: peers that may be removed per minute.");
     public static final Row<Map<Long, StoreLimit>> STORE_LIMIT =
             ROWS.add(
                     "schedule.store-limit",
                     LIMITS,
                     STORE_LIMITS,
                     Map.of(),
-                    "Peers added and removed per minute, for individual stores.");
+                    "Limits of individual stores: peers that may be added and removed per minute.");
     public static final Row<Double> TOLERANT_SIZE_RATIO =
             ROWS.add(
                     Setting.TOLERANT_SIZE_RATIO,
@@ -198,8 +198,8 @@ public final class ScheduleRows {
                     Setting.HIGH_SPACE_RATIO,
                     FLOAT64,
                     number("0", "1"),
-                    "Used fraction of the disk below which free space does not affect"
-                            + " the v1 score.");
+                    "Disk usage ratio below which free space does not affect a store's"
+                            + " region score (formula v1).");
     public static final Row<String> REGION_SCORE_FORMULA_VERSION =
             ROWS.add(
                     Setting.REGION_SCORE_FORMULA_VERSION,
@@ -265,13 +265,13 @@ public final class ScheduleRows {
                     Setting.ENABLE_HEARTBEAT_BREAKDOWN_METRICS,
                     SWITCH,
                     QUOTED_BOOLEAN,
-                    "Has no effect.");
+                    "Accepted for compatibility with PD; has no effect.");
     public static final Row<Boolean> ENABLE_HEARTBEAT_CONCURRENT_RUNNER =
             ROWS.add(
                     Setting.ENABLE_HEARTBEAT_CONCURRENT_RUNNER,
                     SWITCH,
                     QUOTED_BOOLEAN,
-                    "Has no effect.");
+                    "Accepted for compatibility with PD; has no effect.");
     public static final Row<List<Schedulers.Entry>> SCHEDULERS_V2 =
             ROWS.add(
                     "schedule.schedulers-v2",
@@ -317,8 +317,8 @@ public final class ScheduleRows {
                     Setting.STORE_LIMIT_VERSION,
                     STRING,
                     words("v1", "v2"),
-                    "v1 limits the peers added and removed per minute; v2 limits"
-                            + " snapshot traffic.");
+                    "Store limit algorithm: v1 limits the peers added and removed per"
+                            + " minute; v2 limits snapshot traffic.");
     public static final Row<Boolean> HALT_SCHEDULING =
             ROWS.add(Setting.HALT_SCHEDULING, SWITCH, QUOTED_BOOLEAN, "Stops all scheduling.");
     public static final Row<Long> PATROL_REGION_WORKER_COUNT =
@@ -326,7 +326,8 @@ public final class ScheduleRows {
                     Setting.PATROL_REGION_WORKER_COUNT,
                     INT,
                     whole(1, 8),
-                    "Multiplies the number of regions that the checkers examine per interval.");
+                    "Multiplier for the number of regions that the checkers examine per"
+                            + " patrol-region-interval.");
     public static final Row<Long> MAX_AFFINITY_MERGE_REGION_SIZE =
             ROWS.add(
                     Setting.MAX_AFFINITY_MERGE_REGION_SIZE,

@@ -28,7 +28,8 @@ public final class SerialQueue {
     public <T> CompletableFuture<T> submit(Supplier<CompletableFuture<T>> task) {
         CompletableFuture<Void> turn = new CompletableFuture<>();
         CompletableFuture<T> result = turn.thenCompose(started -> task.get());
-        // Return a copy, so that a caller that cancels it cannot start the next task early.
+        // Return a copy of the future, so that a caller cannot start the next task early by
+        // cancelling it.
         CompletableFuture<T> response = result.copy();
         synchronized (this) {
             if (waiting.size() >= waitingMax) {

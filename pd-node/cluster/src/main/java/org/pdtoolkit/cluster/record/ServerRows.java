@@ -29,13 +29,17 @@ public final class ServerRows {
 
     public static final Row<Boolean> USE_REGION_STORAGE =
             ROWS.add(
-                    "pd-server.use-region-storage", SWITCH, QUOTED_BOOLEAN, true, "Has no effect.");
+                    "pd-server.use-region-storage",
+                    SWITCH,
+                    QUOTED_BOOLEAN,
+                    true,
+                    "Accepted for compatibility with PD; has no effect.");
     public static final Row<Long> MAX_GAP_RESET_TS =
             ROWS.add(
                     Setting.MAX_GAP_RESET_TS,
                     DURATION,
                     ANY_DURATION,
-                    "Largest step by which a request may move the timestamp forward.");
+                    "Maximum amount by which a reset-ts request may move the TSO forward.");
     public static final Row<String> KEY_TYPE =
             ROWS.add(
                     Setting.KEY_TYPE,
@@ -45,11 +49,25 @@ public final class ServerRows {
                             + " merges respect.");
     public static final Row<List<String>> RUNTIME_SERVICES =
             ROWS.add(
-                    "pd-server.runtime-services", WORDS, SHORT_STRING, List.of(), "Has no effect.");
+                    "pd-server.runtime-services",
+                    WORDS,
+                    SHORT_STRING,
+                    List.of(),
+                    "Accepted for compatibility with PD; has no effect.");
     public static final Row<String> METRIC_STORAGE =
-            ROWS.add("pd-server.metric-storage", STRING, SHORT_STRING, "", "Has no effect.");
+            ROWS.add(
+                    "pd-server.metric-storage",
+                    STRING,
+                    SHORT_STRING,
+                    "",
+                    "Accepted for compatibility with PD; has no effect.");
     public static final Row<String> DASHBOARD_ADDRESS =
-            ROWS.add("pd-server.dashboard-address", STRING, SHORT_STRING, "auto", "Has no effect.");
+            ROWS.add(
+                    "pd-server.dashboard-address",
+                    STRING,
+                    SHORT_STRING,
+                    "auto",
+                    "Accepted for compatibility with PD; has no effect.");
     public static final Row<Long> FLOW_ROUND_BY_DIGIT =
             ROWS.add(
                     Setting.FLOW_ROUND_BY_DIGIT,
@@ -69,51 +87,56 @@ public final class ServerRows {
                     FLOAT64,
                     number("0", "0.99"),
                     0.0,
-                    "Has no effect.");
+                    "Accepted for compatibility with PD; has no effect.");
     public static final Row<Double> SERVER_MEMORY_LIMIT_GC_TRIGGER =
             ROWS.add(
                     "pd-server.server-memory-limit-gc-trigger",
                     FLOAT64,
                     number("0.5", "0.99"),
                     0.7,
-                    "Has no effect.");
+                    "Accepted for compatibility with PD; has no effect.");
     public static final Row<Boolean> ENABLE_GOGC_TUNER =
-            ROWS.add("pd-server.enable-gogc-tuner", SWITCH, QUOTED_BOOLEAN, true, "Has no effect.");
+            ROWS.add(
+                    "pd-server.enable-gogc-tuner",
+                    SWITCH,
+                    QUOTED_BOOLEAN,
+                    true,
+                    "Accepted for compatibility with PD; has no effect.");
     public static final Row<Double> GC_TUNER_THRESHOLD =
             ROWS.add(
                     "pd-server.gc-tuner-threshold",
                     FLOAT64,
                     number("0", "0.9"),
                     0.6,
-                    "Has no effect.");
+                    "Accepted for compatibility with PD; has no effect.");
     public static final Row<Boolean> BLOCK_SAFE_POINT_V1 =
             ROWS.add(
                     "pd-server.block-safe-point-v1",
                     SWITCH,
                     QUOTED_BOOLEAN,
                     false,
-                    "Has no effect.");
+                    "Accepted for compatibility with PD; has no effect.");
     public static final Row<Boolean> ENABLE_SCHEDULING_FALLBACK =
             ROWS.add(
                     "micro-service.enable-scheduling-fallback",
                     SWITCH,
                     QUOTED_BOOLEAN,
                     true,
-                    "Has no effect.");
+                    "Accepted for compatibility with PD; has no effect.");
     public static final Row<Boolean> ENABLE_TSO_DYNAMIC_SWITCHING =
             ROWS.add(
                     "micro-service.enable-tso-dynamic-switching",
                     SWITCH,
                     QUOTED_BOOLEAN,
                     false,
-                    "Has no effect.");
+                    "Accepted for compatibility with PD; has no effect.");
     public static final Row<Boolean> ENABLE_RESOURCE_MANAGER_FALLBACK =
             ROWS.add(
                     "micro-service.enable-resource-manager-fallback",
                     SWITCH,
                     QUOTED_BOOLEAN,
                     true,
-                    "Has no effect.");
+                    "Accepted for compatibility with PD; has no effect.");
     public static final Row<List<String>> REJECT_LEADER_LABELS =
             ROWS.add(
                     Setting.REJECT_LEADER_LABELS,

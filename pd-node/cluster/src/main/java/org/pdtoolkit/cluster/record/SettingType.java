@@ -11,9 +11,10 @@ import org.pdtoolkit.units.GoDuration;
 import org.pdtoolkit.wire.JsonTree;
 
 /**
- * Converts between the Java value of a setting and PD's JSON for it, as a {@link JsonTree} value.
+ * Converts a setting between its Java value and PD's JSON representation, given as a {@link
+ * JsonTree} value.
  *
- * @param form the JSON form, which decodes the values of requests
+ * @param form the JSON format of the setting, used to decode values in requests
  * @param fromJson converts JSON to the Java value; its argument must be within the setting's range,
  *     or be the default
  */
@@ -53,7 +54,10 @@ public record SettingType<T>(
                                     : List.of(),
                     items -> items);
 
-    /** Store labels, each as {@code key=value}, that PD writes as objects. */
+    /**
+     * A list of store labels. Each is a {@code key=value} string in Java and an object in PD's
+     * JSON.
+     */
     static final SettingType<List<String>> LABELS =
             new SettingType<>(
                     ValueForm.LABELS,

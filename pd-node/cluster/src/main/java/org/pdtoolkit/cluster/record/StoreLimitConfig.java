@@ -10,15 +10,17 @@ import org.pdtoolkit.schedule.store.StoreInfo;
 import org.pdtoolkit.schedule.store.StoreLimits;
 
 /**
- * The limit of each store: its entry in {@code schedule.store-limit}, or else an implied limit.
+ * Resolves the store limit of each store: its entry in {@code schedule.store-limit}, or else its
+ * default limit.
  *
- * <p>PD stores an entry for every store. That rewrites the whole config record whenever a store
- * joins or leaves, and MVCC keeps every version. Here an entry is stored only if it differs from
- * the implied limit, which is {@code default-store-limit} (30 for TiFlash), with an unlimited
- * remove-peer rate while the store is Offline. A Tombstone store has no implied limit.
+ * <p>PD stores an entry for every store, so it rewrites the whole configuration whenever a store
+ * joins or leaves, and MVCC keeps every version. pd-node stores an entry only if it differs from
+ * the store's default limit. That default is {@code default-store-limit} (30 for TiFlash), with an
+ * unlimited remove-peer rate while the store is Offline. A Tombstone store has no default limit.
  *
- * <p>Code that changes the default, or a store's engine or state, must call {@link #with} to keep
- * the limits that are not meant to change.
+ * <p>Changing {@code default-store-limit}, or a store's engine or state, changes the store's
+ * default limit. Such code must call {@link #with} to preserve the limits that are not meant to
+ * change.
  *
  * <p>Immutable and thread-safe.
  */
@@ -44,7 +46,10 @@ public final class StoreLimitConfig {
         return defaultLimit;
     }
 
-    /** Returns the store's limit, or null for a Tombstone store without an entry. */
+    /**
+     * Returns the store's limit, or null for a Tombstone store that has no entry in {@code
+     * store-limit}.
+     */
     public StoreLimit of(StoreInfo store) {
         StoreLimit entry = config.storeLimit(store.id());
         return entry == null ? implied(store) : entry;

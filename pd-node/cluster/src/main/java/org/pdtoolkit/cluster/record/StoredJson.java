@@ -9,9 +9,10 @@ import org.pdtoolkit.schedule.rule.RuleRefused;
 import org.pdtoolkit.wire.JsonTree;
 
 /**
- * Reads the JSON of rules, label rules and affinity groups. A missing or null field has its zero
- * value, as in Go. A field of another type throws {@link IllegalArgumentException}: a damaged
- * {@code start_key} must not make a rule apply to all keys.
+ * Reads fields from the stored JSON of placement rules, label rules and affinity groups. A missing
+ * or null field has its zero value, as in Go. A field of the wrong type throws {@link
+ * IllegalArgumentException} instead, so that a corrupt {@code start_key} cannot make a rule apply
+ * to all keys.
  */
 public final class StoredJson {
     private StoredJson() {}

@@ -9,8 +9,8 @@ import org.pdtoolkit.kv.KeyRange;
 import org.pdtoolkit.kv.Op;
 
 /**
- * The keys whose values could not be parsed, each with the reason and the remedy. Covers records
- * that no {@code RecordReader} loads: GC barriers and resource groups.
+ * Tracks the KV keys whose values could not be parsed, with the error and advice on fixing it. Used
+ * for GC barriers and resource groups, which are not loaded through a {@code RecordReader}.
  *
  * <p>Thread-safe.
  */
@@ -32,7 +32,7 @@ public final class UnreadableKeys {
                         : ((Op.Delete) write).range());
     }
 
-    /** Removes the entries for a key or a prefix before it is read again. */
+    /** Clears the recorded errors for a key range. Call this before the range is read again. */
     public synchronized void remove(KeyRange keys) {
         if (keys.isSingle()) {
             reasons.remove(keys.key());

@@ -153,7 +153,7 @@ public enum ValueForm {
         return json;
     }
 
-    /** Merges the given entries into the old ones. */
+    /** Merges the entries of a JSON object into the current value of a string-map setting. */
     private Object texts(Object json, String field, Object old) {
         Map<String, Object> texts = new TreeMap<>();
         if (old instanceof Map<?, ?> known) {
@@ -166,7 +166,10 @@ public enum ValueForm {
         return texts;
     }
 
-    /** Merges the given store limits into the old ones. A missing rate is 0. */
+    /**
+     * Merges the store limits in a JSON object into the current limits. A missing rate is read as
+     * 0.
+     */
     private Object limits(Object json, String field, Object old) {
         Map<String, Object> limits = new TreeMap<>();
         if (old instanceof Map<?, ?> known) {

@@ -31,7 +31,7 @@ public record ValueRange(
     private static final int SHOWN_CHARS_MAX = 100;
     private static final Pattern KEYSPACE_NAME = Pattern.compile("[-A-Za-z0-9_]{1,20}");
     private static final Pattern MODE = Pattern.compile("(?i)majority|dr[-_]auto[-_]sync");
-    private static final String LABEL = "letters, digits and - _ . /";
+    private static final String LABEL = "letters, digits and the characters - _ . /";
 
     /** Peers per minute that a store may add or remove. */
     public static final ValueRange STORE_RATE = number("0", "1e12");
@@ -51,13 +51,16 @@ public record ValueRange(
             string("a version such as 8.5.0", parses(StoreVersion::parse));
     static final ValueRange LABEL_KEY =
             string(
-                    "empty or a label key: " + LABEL,
+                    "empty or a label key made of " + LABEL,
                     key -> key.isEmpty() || LabelFormat.isKey(key));
-    static final ValueRange LABEL_VALUE = string("a label value: " + LABEL, LabelFormat::isValue);
+    static final ValueRange LABEL_VALUE =
+            string("a label value made of " + LABEL, LabelFormat::isValue);
     static final ValueRange LABEL_KEYS =
-            string("at most " + LABELS_MAX + " label keys: " + LABEL, ValueRange::areLabelKeys);
+            string(
+                    "at most " + LABELS_MAX + " label keys made of " + LABEL,
+                    ValueRange::areLabelKeys);
     static final ValueRange STORE_LABELS =
-            list("a list of labels whose key and value have " + LABEL, ValueRange::isLabel);
+            list("a list of labels whose key and value are made of " + LABEL, ValueRange::isLabel);
     static final ValueRange KEYSPACE_NAMES =
             list(
                     "a list of names with 1 to 20 letters, digits, - and _",
@@ -66,11 +69,13 @@ public record ValueRange(
             list("a list of schedulers of the types " + schedulerTypes(), ValueRange::isScheduler);
     static final ValueRange GROUP_ADDRESSES =
             map(
-                    "non-empty addresses by non-empty ids without a slash",
+                    "a map from group id to addresses, where both are non-empty and the"
+                            + " id has no slash",
                     (id, addresses) -> isMetaServiceGroup(id, addresses) ? addresses : null);
     static final ValueRange STORE_LIMITS =
             map(
-                    "add-peer and remove-peer by store id, each " + STORE_RATE.description,
+                    "a map of add-peer and remove-peer rates by store id, each "
+                            + STORE_RATE.description,
                     ValueRange::nearestStoreLimit);
 
     public boolean contains(Object value) {
@@ -201,8 +206,8 @@ public record ValueRange(
     /**
      * Returns a range that allows JSON objects whose entries are all valid.
      *
-     * @param nearest takes an entry and returns its value if valid, else the closest valid value or
-     *     null
+     * @param nearest maps an entry's key and value to the closest valid value, or to null if there
+     *     is none; a valid value is returned unchanged
      */
     private static ValueRange map(String description, BiFunction<String, Object, Object> nearest) {
         UnaryOperator<Object> repair =

@@ -22,14 +22,14 @@ import org.pdtoolkit.wire.metapb.Buckets;
  */
 public final class BucketReports {
     /**
-     * Maximum number of reports queued for the "regions" thread. Further reports are dropped;
-     * stores resend every 10 s.
+     * Maximum number of bucket reports queued for the "regions" thread. Further reports are
+     * dropped; stores resend every 10 s.
      */
     static final int WAITING_MAX = 16_384;
 
     /**
-     * Maximum number of boundaries in one report. A 10 GiB region has about 200 with TiKV's
-     * defaults.
+     * Maximum number of bucket boundary keys in one report. A 10 GiB region has about 200 with
+     * TiKV's defaults.
      */
     static final int KEYS_MAX = 16_384;
 

@@ -36,8 +36,8 @@ import org.pdtoolkit.wire.JsonTree;
 
 /**
  * Stores the history of hot regions, which TiDB shows as a table. The PD leader appends one line
- * per hot peer to a daily file, by default every ten minutes. The files are not replicated: each
- * member has what it wrote as leader.
+ * per hot peer to a daily file, by default every ten minutes. The files are not replicated, so each
+ * member has only the history that it recorded while it was leader.
  *
  * <p>Source: PD's {@code pkg/storage/hot_region_storage.go}.
  *

@@ -42,8 +42,8 @@ public final class RegionCodec {
     private Bytes rest = Bytes.EMPTY;
 
     /**
-     * Collects the bytes of {@link #rest} during decoding; null until the first unparsed field is
-     * copied.
+     * Buffers the unparsed protobuf fields for {@link #rest} during decoding; null until the first
+     * such field is found.
      */
     private ByteArrayOutputStream copied;
 

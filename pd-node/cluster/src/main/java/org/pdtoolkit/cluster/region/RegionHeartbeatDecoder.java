@@ -119,7 +119,7 @@ public final class RegionHeartbeatDecoder {
             case RegionHeartbeatRequest.APPROXIMATE_COLUMNAR_KV_SIZE_FIELD_NUMBER ->
                     columnarSize = value;
             default -> {
-                // Ignore fields of newer versions.
+                // Ignore unknown fields, which newer TiKV versions may send.
             }
         }
     }

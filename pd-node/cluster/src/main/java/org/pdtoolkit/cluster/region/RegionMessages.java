@@ -29,7 +29,7 @@ public final class RegionMessages {
 
     private RegionMessages() {}
 
-    // --- to protobuf
+    // --- Conversions from the in-memory model to protobuf
 
     public static org.pdtoolkit.wire.metapb.Region region(Region region) {
         org.pdtoolkit.wire.metapb.Region.Builder message =
@@ -151,7 +151,7 @@ public final class RegionMessages {
                 : UnsafeByteOperations.unsafeWrap(key.asByteBuffer());
     }
 
-    // --- from protobuf
+    // --- Conversions from protobuf to the in-memory model
 
     public static Bytes bytes(ByteString key) {
         return Bytes.wrap(key.toByteArray());

@@ -51,16 +51,23 @@ public final class RegionPersister {
     private boolean stopping;
 
     /**
-     * The number of regions loaded so far. This field and the next are confined to the I/O thread.
+     * The number of regions loaded so far. This field and the next are accessed only by the
+     * "region-disk" thread.
      */
     private long loadedCount;
 
     private boolean heapWarned;
 
-    /** Changes taken from {@link #waiting} that are not written yet. Confined to the I/O thread. */
+    /**
+     * Region changes that were taken from {@link #waiting} but are not written yet. Accessed only
+     * by the "region-disk" thread.
+     */
     private Map<Long, Optional<Region>> unwritten = new LinkedHashMap<>();
 
-    /** Whether the last write failed on a full disk. Confined to the I/O thread. */
+    /**
+     * Whether the last write failed because the disk was full. Accessed only by the "region-disk"
+     * thread.
+     */
     private boolean full;
 
     /** Receives the loaded regions. Set before the I/O thread starts. */
@@ -175,7 +182,7 @@ public final class RegionPersister {
                                                 + " heartbeats",
                                         damage));
         if (result.regions() > 0) {
-            LOG.info("loaded regions from disk count={}", result.regions());
+            LOG.info("loaded regions from disk: count={}", result.regions());
         }
     }
 
@@ -204,8 +211,8 @@ public final class RegionPersister {
     }
 
     /**
-     * Estimates the heap for a number of regions, including garbage from heartbeats and the rest of
-     * the node.
+     * Estimates the heap in MiB that the node needs for this many regions. Includes the garbage
+     * created by heartbeats and the memory used by the rest of the node.
      */
     static long heapMibFor(long regions) {
         return 256 + (regions * REGION_BYTES >> 20);
@@ -273,7 +280,8 @@ public final class RegionPersister {
         } catch (StorageException.Full e) {
             if (!full) {
                 LOG.warn(
-                        "cannot write {} changes of region metadata, retrying every second: {}",
+                        "cannot write {} region metadata changes to disk, retrying every"
+                                + " second: {}",
                         unwritten.size(),
                         e.getMessage());
             }

@@ -60,8 +60,8 @@ public final class ReplicationMode {
     private volatile CompletableFuture<Void> entering = CompletableFuture.completedFuture(null);
 
     /**
-     * The scheduling state seen by the last check. A different instance means that this member has
-     * become PD leader again. Accessed only by the "regions" thread.
+     * The {@link Scheduling} instance seen by the last DR state check. Each PD leadership term has
+     * its own instance, so a change reveals a new term. Accessed only by the "regions" thread.
      */
     private Scheduling term;
 
@@ -179,7 +179,7 @@ public final class ReplicationMode {
         }
     }
 
-    /** Checks whether the state must change. Called every half second. */
+    /** Checks whether the DR state must change. Called every half second. */
     public void tick() {
         if (!entering.isDone() || !ReplicationSettings.of(cluster.records()).drAutoSync()) {
             return;
@@ -197,7 +197,7 @@ public final class ReplicationMode {
                                 });
     }
 
-    /** Returns the number of state checks. Checks run only in dr-auto-sync mode. */
+    /** Returns the number of DR state checks so far. Checks run only in dr-auto-sync mode. */
     public long ticks() {
         return ticks.sum();
     }
@@ -262,10 +262,14 @@ public final class ReplicationMode {
                         .handle(
                                 (done, failure) -> {
                                     if (failure == null) {
-                                        LOG.info("entered replication state={}", move.to().text());
+                                        LOG.info(
+                                                "dr-auto-sync changed its replication"
+                                                        + " state: state={}",
+                                                move.to().text());
                                     } else {
                                         LOG.warn(
-                                                "failed to enter replication state={}: {}",
+                                                "dr-auto-sync failed to change its"
+                                                        + " replication state: state={}: {}",
                                                 move.to().text(),
                                                 failure.toString());
                                     }

@@ -13,9 +13,9 @@ public final class ReplicationRecords implements RecordReader {
     private Runnable onSwitch = () -> {};
 
     /**
-     * The scheduling state passed to the last {@link #read}. A different instance means that a
-     * newly elected PD leader is loading its state, which must not be mistaken for a switch of the
-     * replication mode.
+     * The {@link Scheduling} instance passed to the last {@link #read}. A newly elected PD leader
+     * passes a new instance; its initial load must not be mistaken for a switch of the replication
+     * mode.
      */
     private Scheduling seen;
 

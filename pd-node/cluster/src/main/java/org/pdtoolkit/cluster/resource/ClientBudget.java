@@ -33,11 +33,11 @@ final class ClientBudget {
     }
 
     /**
-     * Admits a new client of a group if the limits allow it.
+     * Decides whether a resource group may track one more client.
      *
      * @param groupClients the group's client count, including the new client; the first client is
      *     always admitted
-     * @return false if the group must evict another client instead
+     * @return false if a limit is reached, in which case the group must evict another client
      */
     boolean admit(int groupClients) {
         if (groupClients > 1 && (groupClients > GROUP_CLIENTS_MAX || clients.get() >= clientsMax)) {
@@ -47,7 +47,7 @@ final class ClientBudget {
         return true;
     }
 
-    /** Resets the client count after idle clients have expired. */
+    /** Sets the total client count to the number that remain after idle clients have expired. */
     void recount(long remaining) {
         clients.set(remaining);
     }

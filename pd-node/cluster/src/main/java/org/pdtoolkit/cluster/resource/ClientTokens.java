@@ -1,8 +1,9 @@
 package org.pdtoolkit.cluster.resource;
 
 /**
- * One client's share of a group's token bucket. A client that needs more tokens than it has borrows
- * against future refills. The larger the loan, the longer the client must make the tokens last.
+ * One client's share of a resource group's token bucket. A client that needs more tokens than it
+ * has borrows against future refills. The more it borrows, the longer the period over which it must
+ * spread the tokens.
  *
  * <p>Source: {@code assignSlotTokens} in PD's {@code
  * pkg/mcs/resourcemanager/server/token_buckets.go}.

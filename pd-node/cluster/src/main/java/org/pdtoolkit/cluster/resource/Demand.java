@@ -7,7 +7,7 @@ package org.pdtoolkit.cluster.resource;
 final class Demand {
     private static final double HALF_LIFE_SECONDS = 5;
 
-    /** Lower rates are rounded to 0. */
+    /** A demand below this many tokens per second is rounded to 0. */
     private static final double RATE_MIN = 1;
 
     private static final double MILLIS_PER_SECOND = 1_000;
@@ -40,7 +40,9 @@ final class Demand {
         return lastMillis;
     }
 
-    /** Returns whether the rate is known, which takes two requests. */
+    /**
+     * Returns whether a demand rate has been measured, which requires at least two token requests.
+     */
     boolean known() {
         return known;
     }

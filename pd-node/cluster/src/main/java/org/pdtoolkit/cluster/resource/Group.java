@@ -41,7 +41,7 @@ final class Group {
         this.consumption = consumption.toBuilder();
     }
 
-    /** Returns the settings of the default group, which has no rate limit. */
+    /** Returns the settings of the default resource group, which has no rate limit. */
     static ResourceGroup defaultSettings() {
         return ResourceGroup.newBuilder()
                 .setName(GroupId.DEFAULT)
@@ -165,7 +165,7 @@ final class Group {
         return group.getRUSettings().hasRU();
     }
 
-    /** Returns the record to persist for the new settings {@code next}. */
+    /** Returns the message to persist when the group's settings change to {@code next}. */
     synchronized ResourceGroup record(ResourceGroup next) {
         return message(next, true);
     }
@@ -194,9 +194,10 @@ final class Group {
     }
 
     /**
-     * Applies new settings.
+     * Applies a settings change.
      *
-     * @param next the result of {@link #changed} for {@code change}
+     * @param next the new settings, as returned by {@link #changed}
+     * @param change the requested change that was passed to {@link #changed}
      */
     synchronized void change(ResourceGroup next, ResourceGroup change) {
         settings = next;
@@ -250,7 +251,9 @@ final class Group {
         return tokens.clientCount();
     }
 
-    /** Returns the group's limit and demand, or null if the group has no RU settings. */
+    /**
+     * Returns the group's limit and demand, or null if the group has no request unit (RU) settings.
+     */
     synchronized ServiceShares.Usage usage() {
         return hasRuSettings(settings)
                 ? new ServiceShares.Usage(settings.getPriority(), tokens.limit(), tokens.demand())
@@ -268,7 +271,10 @@ final class Group {
         }
     }
 
-    /** Adds to a counter. Ignores NaN, infinite and negative amounts, and does not overflow. */
+    /**
+     * Returns the sum of a consumption counter and a reported amount. Ignores NaN, infinite and
+     * negative amounts, and does not overflow.
+     */
     private static Object sum(Object total, Object more) {
         if (total instanceof Double amount) {
             return TokenAmounts.quantity(amount + TokenAmounts.quantity((Double) more));

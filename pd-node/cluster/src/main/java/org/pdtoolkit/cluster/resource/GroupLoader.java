@@ -54,7 +54,7 @@ record GroupLoader(StoreSnapshot store, UnreadableKeys unreadable) {
     void loadLimits(Map<Long, ServiceLimit> into, long nowMillis) {
         load(
                 KeyPath.KEYSPACE_SERVICE_LIMITS,
-                "the keyspace has no service limit until one is set again",
+                "this service limit is ignored until it is set again",
                 pair -> {
                     long keyspace =
                             Long.parseLong(

@@ -29,8 +29,8 @@ final class GroupTokens {
     private TokenLimit limit;
 
     /**
-     * This group's share of the keyspace's service limit. Its fill rate and burst each override
-     * {@link #limit}, unless set to {@link ServiceShares#OWN}.
+     * This group's share of the keyspace's service limit. The share's fill rate and burst override
+     * those of {@link #limit}, except where the value is {@link ServiceShares#OWN}.
      */
     private ServiceShares.Share share = NO_SHARE;
 
@@ -75,7 +75,7 @@ final class GroupTokens {
         started = saved.started();
     }
 
-    /** Sets a new limit. Debts incurred under the old limit are cancelled. */
+    /** Sets the group's rate limit, and cancels any token debt incurred under the old limit. */
     void limit(TokenLimit newLimit) {
         limit = newLimit;
         limitChanged = true;
@@ -108,8 +108,8 @@ final class GroupTokens {
     }
 
     /**
-     * Puts tokens back into the bucket that were granted by this group but withheld by the
-     * keyspace's service limit.
+     * Returns unused tokens to the bucket. Called when the keyspace's service limit reduces a grant
+     * that this group has already made.
      */
     void giveBack(double granted) {
         if (current().burst() > 0) {
@@ -190,7 +190,10 @@ final class GroupTokens {
         }
     }
 
-    /** Removes the client that has been idle for longest. The group keeps that client's debt. */
+    /**
+     * Removes the longest-idle client other than {@code kept}. The removed client's token debt
+     * stays with the group.
+     */
     void evictClientOtherThan(long kept) {
         demands.entrySet().stream()
                 .filter(client -> client.getKey() != kept)
@@ -203,7 +206,10 @@ final class GroupTokens {
                         });
     }
 
-    /** Returns the requesting client, or null if it needs no tokens. */
+    /**
+     * Records a token request and returns the state of the requesting client, or null if the client
+     * needs no tokens.
+     */
     private ClientTokens registerRequest(long id, double wanted, long nowMillis) {
         expireClients(nowMillis);
         demands.computeIfAbsent(id, unknown -> new Demand()).recordRequest(wanted, nowMillis);

@@ -42,7 +42,10 @@ public final class ResourceGroups implements LeaderService {
     private static final int WRITES_MAX = 100;
     private static final int WAITING_MAX = 4_096;
 
-    /** Shared by all keyspaces without a service limit; its rate is never set. */
+    /**
+     * The unlimited {@link ServiceLimit} that is shared by all keyspaces without a limit. Never
+     * modified.
+     */
     private static final ServiceLimit NO_LIMIT = new ServiceLimit(0, 0);
 
     private final ReplicatedKv kv;
@@ -129,7 +132,7 @@ public final class ResourceGroups implements LeaderService {
         Group fresh = Group.of(id, Group.defaultSettings());
         boolean absent = begun.groups().putIfAbsent(id, fresh) == null;
         // Persist the default group without checking the storage quota: a full KV store must not
-        // prevent this member from becoming leader.
+        // prevent this member from becoming PD leader.
         return absent && !unreadable.contains(id.settingsKey())
                 ? begun.writer().commit(List.of(), stored(id, fresh)).thenApply(done -> null)
                 : CompletableFuture.completedFuture(null);
@@ -259,7 +262,8 @@ public final class ResourceGroups implements LeaderService {
         if (id.name().isEmpty()) {
             throw new ApiException(DataErrors.RESOURCE_GROUP_INVALID, "the group name");
         }
-        // Validate before queueing, and again in the task because the group may have changed.
+        // Validate the change before queueing it. The queued task validates it again, because the
+        // group may change in the meantime.
         existing(now, id).changed(id, change);
         return changes.submit(
                 () -> {

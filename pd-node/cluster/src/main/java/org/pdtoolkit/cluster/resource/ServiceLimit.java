@@ -1,15 +1,18 @@
 package org.pdtoolkit.cluster.resource;
 
 /**
- * Limits the total token rate of all groups in a keyspace, regardless of their own limits. Unlike a
- * group's limit, it does not allow borrowing.
+ * Limits the total token rate of all resource groups in a keyspace, regardless of their own limits.
+ * Unlike a group's token bucket, it does not let clients borrow tokens.
  *
  * <p>Source: PD's {@code pkg/mcs/resourcemanager/server/service_limit.go}.
  *
  * <p>Thread-safe.
  */
 public final class ServiceLimit {
-    /** Bucket capacity in seconds of refill. Clients request tokens every five seconds. */
+    /**
+     * The bucket holds at most this many seconds' worth of tokens. Clients request tokens every
+     * five seconds.
+     */
     private static final double SAVED_SECONDS = 5;
 
     private static final double MILLIS_PER_SECOND = 1_000;
@@ -64,8 +67,8 @@ public final class ServiceLimit {
     }
 
     /**
-     * Reduces a grant to the available tokens, and extends its trickle time to at least the time
-     * needed to refill them.
+     * Reduces a grant to the available tokens. Also extends the grant's trickle time (the period
+     * over which the client spreads the tokens) to at least the time needed to refill them.
      */
     synchronized Grant limited(Grant grant, long nowMillis) {
         if (rate <= 0) {

@@ -109,7 +109,8 @@ final class ServiceShares {
         double rates = equals.values().stream().mapToDouble(wish -> wish.limit().fillRate()).sum();
         for (Map.Entry<GroupId, Usage> each : modestFirst) {
             Usage wish = each.getValue();
-            // The comparison avoids a division by zero if all remaining groups have a rate of 0.
+            // The "own < rates" check below avoids a division by zero if all remaining groups have
+            // a fill rate of 0.
             double own = wish.limit().fillRate();
             double part = own < rates ? left * own / rates : left;
             double rate = Math.min(wish.basic(), part);

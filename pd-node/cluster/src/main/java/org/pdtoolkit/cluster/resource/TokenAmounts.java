@@ -12,7 +12,10 @@ import org.pdtoolkit.wire.resource_manager.TokenBucket;
  * group, and cannot be written as JSON.
  */
 final class TokenAmounts {
-    /** Larger than any 64-bit fill rate, and small enough that sums and products stay finite. */
+    /**
+     * Upper bound for token amounts. Larger than any 64-bit fill rate, and small enough that sums
+     * and products stay finite.
+     */
     static final double MAX = 1e20;
 
     private static final FieldDescriptor BALANCE =

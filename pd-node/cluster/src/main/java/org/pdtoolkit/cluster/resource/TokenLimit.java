@@ -7,13 +7,16 @@ package org.pdtoolkit.cluster.resource;
  * @param burst the bucket capacity, or {@link #UNLIMITED}, {@link #MODERATED} or {@link #NONE}
  */
 record TokenLimit(double fillRate, long burst) {
-    /** Burst limit with which every request is granted in full. */
+    /** Special burst limit: every token request is granted in full. */
     static final long UNLIMITED = -1;
 
-    /** Burst limit that allows {@link #MODERATED_EXTRA} tokens per second above the fill rate. */
+    /**
+     * Special burst limit: the group may exceed its fill rate by {@link #MODERATED_EXTRA} tokens
+     * per second.
+     */
     static final long MODERATED = -2;
 
-    /** Burst limit with which no tokens accumulate. */
+    /** Special burst limit: unused tokens do not accumulate. */
     static final long NONE = 0;
 
     /** Tokens per second that moderated groups may use above their fill rate. */

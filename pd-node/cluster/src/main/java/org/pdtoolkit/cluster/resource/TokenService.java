@@ -79,7 +79,7 @@ public final class TokenService {
             if (count > GROUP_REQUESTS_MAX) {
                 throw new ApiException(
                         DataErrors.TOKEN_AMOUNT_INVALID,
-                        "number of requests for one group",
+                        "number of token requests for one group",
                         count,
                         0,
                         GROUP_REQUESTS_MAX);

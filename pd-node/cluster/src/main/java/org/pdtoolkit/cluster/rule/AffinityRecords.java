@@ -77,7 +77,8 @@ public final class AffinityRecords implements RecordReader {
     }
 
     /**
-     * Returns the stored form of a group. The HTTP API starts its response with the same fields.
+     * Returns the stored JSON form of an affinity group. HTTP responses contain the same fields
+     * first, followed by others.
      */
     public static Map<String, Object> toJson(AffinityGroup group) {
         Map<String, Object> json = new LinkedHashMap<>();

@@ -95,7 +95,9 @@ public final class AffinityRequests {
     }
 
     /**
-     * @throws ApiException if the string is not a valid group id
+     * Validates an affinity group id.
+     *
+     * @throws ApiException if the id is invalid
      */
     public static void checkId(String id) {
         if (!ID.matcher(id).matches()) {
@@ -131,7 +133,10 @@ public final class AffinityRequests {
         return rule == null ? List.of() : rule.spans();
     }
 
-    /** Checks that the new key ranges of some groups overlap no range of any group. */
+    /**
+     * Checks that no two key ranges overlap, within or between affinity groups, once the groups in
+     * {@code changed} have their new ranges.
+     */
     private static void requireNoOverlap(Cluster cluster, Map<String, List<KeySpan>> changed) {
         record Owned(String group, KeySpan span) {}
         List<Owned> all = new ArrayList<>();

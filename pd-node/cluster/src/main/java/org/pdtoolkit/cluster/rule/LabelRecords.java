@@ -18,8 +18,8 @@ import org.pdtoolkit.schedule.rule.RuleRefused;
 import org.pdtoolkit.wire.JsonTree;
 
 /**
- * Loads and writes region label rules. A record that cannot be read stops checkers and schedulers
- * until it is overwritten or deleted, because it may forbid merges or moves.
+ * Loads and writes region label rules. A stored rule that cannot be parsed might forbid merges or
+ * moves, so checkers and schedulers stop until that rule is overwritten or deleted.
  */
 public final class LabelRecords implements RecordReader {
 
@@ -67,7 +67,8 @@ public final class LabelRecords implements RecordReader {
     }
 
     /**
-     * Adds the writes that delete some rules and set others. A rule in both collections is set.
+     * Adds the writes that delete some label rules and set others. If a rule is listed for both, it
+     * is set.
      *
      * @throws RuleRefused if a limit would be exceeded
      */

@@ -30,7 +30,8 @@ public final class LabelRequests {
     }
 
     /**
-     * Deletes some rules and sets others. Unknown ids are ignored, and a rule in both lists is set.
+     * Deletes some label rules and sets others. Unknown ids are ignored. If a rule is in both
+     * lists, it is set.
      */
     public CompletableFuture<Void> patch(List<String> deleted, List<LabelRule> set) {
         return cluster.change(

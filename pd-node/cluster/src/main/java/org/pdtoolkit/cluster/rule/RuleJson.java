@@ -113,7 +113,10 @@ public final class RuleJson {
         return new RuleGroup(string(json, "id"), integer(json, "index"), flag(json, "override"));
     }
 
-    /** Reads a number that does not affect placement. A value of the wrong type is read as 0. */
+    /**
+     * Reads a numeric rule field that does not affect placement. A value of the wrong type is read
+     * as 0.
+     */
     private static long metadata(Map<?, ?> json, String name) {
         return json.get(name) instanceof Long number ? number : 0;
     }

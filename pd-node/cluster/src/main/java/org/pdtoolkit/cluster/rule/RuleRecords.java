@@ -58,9 +58,8 @@ public final class RuleRecords implements RecordReader {
         if (stored == 0 && paths.isEmpty()) {
             return;
         }
-        // API requests validate their own changes. So validate the whole rule set only if it may
-        // not have come from a request: when all rules are being loaded, or the set was already
-        // invalid.
+        // Validate the whole rule set only when all rules are being loaded or the set was already
+        // invalid. Other changes come from API requests, which have validated them already.
         boolean unchecked = paths.size() >= stored || cluster.failures().isInvalid(KeyPath.RULES);
         // Always read the default rule too: the one in memory may be derived from the replication
         // settings, and a stored one must override it.
@@ -94,8 +93,8 @@ public final class RuleRecords implements RecordReader {
     }
 
     /**
-     * Reports a rule set that is invalid as a whole. Only the regions in the invalid range are
-     * affected.
+     * Validates the placement rules as a set, and reports the set if it is invalid. Only the
+     * regions in the invalid key range are affected.
      */
     private static void reportInvalidSet(Cluster cluster) {
         try {
@@ -106,7 +105,9 @@ public final class RuleRecords implements RecordReader {
             }
             cluster.failures().corrected(KeyPath.RULES);
         } catch (RuleRefused e) {
-            String effect = "; regions there are not scheduled until the rules are corrected";
+            String effect =
+                    "; regions in the affected key range are not scheduled until the"
+                            + " rules are corrected";
             cluster.failures().invalidRecord(KeyPath.RULES, e.getMessage() + effect);
         }
     }
@@ -124,7 +125,10 @@ public final class RuleRecords implements RecordReader {
         return new RuleGroup(id, group.index(), group.override());
     }
 
-    /** Starts a change of the rules that can also overwrite and delete unreadable records. */
+    /**
+     * Starts a placement rule change. The change can also overwrite or delete stored rules that
+     * cannot be parsed.
+     */
     static RuleChange change(Cluster cluster) {
         Set<Rule.Key> rules = new TreeSet<>();
         Set<String> groups = new TreeSet<>();
@@ -186,9 +190,9 @@ public final class RuleRecords implements RecordReader {
     }
 
     /**
-     * Returns the group id and rule id encoded in a storage path. For a malformed path, returns a
-     * key with an empty group id, which no real rule has, so that replacing all rules also deletes
-     * the malformed record.
+     * Returns the group id and rule id encoded in a storage path. A malformed path yields an empty
+     * group id, which no real rule has. A request that replaces all rules therefore deletes the
+     * malformed entry too.
      */
     private static Rule.Key key(String path) {
         String name = path.substring(KeyPath.RULES.length());

@@ -21,7 +21,10 @@ import org.pdtoolkit.wire.ConfigErrors;
  * other changes.
  */
 public final class ConfigChecks {
-    /** Size limit for the config record. Leaves room for store limits that are added later. */
+    /**
+     * Size limit for the stored configuration, in bytes. Leaves room for the store limit entries
+     * that are added later.
+     */
     private static final int RECORD_BYTES_MAX = 1 << 20;
 
     private ConfigChecks() {}

@@ -23,10 +23,11 @@ import org.pdtoolkit.wire.ConfigErrors;
 
 /**
  * Handles {@code POST /config}, which sets individual settings by name. A name may include its
- * section; a bare name means the first setting with that name in the whole configuration.
+ * section, as in {@code schedule.leader-schedule-limit}. A name without a section refers to the
+ * first setting with that name in the whole configuration.
  *
- * <p>Source: {@code updateConfig} in PD's {@code server/api/config.go}. Unlike PD, a request with
- * an invalid value changes nothing.
+ * <p>Source: {@code updateConfig} in PD's {@code server/api/config.go}. Unlike in PD, a request
+ * with an invalid value changes nothing.
  */
 public final class ConfigItems {
     private static final Set<String> LOG_LEVELS = Set.of("debug", "info", "warn", "error", "fatal");
@@ -79,8 +80,8 @@ public final class ConfigItems {
                         replicated.put(path, value);
                     }
                 });
-        // Validate the resource controller settings first. They are stored in a second write, which
-        // must not be rejected after the other settings were written.
+        // Validate the resource controller settings up front. They are stored by a separate, later
+        // write, and rejecting them at that point would leave the request half applied.
         try {
             ControllerSettings.check(ofController);
         } catch (ApiException | InvalidSettingException e) {

@@ -27,7 +27,7 @@ import org.pdtoolkit.wire.JsonTree;
  * InvalidSettingException} or {@link PlacementException}.
  */
 public final class ControllerSettings {
-    /** The key that clients watch. */
+    /** The KV key that holds the resource controller configuration. TiDB servers watch it. */
     public static final Bytes KEY = KeyPath.RESOURCE_CONTROLLER;
 
     public static final String SECTION = "controller";
@@ -77,13 +77,16 @@ public final class ControllerSettings {
         return name;
     }
 
-    /** Sets settings by their bare names. Retries if the record changes concurrently. */
+    /**
+     * Changes controller settings, given by name without a section prefix. Retries if the stored
+     * configuration changes concurrently.
+     */
     public CompletableFuture<Void> set(Map<String, Object> values) {
         return set(values, ATTEMPTS);
     }
 
     /**
-     * Validates what {@link #set} would store.
+     * Validates the values for {@link #set} without storing them.
      *
      * @throws ApiException if a name is unknown or a value is out of range
      * @throws InvalidSettingException if a value has the wrong type
@@ -100,7 +103,7 @@ public final class ControllerSettings {
         return document;
     }
 
-    /** Returns the record that holds the controller section of a document. */
+    /** Encodes the {@code controller} section of a configuration for storage under {@link #KEY}. */
     public static Bytes encode(ConfigDocument document) {
         return JsonTree.encode(ConfigView.section(document, SECTION));
     }

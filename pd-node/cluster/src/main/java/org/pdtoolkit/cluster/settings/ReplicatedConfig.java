@@ -158,7 +158,8 @@ public final class ReplicatedConfig {
     }
 
     /**
-     * Keeps the limits of existing stores: a new default applies only to stores that join later.
+     * Preserves the store limits of existing stores when the default limit changes, because a new
+     * default applies only to stores that join later.
      */
     private static ConfigDocument keepLimits(
             ConfigDocument before, ConfigDocument after, Scheduling state) {
@@ -214,7 +215,8 @@ public final class ReplicatedConfig {
     }
 
     /**
-     * Writes the config record directly, because scheduling does not run before bootstrap.
+     * Changes the configuration before the cluster is bootstrapped. Writes directly to the KV
+     * store, because scheduling is not running yet.
      *
      * @param reason the error to fail with if the edit changes the replication settings or all
      *     retries are used up

@@ -29,8 +29,9 @@ import org.pdtoolkit.wire.ConfigErrors;
 import org.pdtoolkit.wire.JsonTree;
 
 /**
- * Settings with a TTL. Backup and import tools use them to slow scheduling down, and need not clean
- * up if they crash. They have their own record, so the permanent values are unchanged.
+ * Scheduling settings with a TTL. Backup and import tools use them to slow scheduling down; if a
+ * tool crashes, its settings simply expire. They are stored under a separate key, so the permanent
+ * values are unchanged.
  *
  * <p>Source: {@code SaveTTLConfig} in PD's {@code server/server.go}.
  */
@@ -68,7 +69,7 @@ public final class TemporarySettings implements RecordReader {
     private final LongSupplier unixMillis;
 
     /**
-     * One entry of the stored record.
+     * One stored temporary setting.
      *
      * @param value the JSON value, which may be invalid
      * @param until the expiry time in Unix milliseconds
@@ -127,7 +128,8 @@ public final class TemporarySettings implements RecordReader {
                 .findFirst()
                 .map(
                         entry ->
-                                "the temporary setting %s is stored as %s and is ignored"
+                                ("ignoring the temporary setting %s because its stored"
+                                                + " value %s is invalid")
                                         .formatted(
                                                 ValueRange.shown(entry.getKey()),
                                                 ValueRange.shown(entry.getValue())));

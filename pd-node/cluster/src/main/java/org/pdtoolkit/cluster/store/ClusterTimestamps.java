@@ -147,9 +147,9 @@ public final class ClusterTimestamps {
     }
 
     /**
-     * Returns whether the store leads regions, or may lead regions that have not yet sent a
-     * heartbeat to this leader. The persisted timestamp never decreases, so it must not pass the
-     * resolved TS of such a store.
+     * Returns whether the store leads regions or might do so, because not all regions have sent a
+     * heartbeat to this PD leader yet. The persisted min resolved TS can never be lowered, so it
+     * must not advance past the resolved TS of such a store.
      */
     private static boolean mayLead(Scheduling state, Store store) {
         StoreRegions regions = state.cluster().regions().onStore(store.id());

@@ -23,7 +23,7 @@ import org.pdtoolkit.wire.metapb.StoreState;
 
 /**
  * Starts, aborts and shows unsafe recovery. The failed stores are persisted as Tombstone before
- * recovery starts, so that they cannot rejoin regions that continued without them.
+ * recovery starts, so that they cannot rejoin the recovered regions later.
  *
  * <p>Thread-safe; no method blocks.
  */

@@ -97,17 +97,20 @@ public final class SchedulingPersister {
                     }
                     if (reason == DrainCheck.Result.REPORTS_REGIONS) {
                         LOG.warn(
-                                "store {} stays Offline: no known region has a peer on it, but its"
-                                        + " heartbeat has region_count={}; it becomes Tombstone"
-                                        + " when that is 0, or after it is stopped",
+                                "store {} stays Offline because its heartbeat still"
+                                        + " reports region_count={}, although no known region has"
+                                        + " a peer on it; the store becomes Tombstone when the"
+                                        + " count reaches 0 or after the store is stopped",
                                 Long.toUnsignedString(id),
                                 stores.stats(id).getRegionCount());
                     } else if (reason == DrainCheck.Result.CACHE_INCOMPLETE) {
                         LOG.warn(
-                                "store {} stays Offline: it has not confirmed that it is empty, and"
-                                        + " not every key range has sent a region heartbeat to this"
-                                        + " leader ({} of {} known regions have); start the store,"
-                                        + " or check for range holes and regions without a leader",
+                                "store {} stays Offline because PD cannot verify that it"
+                                        + " is empty: the store has not confirmed it, and region"
+                                        + " heartbeats do not cover all keys yet ({} of {} known"
+                                        + " regions have sent one to this PD leader); start the"
+                                        + " store, or check for range holes and regions without a"
+                                        + " leader",
                                 Long.toUnsignedString(id),
                                 state.cluster().regions().reported(),
                                 state.cluster().regions().size());
@@ -119,7 +122,9 @@ public final class SchedulingPersister {
         return switch (due.step()) {
             case SERVE -> "changes from Preparing to Serving";
             case BURY -> "holds no more peers and becomes Tombstone";
-            case FORGET -> "is an expired Tombstone; deleting its record";
+            case FORGET ->
+                    "has been Tombstone for longer than the retention period; deleting"
+                            + " its metadata";
         };
     }
 

@@ -56,9 +56,9 @@ public final class StoreChanges {
     }
 
     /**
-     * Marks the store that has just bootstrapped the cluster as newly registered. The store was
-     * loaded from storage, so it would otherwise be treated as a store that may have sent
-     * heartbeats to an earlier PD leader, which is impossible right after bootstrap.
+     * Marks the store that has just bootstrapped the cluster as newly registered. Stores loaded
+     * from storage are normally assumed to have sent heartbeats to an earlier PD leader, but this
+     * store cannot have.
      */
     public CompletableFuture<Void> markFirstStore(long id) {
         CompletableFuture<Void> marked =
@@ -122,8 +122,8 @@ public final class StoreChanges {
         ConfigDocument config = ConfigDocument.of(cluster.records());
         StoreLimitConfig limits = new StoreLimitConfig(config);
         long id = store.getId();
-        // Pass all stores, not only this one, so that the redundant store limit entries of earlier
-        // releases are all dropped in a single write.
+        // Pass all stores, not only this one, so that a single write drops every redundant store
+        // limit entry that an earlier release has stored.
         List<StoreInfo> all =
                 stores.all().stream()
                         .map(other -> StoreRecords.info(other.getId() == id ? store : other))
@@ -275,7 +275,7 @@ public final class StoreChanges {
     }
 
     /**
-     * Checks that rate limits are in use.
+     * Checks that the v1 store limits (peers per minute) are in use.
      *
      * @param attempt "get" or "set", for the error message
      * @throws ApiException if {@code store-limit-version} is not v1

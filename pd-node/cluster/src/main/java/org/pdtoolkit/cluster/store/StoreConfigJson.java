@@ -36,8 +36,9 @@ public final class StoreConfigJson {
     private StoreConfigJson() {}
 
     /**
-     * Returns the section to store for a response to {@code GET /config}. As in PD, a missing or
-     * null field becomes an empty string, 0 or false, which stands for the default.
+     * Converts TiKV's response to {@code GET /config} into the {@code store} section of PD's
+     * configuration. As in PD, a missing or null field becomes an empty string, 0 or false, which
+     * stands for the default.
      *
      * @throws IllegalArgumentException if a field has the wrong type
      */

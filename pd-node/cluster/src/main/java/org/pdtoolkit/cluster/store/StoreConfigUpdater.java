@@ -103,7 +103,7 @@ public final class StoreConfigUpdater {
                     return writes.then(
                             saved -> {
                                 LOG.info(
-                                        "updated the store configuration from store={}: {}",
+                                        "updated the TiKV configuration from a store: store={}: {}",
                                         Long.toUnsignedString(source.id()),
                                         section);
                                 return null;

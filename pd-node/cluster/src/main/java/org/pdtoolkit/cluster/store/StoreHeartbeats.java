@@ -153,10 +153,14 @@ public final class StoreHeartbeats {
             }
             try {
                 new OperatorRequests.RemovePeer(regionId, storeId).start(state);
-                LOG.info("region={} is damaged on store={}; removing its peer", regionId, storeId);
+                LOG.info(
+                        "removing a peer that its store reports as damaged: region={} store={}",
+                        regionId,
+                        storeId);
             } catch (ApiException | OperatorRefused e) {
                 LOG.warn(
-                        "region={} is damaged on store={}, but its peer cannot be removed: {}",
+                        "cannot remove a peer that its store reports as damaged:"
+                                + " region={} store={}: {}",
                         regionId,
                         storeId,
                         e.getMessage());
@@ -183,8 +187,9 @@ public final class StoreHeartbeats {
     }
 
     /**
-     * Returns the slow stores if this store should wake its hibernating regions, or else an empty
-     * list. Leaders may have to move off the slow stores, and a hibernating follower does not vote.
+     * Returns the ids of the slow stores to send to this store in an AwakenRegions command, or an
+     * empty list if no command is due. Hibernating followers do not vote, so they must be woken
+     * before leaders can move off the slow stores.
      */
     private List<Long> slowStoresToReport(Scheduling state, Store store) {
         if (slow(store)) {

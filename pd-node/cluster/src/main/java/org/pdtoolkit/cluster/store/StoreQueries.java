@@ -124,7 +124,10 @@ public final class StoreQueries {
         return cluster.query(state -> Optional.ofNullable(state.storeLifecycle().progress(id)));
     }
 
-    /** Returns the average progress of the stores with this action; empty if there are none. */
+    /**
+     * Returns the average progress of all stores that are Preparing or Removing, as selected by
+     * {@code action}; empty if there are none.
+     */
     public CompletableFuture<Optional<StoreProgress>> progress(StoreProgress.Action action) {
         return cluster.query(state -> Optional.ofNullable(state.storeLifecycle().progress(action)));
     }

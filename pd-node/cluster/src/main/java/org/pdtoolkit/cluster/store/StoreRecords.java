@@ -28,7 +28,7 @@ public final class StoreRecords implements RecordReader {
 
     private final LongSupplier unixMillis;
 
-    /** Uses the system clock. */
+    /** Creates an instance that uses the system clock. */
     public StoreRecords() {
         this(System::currentTimeMillis);
     }
@@ -101,7 +101,7 @@ public final class StoreRecords implements RecordReader {
                 weight(KeyPath.storeWeightPath(id, false), records, cluster));
     }
 
-    /** Returns null if the store has no record, or an invalid one. */
+    /** Loads a store's persisted metadata. Returns null if it is missing or invalid. */
     private static StoreInfo info(long id, Records records, Cluster cluster) {
         String path = KeyPath.storePath(id);
         Bytes record = records.get(path);

@@ -161,7 +161,8 @@ public final class StoreRegistration {
                         .setStartTimestamp(reported.getStartTimestamp())
                         .setDeployPath(reported.getDeployPath())
                         .clearLabels()
-                        .addAllLabels(mergedLabels(known.getLabelsList(), reported.getLabelsList()));
+                        .addAllLabels(
+                                mergedLabels(known.getLabelsList(), reported.getLabelsList()));
         if (!reported.getUnknownFields().asMap().isEmpty()) {
             merged.setUnknownFields(reported.getUnknownFields());
         }
@@ -227,8 +228,9 @@ public final class StoreRegistration {
     }
 
     /**
-     * Sets the cluster version to the lowest version of any store, using {@code changed} in place
-     * of that store's persisted metadata.
+     * Sets the cluster version to the lowest version of any store.
+     *
+     * @param changed a store's new metadata, which is used instead of its persisted metadata
      */
     static ConfigDocument withVersion(ConfigDocument config, StoreDirectory stores, Store changed) {
         StoreVersion oldest =

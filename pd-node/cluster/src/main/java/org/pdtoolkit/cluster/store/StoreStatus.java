@@ -20,6 +20,9 @@ public record StoreStatus(
         long pendingPeerCount,
         boolean leaderInPaused,
         boolean leaderOutPaused) {
-    /** The leaders or the regions of a store, with the weight and score that balancing uses. */
+    /**
+     * The number and size of a store's leaders or regions, with the weight and score that balancing
+     * uses.
+     */
     public record Load(long count, long sizeMib, double weight, double score) {}
 }

@@ -45,8 +45,8 @@ public final class WarmUp implements Runnable {
     private static final int AT_ONCE = 100;
 
     /**
-     * The extra sleep, as a multiple of the normal pause, while real regions are changing. Real
-     * heartbeats have priority over the warm-up.
+     * While real regions are changing, the warm-up sleeps this many extra pauses, so that real
+     * heartbeats get the CPU first.
      */
     private static final int BUSY_PAUSES = 20;
 
@@ -137,8 +137,8 @@ public final class WarmUp implements Runnable {
     }
 
     /**
-     * Encodes a synthetic heartbeat for a region. The first pass over the regions ({@code round})
-     * creates them; later passes change their load, leaders and epochs.
+     * Encodes a synthetic heartbeat for a region. {@code round} counts the passes over all regions:
+     * the first pass creates the regions, and later passes change their load, leaders and epochs.
      */
     private static byte[] message(int number, int round) {
         Region region = region(number, round);

@@ -40,7 +40,7 @@ class RegionHeartbeatDecoderTest {
     private final SplittableRandom chance = new SplittableRandom(1);
     private final RegionHeartbeatDecoder report = new RegionHeartbeatDecoder();
 
-    /** Returns a random number of random bit length, from 0 to 64 bits. */
+    /** Returns a random number whose bit length is also random, from 0 to 64 bits. */
     private long number() {
         int bits = chance.nextInt(66);
         return bits == 0 ? 0 : chance.nextLong() >>> Math.min(63, 65 - bits);

@@ -140,8 +140,8 @@ class GroupTokensTest {
             sum += grant.tokens();
         }
         double seconds = (now - from) / 1_000.0;
-        // The upper bound is loose, because each request is granted at least half of the client's
-        // share, however often the client sends requests.
+        // The bound on the total granted tokens is loose, because every request is granted at least
+        // half of the client's share, no matter how often the client asks.
         assertTrue(sum > 0, "nothing was given");
         assertTrue(sum <= 4 * fillRate * seconds, sum + " in " + seconds + " s of " + fillRate);
     }

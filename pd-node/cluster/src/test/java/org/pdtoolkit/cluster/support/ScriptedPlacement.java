@@ -34,8 +34,8 @@ public final class ScriptedPlacement
     public volatile boolean serving = true;
 
     /**
-     * If true, this member still counts as the elected PD leader while {@link #serving} is false
-     * and requests are rejected.
+     * Simulates a PD leader that has stopped serving: if true, this member is still reported as
+     * leader even when {@link #serving} is false and requests are rejected.
      */
     public volatile boolean fenced;
 

@@ -32,7 +32,7 @@ public final class ScriptedScheduling implements PdScheduling {
     public final Scheduling scheduling =
             new Scheduling(new Cluster(ids::incrementAndGet, new SplittableRandom(1)));
 
-    /** The number of changes that had at least one write. */
+    /** The number of submitted changes that wrote at least one key. */
     public int written;
 
     /** Total size of the values that were written. */
