@@ -56,9 +56,10 @@ final class ReadIndexes {
         if (waiting.size() + parked.size() >= REQUESTS_MAX) {
             raft.note(
                     RaftEvent.Level.WARN,
-                    "%x dropped a read-index request: the limit of 65536 pending"
+                    "%x dropped a read-index request: the limit of %d pending"
                             + " requests is reached",
-                    raft.id());
+                    raft.id(),
+                    REQUESTS_MAX);
             return;
         }
         if (!hasCommittedInTerm()) {

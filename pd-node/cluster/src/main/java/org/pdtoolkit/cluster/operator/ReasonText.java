@@ -86,7 +86,8 @@ final class ReasonText {
             case REGION_TOO_LARGE_AFTER_MERGE -> "the merged region would be split again at once";
             case REGION_BORDER -> "a rule, label or table boundary separates the two regions";
             case RECENTLY_STARTED ->
-                    "the PD leader was elected too recently to merge regions; see "
+                    "too soon after an affinity merge or a PD leader election to merge"
+                            + " regions; see "
                             + setting(Setting.SPLIT_MERGE_INTERVAL);
             case CHECKER_PAUSED -> "the checker is paused";
             case SCHEDULING_HALTED ->

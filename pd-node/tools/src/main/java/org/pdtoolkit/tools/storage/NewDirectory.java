@@ -78,9 +78,7 @@ public final class NewDirectory implements AutoCloseable {
         DurableFiles.createDirectories(staging);
         FileChannel mark =
                 DurableFiles.open(
-                        staging.resolve(MARK),
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.WRITE);
+                        staging.resolve(MARK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         FileLock lock = null;
         try {
             lock = mark.tryLock();
