@@ -197,8 +197,9 @@ public final class ConfigDocument {
         if (isDamaged()) {
             problems.add(
                     "the stored configuration record was damaged and settings may be"
-                            + " lost: check them with 'pdctl config show all', then clear this"
-                            + " warning with 'pdctl config set max-replicas N'");
+                            + " lost: check them with 'pdctl config show all', then confirm the"
+                            + " replica count with 'pdctl config set max-replicas N', which"
+                            + " clears this warning");
         }
         for (Row<?> row : ConfigTable.rows()) {
             if (isOutOfRange(row)) {

@@ -39,7 +39,7 @@ public interface ReadView {
         return pair(key, version, value(version));
     }
 
-    /** Returns the pair with {@code value} in place of the stored value. */
+    /** Builds a {@link KeyValue} from a key, a value and the metadata of {@code version}. */
     static KeyValue pair(Bytes key, Version version, Bytes value) {
         return new KeyValue(
                 key,

@@ -28,8 +28,8 @@ final class LowPriorityQueue implements Runnable {
     private static final long PAUSE_NANOS_MAX = 750_000;
 
     /**
-     * After each TSO request, the event loop pauses after this many low-priority tasks. Kept small,
-     * so that an occasional request barely delays the tasks.
+     * Number of pauses that a TSO request triggers: one after each of the next low-priority tasks.
+     * Kept small, so that an occasional request barely delays the tasks.
      */
     private static final int PAUSES = 8;
 

@@ -20,7 +20,7 @@ import org.pdtoolkit.schedule.region.KeySpan;
 final class RuleValidator {
     private final Boundaries boundaries;
 
-    /** The rules that overlap the swept ranges, ordered by start key. */
+    /** The rules that overlap the key ranges being validated, ordered by start key. */
     private final List<RankedRule> rules;
 
     private int next;

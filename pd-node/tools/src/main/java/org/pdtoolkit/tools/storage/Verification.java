@@ -183,7 +183,7 @@ final class Verification implements ContentSink {
         SpaceStats there = forward.getOrDefault(space, new SpaceStats());
         if (!there.sameAs(backward)) {
             problem(
-                    "space "
+                    "storage namespace "
                             + space
                             + " returns different data when scanned forwards ("
                             + there.pairs()
