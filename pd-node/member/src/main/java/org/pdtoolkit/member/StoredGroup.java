@@ -61,8 +61,7 @@ public final class StoredGroup {
         Entry entry = new Entry(record.term(), record.index(), TYPES[record.kind()], data);
         if (entry.type() == EntryType.NORMAL) {
             if (data.length > 0 && !ApplyLoop.isReadable(entry)) {
-                throw new IllegalArgumentException(
-                        "the log entry holds no command that this version can decode");
+                throw new IllegalArgumentException("no command that this version can decode");
             }
             return;
         }
