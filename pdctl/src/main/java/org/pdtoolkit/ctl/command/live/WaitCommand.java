@@ -5,9 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.ctl.cli.Action;
 import org.pdtoolkit.ctl.cli.CommandNode;
-import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Durations;
-import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
@@ -19,7 +17,6 @@ import org.pdtoolkit.ctl.client.PdClient;
 public final class WaitCommand {
     private static final String LIMIT = "--limit";
     private static final Duration DEFAULT_LIMIT = Duration.ofMinutes(5);
-    private static final List<String> STATES = List.of("Up", "Offline", "Tombstone");
     private static final long PAUSE_MILLIS = 500;
 
     private WaitCommand() {}
@@ -28,7 +25,7 @@ public final class WaitCommand {
      * A condition to poll. Returns an empty string if it holds, otherwise the reason why it does
      * not.
      */
-    private interface Condition {
+    interface Condition {
         String missing(PdClient client);
     }
 
@@ -41,23 +38,12 @@ public final class WaitCommand {
                                 "Waits until there is a leader and all members are healthy.",
                                 call -> await(call, WaitCommand::ready),
                                 "pdctl wait ready && systemctl restart pd-node@pd2"))
-                .with(
-                        limited(
-                                "idle",
-                                "Waits until no operator runs and no peer is missing or down.",
-                                call -> await(call, WaitCommand::idle),
-                                "pdctl wait idle --limit 1h"))
-                .with(
-                        limited(
-                                        "store",
-                                        "Waits until a store reaches a state.",
-                                        WaitCommand::store,
-                                        "pdctl store delete 4 && pdctl wait store 4 Tombstone")
-                                .argument("ID", "the store id", CompletionSource.STORES)
-                                .argument("STATE", "Up, Offline or Tombstone", STATES));
+                .with(SchedulingWaits.idleNode())
+                .with(SchedulingWaits.storeNode());
     }
 
-    private static CommandNode limited(String name, String summary, Action action, String example) {
+    /** Returns a subcommand that has the {@code --limit} option. */
+    static CommandNode limited(String name, String summary, Action action, String example) {
         return CommandNode.command(name, summary, action)
                 .option(
                         LIMIT,
@@ -65,24 +51,6 @@ public final class WaitCommand {
                         "maximum time to wait, default 5m",
                         List.of("1m", "10m", "1h"))
                 .example(example);
-    }
-
-    private static void store(Invocation call) {
-        String id = Ids.decimal(call.argument(0), "store id", "pdctl wait store 4 Tombstone");
-        String state = call.argument(1);
-        if (!STATES.contains(state)) {
-            throw CtlException.usage(
-                    "'" + state + "' is not a valid state; expected Up, Offline or Tombstone",
-                    "for example: pdctl wait store 4 Tombstone");
-        }
-        await(
-                call,
-                client -> {
-                    String path = "/pd/api/v1/store/" + id;
-                    Object store = Json.parse(client.get("get store " + id, path).body());
-                    String now = Json.text(Json.field(store, "store"), "state_name");
-                    return now.equals(state) ? "" : "store " + id + " is " + now;
-                });
     }
 
     private static String ready(PdClient client) {
@@ -101,24 +69,8 @@ public final class WaitCommand {
         return "";
     }
 
-    private static String idle(PdClient client) {
-        String operators = client.get("get the operators", "/pd/api/v1/operators").body();
-        int busy = Json.parse(operators) instanceof List<?> list ? list.size() : 0;
-        if (busy > 0) {
-            return busy + " operators are running";
-        }
-        for (String kind : List.of("miss-peer", "down-peer")) {
-            String path = "/pd/api/v1/regions/check/" + kind;
-            String count =
-                    Json.text(Json.parse(client.get("check the regions", path).body()), "count");
-            if (!count.isEmpty() && !count.equals("0")) {
-                return count + " regions have a " + kind;
-            }
-        }
-        return "";
-    }
-
-    private static void await(Invocation call, Condition condition) {
+    /** Polls until the condition holds, and prints each new reason why it does not. */
+    static void await(Invocation call, Condition condition) {
         String limit = call.option(LIMIT);
         Duration longest = limit == null ? DEFAULT_LIMIT : Durations.parse(LIMIT, limit);
         long start = System.nanoTime();
