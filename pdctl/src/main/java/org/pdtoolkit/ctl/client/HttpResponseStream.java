@@ -23,6 +23,7 @@ final class HttpResponseStream extends InputStream {
     private int end;
     private final int status;
     private boolean chunked;
+    private String date = "";
     // The bytes remaining in the body, or in the current chunk.
     private long left = UNTIL_CLOSED;
 
@@ -56,6 +57,11 @@ final class HttpResponseStream extends InputStream {
         return status;
     }
 
+    /** Returns the Date header, or an empty string. */
+    String date() {
+        return date;
+    }
+
     private int statusLine() throws IOException {
         if (!fill()) {
             throw new EOFException("connection closed without a response");
@@ -74,8 +80,9 @@ final class HttpResponseStream extends InputStream {
             switch (line.substring(0, Math.max(colon, 0)).toLowerCase(Locale.ROOT)) {
                 case "content-length" -> left = number(value, 10);
                 case "transfer-encoding" -> chunked = value.equalsIgnoreCase("chunked");
+                case "date" -> date = value;
                 default -> {
-                    // Other headers do not affect the body length.
+                    // No caller needs other headers.
                 }
             }
         }

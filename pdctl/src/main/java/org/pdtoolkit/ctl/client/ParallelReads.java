@@ -1,8 +1,12 @@
 package org.pdtoolkit.ctl.client;
 
 import java.io.Closeable;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Runs several GET requests concurrently, one thread each, so that the total time is that of the
@@ -11,8 +15,8 @@ import java.util.Map;
  * <p>Not thread-safe; use only on the thread that runs commands. Cancelling the command cancels all
  * requests.
  */
-final class ParallelReads implements Closeable {
-    private final Map<String, Read> reads = new HashMap<>();
+public final class ParallelReads implements Closeable {
+    private final Map<String, Read<String>> reads = new HashMap<>();
 
     /**
      * Starts all requests.
@@ -22,8 +26,26 @@ final class ParallelReads implements Closeable {
      */
     ParallelReads(PdClient client, Map<String, String> actions) {
         actions.forEach(
-                (path, what) -> reads.put(path, new Read(client.copyForThread(), what, path)));
-        reads.values().forEach(read -> read.thread.start());
+                (path, what) -> {
+                    PdClient own = client.copyForThread();
+                    reads.put(path, new Read<>(() -> own.get(what, path).body()));
+                });
+    }
+
+    /**
+     * Applies a function to all items concurrently and returns the results in order. The function
+     * must create its own client. The first exception, in the order of the items, is rethrown.
+     */
+    public static <T, R> List<R> map(List<T> items, Function<T, R> function) {
+        List<Read<R>> all = new ArrayList<>();
+        items.forEach(item -> all.add(new Read<>(() -> function.apply(item))));
+        Runnable cancel = () -> all.forEach(read -> read.cancellation.cancel());
+        Cancellation.current().watch(cancel::run);
+        try {
+            return all.stream().map(Read::join).toList();
+        } finally {
+            cancel.run();
+        }
     }
 
     /**
@@ -33,17 +55,7 @@ final class ParallelReads implements Closeable {
      */
     Object tree(String path) {
         Cancellation.current().watch(this);
-        Read read = reads.get(path);
-        try {
-            read.thread.join();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CtlException(ExitCode.INTERRUPTED, "interrupted", "", e);
-        }
-        if (read.failure != null) {
-            throw read.failure;
-        }
-        return Json.parse(read.body);
+        return Json.parse(reads.get(path).join());
     }
 
     /** Cancels the requests that are still pending. */
@@ -52,25 +64,39 @@ final class ParallelReads implements Closeable {
         reads.values().forEach(read -> read.cancellation.cancel());
     }
 
-    /** One request. Its result is safe to read after its thread has been joined. */
-    private static final class Read {
+    /** A task on its own thread, which the constructor starts. */
+    private static final class Read<R> {
         private final Cancellation cancellation = new Cancellation();
         private final Thread thread;
-        private String body;
+        private R result;
         private RuntimeException failure;
 
-        Read(PdClient client, String what, String path) {
-            thread = new Thread(() -> run(client, what, path), "pdctl-read");
+        Read(Supplier<R> task) {
+            thread = new Thread(() -> run(task), "pdctl-read");
             thread.setDaemon(true);
+            thread.start();
         }
 
-        private void run(PdClient client, String what, String path) {
+        private void run(Supplier<R> task) {
             cancellation.enter();
             try {
-                body = client.get(what, path).body();
+                result = task.get();
             } catch (RuntimeException e) {
                 failure = e;
             }
+        }
+
+        R join() {
+            try {
+                thread.join();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new CtlException(ExitCode.INTERRUPTED, "interrupted", "", e);
+            }
+            if (failure != null) {
+                throw failure;
+            }
+            return result;
         }
     }
 }

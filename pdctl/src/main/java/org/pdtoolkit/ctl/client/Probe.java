@@ -1,66 +1,75 @@
 package org.pdtoolkit.ctl.client;
 
 import java.io.IOException;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
-import java.net.URL;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import javax.net.ssl.HttpsURLConnection;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import javax.net.ssl.SSLSocket;
 
 /**
- * The clock skew and certificate expiry of a member, measured with one ping.
+ * The clock offset and certificate expiry of a member, measured with one ping.
  *
- * @param skewMillis how far the member's clock is ahead of the local clock, accurate to about 500
- *     ms
+ * @param offsetMillis how far the member's clock is ahead of the local clock
+ * @param errorMillis the largest possible error of the offset: the HTTP Date header has whole
+ *     seconds, and the member may have written it at any time during the round trip; negative if
+ *     the response had no date
  * @param certificateExpiry the earliest expiry in the member's certificate chain; {@code null}
  *     without TLS
  */
-public record Probe(long skewMillis, Instant certificateExpiry) {
-    private static final int MILLIS_MAX = 3_000;
-    // Half a second in milliseconds. It is added to the time in the HTTP Date header, to compensate
-    // for that time being rounded down to whole seconds.
+public record Probe(long offsetMillis, long errorMillis, Instant certificateExpiry) {
+    private static final Request PING = new Request("ping", "GET", "/pd/api/v1/ping", null);
     private static final long HALF_SECOND = 500;
 
     /**
-     * Probes a member.
+     * Probes a member. Any HTTP response counts, also an error.
      *
-     * @throws IOException if the member does not respond
+     * @throws CtlException if the member does not respond
      */
-    public static Probe of(Endpoint endpoint, Connection connection) throws IOException {
-        Cancellation.check();
-        URL url = new URL(endpoint.base() + "/pd/api/v1/ping");
-        HttpURLConnection http = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
-        if (http instanceof HttpsURLConnection https) {
-            https.setSSLSocketFactory(TlsFiles.context(connection).getSocketFactory());
+    public static Probe of(Endpoint endpoint, Connection connection) {
+        Failures.Failure failure;
+        long deadline = System.nanoTime() + connection.timeout().toNanos();
+        try (Socket socket = new Dialer(connection).open(endpoint, deadline)) {
+            return ping(socket, endpoint, deadline);
+        } catch (Dialer.NotSentException e) {
+            failure = Failures.notSent(endpoint, e.getCause());
+        } catch (IOException e) {
+            failure = Failures.noResponse(PING, endpoint, e);
         }
-        int millis = (int) Math.min(MILLIS_MAX, Math.max(1, connection.timeout().toMillis()));
-        http.setConnectTimeout(millis);
-        http.setReadTimeout(millis);
-        http.setRequestProperty("PD-Allow-follower-handle", "true");
-        long from = System.currentTimeMillis();
-        Cancellation.current().watch(http::disconnect);
+        Cancellation.check();
+        throw new CtlException(
+                failure.exit(), endpoint + " " + failure.why(), failure.hint(), failure.cause());
+    }
+
+    private static Probe ping(Socket socket, Endpoint endpoint, long deadline) throws IOException {
+        String request =
+                "GET %s HTTP/1.1\r\nHost: %s\r\nConnection: close\r\nUser-Agent: pdctl\r\n"
+                                .formatted(endpoint.prefix() + PING.path(), endpoint.authority())
+                        + "PD-Allow-follower-handle: true\r\n\r\n";
+        Instant expiry =
+                socket instanceof SSLSocket tls
+                        ? earliest(List.of(tls.getSession().getPeerCertificates()))
+                        : null;
+        long sent = System.currentTimeMillis();
+        socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+        String date = new HttpResponseStream(socket, deadline).date();
+        long halfTrip = (System.currentTimeMillis() - sent + 1) / 2;
         try {
-            http.getResponseCode();
-            long middle = (from + System.currentTimeMillis()) / 2;
-            long date = http.getDate();
-            Instant until = null;
-            if (http instanceof HttpsURLConnection https) {
-                until = earliest(https.getServerCertificates());
-            }
-            return new Probe(date == 0 ? 0 : date + HALF_SECOND - middle, until);
-        } catch (IOException | RuntimeException e) {
-            // Check for cancellation first. Ctrl-C closes the socket in the middle of a read, and
-            // the JDK may report that as any kind of exception.
-            Cancellation.check();
-            throw e;
-        } finally {
-            http.disconnect();
+            Instant time =
+                    ZonedDateTime.parse(date, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant();
+            long offset = time.toEpochMilli() + HALF_SECOND - (sent + halfTrip);
+            return new Probe(offset, HALF_SECOND + halfTrip, expiry);
+        } catch (DateTimeParseException e) {
+            return new Probe(0, -1, expiry);
         }
     }
 
-    private static Instant earliest(Certificate[] chain) {
+    private static Instant earliest(List<? extends Certificate> chain) {
         Instant earliest = Instant.MAX;
         for (Certificate certificate : chain) {
             if (certificate instanceof X509Certificate x509) {

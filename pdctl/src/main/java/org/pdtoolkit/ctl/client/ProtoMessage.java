@@ -97,6 +97,17 @@ public final class ProtoMessage {
         return value instanceof byte[] bytes ? new String(bytes, StandardCharsets.UTF_8) : "";
     }
 
+    /** Returns the strings of a repeated field. */
+    public List<String> texts(int field) {
+        List<String> texts = new ArrayList<>();
+        for (Object value : fields.getOrDefault(field, List.of())) {
+            if (value instanceof byte[] bytes) {
+                texts.add(new String(bytes, StandardCharsets.UTF_8));
+            }
+        }
+        return texts;
+    }
+
     /** Returns a nested message, or an empty message if the field is absent. */
     public ProtoMessage message(int field) {
         Object value = last(field);

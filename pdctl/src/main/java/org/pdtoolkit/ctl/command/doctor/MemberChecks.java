@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.doctor;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -59,7 +58,7 @@ final class MemberChecks {
             try {
                 List<Endpoint> urls = Endpoint.parseList(String.join(",", member.clientUrls()));
                 probes.put(member.name(), Probe.of(urls.get(0), connection));
-            } catch (IOException | CtlException e) {
+            } catch (CtlException e) {
                 silent.add(member.name() + " at " + String.join(" ", member.clientUrls()));
             }
         }
@@ -94,8 +93,8 @@ final class MemberChecks {
         long least = Long.MAX_VALUE;
         long most = Long.MIN_VALUE;
         for (Probe probe : probes.values()) {
-            least = Math.min(least, probe.skewMillis());
-            most = Math.max(most, probe.skewMillis());
+            least = Math.min(least, probe.offsetMillis());
+            most = Math.max(most, probe.offsetMillis());
         }
         if (probes.isEmpty()) {
             return;

@@ -194,6 +194,10 @@ public final class RegionEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> ofStore(HttpCall call, List<String> variables) {
         long store = GoNumbers.parseLong(variables.get(0));
+        if (Query.has(call, "distinct")) {
+            RegionReader all = cluster.regions();
+            return readers.submit(() -> DistinctPlacements.reply(all, store));
+        }
         String part = Query.first(call, "type");
         Predicate<Region> wanted =
                 switch (part) {

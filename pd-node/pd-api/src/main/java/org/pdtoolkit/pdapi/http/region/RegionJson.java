@@ -89,8 +89,7 @@ public final class RegionJson {
         }
     }
 
-    private static void peers(JsonGenerator json, String name, List<Peer> peers)
-            throws IOException {
+    static void peers(JsonGenerator json, String name, List<Peer> peers) throws IOException {
         if (!peers.isEmpty()) {
             json.writeArrayFieldStart(name);
             for (Peer peer : peers) {

@@ -1,0 +1,70 @@
+package org.pdtoolkit.pdapi.http.region;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.GoJson;
+import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.PeerRole;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionReader;
+
+/**
+ * Groups the regions of a store by the stores and roles of their peers. A client can then find the
+ * regions without a quorum in a few kilobytes instead of the whole region list. PD has no such
+ * query.
+ */
+final class DistinctPlacements {
+    private record Position(long storeId, PeerRole role) {}
+
+    /** The regions with one placement, represented by the one with the lowest id. */
+    private record Group(Region first, long count) {
+        Group merge(Group other) {
+            boolean keep = Long.compareUnsigned(first.id(), other.first.id()) < 0;
+            return new Group(keep ? first : other.first, count + other.count);
+        }
+    }
+
+    private DistinctPlacements() {}
+
+    /** Returns one region for each placement, with the size of its group as same_placement. */
+    static HttpReply reply(RegionReader regions, long store) {
+        Map<List<Position>, Group> groups = new HashMap<>();
+        regions.each(
+                region -> {
+                    if (region.peerOn(store) != null) {
+                        groups.merge(placement(region), new Group(region, 1), Group::merge);
+                    }
+                });
+        List<Group> sorted =
+                groups.values().stream()
+                        .sorted(Comparator.comparingLong(group -> group.first().id()))
+                        .toList();
+        byte[] body =
+                GoJson.compact(
+                        json -> {
+                            json.writeStartObject();
+                            json.writeNumberField("count", sorted.size());
+                            json.writeArrayFieldStart("regions");
+                            for (Group group : sorted) {
+                                json.writeStartObject();
+                                GoJson.unsignedField(json, "id", group.first().id());
+                                RegionJson.peers(json, "peers", group.first().peers());
+                                json.writeNumberField("same_placement", group.count());
+                                json.writeEndObject();
+                            }
+                            json.writeEndArray();
+                            json.writeEndObject();
+                        });
+        return HttpReply.of(200, "application/octet-stream", body);
+    }
+
+    private static List<Position> placement(Region region) {
+        return region.peers().stream()
+                .sorted(Comparator.comparingLong(Peer::storeId))
+                .map(peer -> new Position(peer.storeId(), peer.role()))
+                .toList();
+    }
+}
