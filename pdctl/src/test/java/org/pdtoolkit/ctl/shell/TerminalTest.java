@@ -130,7 +130,9 @@ class TerminalTest {
         await("\npdctl: interrupted");
 
         type("clus", "Tab", "Enter");
-        await("{\"id\":1}");
+        // Until the prompt appears the terminal is in canonical mode, where its driver consumes
+        // Ctrl-D.
+        await("{\"id\":1}\n127.0.0.1:");
 
         type("C-d");
         await("exit 0, terminal as before");
