@@ -158,6 +158,7 @@ final class ConfigValidator {
         if (sources.size() > 1) {
             problems.add(
                     "multiple discovery or bootstrap flags are set. Choose one of"
+                            + (given.contains(ConfigSchema.JOIN) ? " \"join\"," : "")
                             + " \"initial-cluster\", \"discovery-endpoints\" or"
                             + " \"discovery-srv\" (set are "
                             + String.join(", ", sources)

@@ -80,6 +80,11 @@ public final class ProtoMessage {
         return add(field, value);
     }
 
+    /** Adds a string field. */
+    public ProtoMessage with(int field, String value) {
+        return add(field, value.getBytes(StandardCharsets.UTF_8));
+    }
+
     /** Adds a nested message field. */
     public ProtoMessage with(int field, ProtoMessage value) {
         return add(field, value.bytes());
@@ -117,6 +122,11 @@ public final class ProtoMessage {
     private Object last(int field) {
         List<Object> values = fields.get(field);
         return values == null ? null : values.get(values.size() - 1);
+    }
+
+    /** Returns a bytes field, or an empty array if it is absent. */
+    public byte[] blob(int field) {
+        return last(field) instanceof byte[] bytes ? bytes : new byte[0];
     }
 
     /** Returns the messages of a repeated field. */
