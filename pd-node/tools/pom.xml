@@ -13,7 +13,7 @@
 
   <artifactId>pd-tools</artifactId>
   <name>pd-tools</name>
-  <description>Subcommands that run without a node: storage, snapshot and the store simulator.</description>
+  <description>Subcommands that run without a node: storage, snapshot, certs and the store simulator.</description>
 
   <dependencies>
     <dependency>
@@ -29,6 +29,10 @@
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
     </dependency>
     <dependency>
       <groupId>org.pdtoolkit</groupId>

@@ -23,6 +23,7 @@ import org.pdtoolkit.server.settings.FileSettings;
 import org.pdtoolkit.server.start.discovery.ClusterFullException;
 import org.pdtoolkit.server.systemd.ServiceManager;
 import org.pdtoolkit.storage.StorageException;
+import org.pdtoolkit.tools.certs.CertsCommand;
 import org.pdtoolkit.tools.simulator.StoresCommand;
 import org.pdtoolkit.tools.snapshot.SnapshotCommand;
 import org.pdtoolkit.tools.storage.StorageCommand;
@@ -30,10 +31,10 @@ import org.pdtoolkit.tools.storage.StorageCommand;
 /**
  * The pd-node command.
  *
- * <p>If the first argument is {@code storage}, {@code snapshot} or {@code stores}, runs that tool,
- * which has its own exit codes. Otherwise runs a node, with these exit codes: 0 after a signal, or
- * after {@code --help} and similar flags; 1 failed to start, or fatal error; 2 invalid
- * configuration; 10 unsupported feature; 11 this member was removed from its cluster.
+ * <p>If the first argument is {@code storage}, {@code snapshot}, {@code certs} or {@code stores},
+ * runs that tool, which has its own exit codes. Otherwise runs a node, with these exit codes: 0
+ * after a signal, or after {@code --help} and similar flags; 1 failed to start, or fatal error; 2
+ * invalid configuration; 10 unsupported feature; 11 this member was removed from its cluster.
  */
 public final class Main {
     private static final int EXIT_FAILED = 1;
@@ -52,6 +53,11 @@ public final class Main {
         if (args.length > 0 && args[0].equals("snapshot")) {
             String[] rest = Arrays.copyOfRange(args, 1, args.length);
             System.exit(SnapshotCommand.run(rest, System.in, System.out, System.err));
+            return;
+        }
+        if (args.length > 0 && args[0].equals("certs")) {
+            String[] rest = Arrays.copyOfRange(args, 1, args.length);
+            System.exit(CertsCommand.run(rest, System.out, System.err));
             return;
         }
         if (args.length > 0 && args[0].equals("stores")) {
