@@ -1,7 +1,10 @@
 package org.pdtoolkit.placement;
 
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionReader;
@@ -33,6 +36,12 @@ public interface PdScheduling {
      * with STORE if the outcome is unknown.
      */
     <T> CompletableFuture<T> change(Function<Scheduling, Change<T>> decision);
+
+    /**
+     * Validates the values of a change as {@link #change} does, but does not check the storage
+     * quota and writes nothing. Call it only from a function that is passed to this interface.
+     */
+    void validate(Map<String, Optional<Bytes>> writes);
 
     /**
      * Returns the persisted cluster metadata; empty while this member is not scheduling the

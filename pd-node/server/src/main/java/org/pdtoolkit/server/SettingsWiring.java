@@ -3,6 +3,7 @@ package org.pdtoolkit.server;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.pdtoolkit.cluster.settings.ConfigItems;
 import org.pdtoolkit.cluster.settings.ControllerSettings;
 import org.pdtoolkit.cluster.settings.ReplicatedConfig;
@@ -13,6 +14,8 @@ import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.pdapi.http.settings.ConfigEndpoints;
 import org.pdtoolkit.pdapi.http.settings.LogEndpoints;
 import org.pdtoolkit.placement.PdCluster;
+import org.pdtoolkit.placement.PdKv;
+import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.server.observe.Logging;
 import org.pdtoolkit.server.settings.NodeConfigView;
 
@@ -32,21 +35,22 @@ final class SettingsWiring implements Wiring {
 
     @Override
     public List<HttpEndpoints> endpoints() {
+        return endpoints(cluster.scheduling(), placement.kv(), Logging::setLevel);
+    }
+
+    /** Creates the endpoints on top of the real cluster or a dry run. */
+    List<HttpEndpoints> endpoints(PdScheduling scheduling, PdKv kv, Consumer<String> logLevel) {
         PdCluster bootstrap = placement.cluster();
         ReplicatedConfig config =
                 new ReplicatedConfig(
-                        cluster.scheduling(),
-                        placement.kv(),
+                        scheduling,
+                        kv,
                         cluster.temporarySettings(),
                         SystemClock.INSTANCE::wallMillis);
         NodeConfigView defaults = new NodeConfigView(defaultConfig(), () -> "info");
         ConfigItems items =
                 new ConfigItems(
-                        config,
-                        new ControllerSettings(placement.kv()),
-                        defaults,
-                        this::clientUrls,
-                        Logging::setLevel);
+                        config, new ControllerSettings(kv), defaults, this::clientUrls, logLevel);
         return List.of(
                 new ConfigEndpoints(
                         bootstrap,

@@ -3,10 +3,12 @@ package org.pdtoolkit.ctl.cli;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.render.Output;
 import org.pdtoolkit.ctl.render.View;
 
@@ -18,6 +20,7 @@ public final class Invocation {
     private final Output output;
     private PdClient client;
     private int changesBefore;
+    private Supplier<List<Effect>> prediction = List::of;
 
     public Invocation(Session session, Settings settings, ParsedCommand line) {
         this.session = session;
@@ -58,13 +61,34 @@ public final class Invocation {
     }
 
     private PdClient client(Connection connection) {
-        boolean rehearsed = flag(GlobalOptions.DRY_RUN);
+
         PdClient asked = session.client(connection);
         if (asked != client) {
             client = asked;
             changesBefore = asked.writeCount();
         }
-        return asked.dryRun(rehearsed ? request -> show(new DryRunView(request)) : null);
+        return asked.dryRun(isDryRun() ? this::showDryRun : null);
+    }
+
+    public boolean isDryRun() {
+        return flag(GlobalOptions.DRY_RUN);
+    }
+
+    /**
+     * Sets how {@code --dry-run} finds the effect of the next write request if the server cannot
+     * validate it. The supplier may read from PD, and may throw the error that the write would
+     * cause.
+     */
+    public void predict(Supplier<List<Effect>> effects) {
+        prediction = effects;
+    }
+
+    private void showDryRun(Request request) {
+        Object report = client.validate(request);
+        DryRunView view =
+                new DryRunView(request, report, report == null ? prediction.get() : List.of());
+        show(view);
+        view.unchecked().forEach(what -> note("not checked: " + what));
     }
 
     /** Returns the positional argument at the index. The parser has checked that it exists. */

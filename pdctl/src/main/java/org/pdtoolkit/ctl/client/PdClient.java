@@ -3,6 +3,8 @@ package org.pdtoolkit.ctl.client;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -17,6 +19,7 @@ import java.util.function.Consumer;
 public final class PdClient {
     private static final long FIRST_PAUSE_MILLIS = 100;
     private static final long PAUSE_MILLIS_MAX = 800;
+    private static final String DRY_RUN = "/pd/api/v1/dry-run";
 
     private final Connection connection;
     private final HttpExchange exchange;
@@ -121,6 +124,42 @@ public final class PdClient {
     public PdClient dryRun(Consumer<Request> instead) {
         this.dryRunListener = instead;
         return this;
+    }
+
+    /**
+     * Asks the server to validate a write request without applying it. The request is described in
+     * the body of a GET, so a server without dry runs cannot mistake it for the write.
+     *
+     * @return the server's report, or {@code null} if the server cannot validate this request
+     * @throws CtlException as the write itself would, if the server would reject it
+     */
+    public Object validate(Request write) {
+        Map<String, String> described = new TreeMap<>();
+        described.put("method", write.method());
+        described.put("path", write.path());
+        described.put("body", write.body() == null ? "" : write.body());
+        Response answer;
+        try {
+            answer = call(new Request(write.what(), "GET", DRY_RUN, Json.compact(described)));
+        } catch (CtlException e) {
+            if (e.getMessage().contains("404 page not found")) {
+                return null;
+            }
+            throw e;
+        }
+        Object report = Json.parse(answer.body());
+        if (!Boolean.TRUE.equals(Json.field(report, "checked"))) {
+            return null;
+        }
+        Response predicted =
+                new Response(
+                        answer.from(),
+                        Integer.parseInt(Json.text(report, "status")),
+                        Json.text(report, "response"));
+        if (!predicted.ok()) {
+            throw Failures.report(write, List.of(Failures.status(predicted)));
+        }
+        return report;
     }
 
     private Response call(Request request, BodyReader reader) {

@@ -39,18 +39,27 @@ public final class OperatorRequests {
     /** A parsed request that has not yet been validated against the cluster state. */
     public sealed interface Request {
         /**
-         * Validates the request and starts its operator. Must be called on the "regions" thread.
+         * Validates the request and builds its operators without starting them. Must be called on
+         * the "regions" thread. Returns none for a scatter request, because choosing its stores
+         * changes the scatterer's state.
          *
          * @throws ApiException if the request conflicts with the current cluster state
          * @throws OperatorRefused if the operator cannot be built
          */
-        void start(Scheduling state);
+        List<Operator> plan(Scheduling state);
+
+        /** Validates the request like {@link #plan} and starts its operators. */
+        default void start(Scheduling state) {
+            if (!state.operators().add(plan(state))) {
+                throw new ApiException(RequestErrors.OPERATOR_EXISTS);
+            }
+        }
     }
 
     /** Transfers leadership to the voter on another store. */
     public record TransferLeader(long regionId, long toStore) implements Request {
         @Override
-        public void start(Scheduling state) {
+        public List<Operator> plan(Scheduling state) {
             Region region = region(state.cluster(), regionId);
             Peer peer = region.peerOn(toStore);
             if (peer == null || peer.isLearner()) {
@@ -63,7 +72,7 @@ public final class OperatorRequests {
                             "admin-transfer-leader",
                             toStore,
                             OperatorKind.ADMIN);
-            add(state, List.of(operator));
+            return List.of(operator);
         }
     }
 
@@ -75,7 +84,7 @@ public final class OperatorRequests {
      */
     public record TransferRegion(long regionId, Map<Long, Rule.Role> roles) implements Request {
         @Override
-        public void start(Scheduling state) {
+        public List<Operator> plan(Scheduling state) {
             Cluster cluster = state.cluster();
             Region region = region(cluster, regionId);
             if (cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES)
@@ -88,14 +97,14 @@ public final class OperatorRequests {
             Operator operator =
                     OperatorFactory.moveRegion(
                             cluster, region, "admin-move-region", targets, OperatorKind.ADMIN);
-            add(state, List.of(operator));
+            return List.of(operator);
         }
     }
 
     /** Moves one peer to another store and keeps its role. */
     public record TransferPeer(long regionId, long fromStore, long toStore) implements Request {
         @Override
-        public void start(Scheduling state) {
+        public List<Operator> plan(Scheduling state) {
             Cluster cluster = state.cluster();
             Region region = region(cluster, regionId);
             Peer old = region.peerOn(fromStore);
@@ -112,14 +121,14 @@ public final class OperatorRequests {
                             fromStore,
                             peer,
                             OperatorKind.ADMIN);
-            add(state, List.of(operator));
+            return List.of(operator);
         }
     }
 
     /** Adds a voter or a learner. */
     public record AddPeer(long regionId, long storeId, PeerRole role) implements Request {
         @Override
-        public void start(Scheduling state) {
+        public List<Operator> plan(Scheduling state) {
             Cluster cluster = state.cluster();
             Region region = region(cluster, regionId);
             if (region.peerOn(storeId) != null) {
@@ -128,18 +137,16 @@ public final class OperatorRequests {
             checkStore(cluster, storeId);
             String description = role == PeerRole.LEARNER ? "admin-add-learner" : "admin-add-peer";
             Peer peer = new Peer(0, storeId, role, false);
-            add(
-                    state,
-                    List.of(
-                            OperatorFactory.addPeer(
-                                    cluster, region, description, peer, OperatorKind.ADMIN)));
+            return List.of(
+                    OperatorFactory.addPeer(
+                            cluster, region, description, peer, OperatorKind.ADMIN));
         }
     }
 
     /** Removes the region's peer from a store. */
     public record RemovePeer(long regionId, long storeId) implements Request {
         @Override
-        public void start(Scheduling state) {
+        public List<Operator> plan(Scheduling state) {
             Region region = region(state.cluster(), regionId);
             if (region.peerOn(storeId) == null) {
                 throw noPeer("peer", storeId);
@@ -151,14 +158,14 @@ public final class OperatorRequests {
                             "admin-remove-peer",
                             storeId,
                             OperatorKind.ADMIN);
-            add(state, List.of(operator));
+            return List.of(operator);
         }
     }
 
     /** Merges a region into an adjacent region. Both must be healthy and fully replicated. */
     public record Merge(long sourceId, long targetId) implements Request {
         @Override
-        public void start(Scheduling state) {
+        public List<Operator> plan(Scheduling state) {
             Cluster cluster = state.cluster();
             Region source = region(cluster, sourceId);
             Region target = region(cluster, targetId);
@@ -171,10 +178,8 @@ public final class OperatorRequests {
             if (!follows(source, target) && !follows(target, source)) {
                 throw new ApiException(RequestErrors.REGION_NOT_ADJACENT);
             }
-            add(
-                    state,
-                    OperatorFactory.mergePair(
-                            cluster, source, target, "admin-merge-region", OperatorKind.ADMIN));
+            return OperatorFactory.mergePair(
+                    cluster, source, target, "admin-merge-region", OperatorKind.ADMIN);
         }
     }
 
@@ -183,7 +188,7 @@ public final class OperatorRequests {
      */
     public record Split(long regionId, String policyName, List<String> hexKeys) implements Request {
         @Override
-        public void start(Scheduling state) {
+        public List<Operator> plan(Scheduling state) {
             Cluster cluster = state.cluster();
             Region region = region(cluster, regionId);
             Command.SplitPolicy policy = policy(policyName);
@@ -200,19 +205,29 @@ public final class OperatorRequests {
                             policy,
                             keys,
                             OperatorKind.ADMIN);
-            add(state, List.of(operator));
+            return List.of(operator);
         }
     }
 
     /** Scatters one region on request of an administrator. Hot regions are rejected. */
     public record ScatterRegion(long regionId, String group) implements Request {
         @Override
-        public void start(Scheduling state) {
+        public List<Operator> plan(Scheduling state) {
+            coldRegion(state);
+            return List.of();
+        }
+
+        private Region coldRegion(Scheduling state) {
             Region region = region(state.cluster(), regionId);
             if (state.cluster().hot().hot(regionId)) {
                 throw new ApiException(RequestErrors.REGION_HOT, Long.toUnsignedString(regionId));
             }
-            Operator operator = state.scatter().scatter(region, group, false);
+            return region;
+        }
+
+        @Override
+        public void start(Scheduling state) {
+            Operator operator = state.scatter().scatter(coldRegion(state), group, false);
             if (operator != null && !state.scatter().start(operator)) {
                 throw new ApiException(RequestErrors.OPERATOR_EXISTS);
             }
@@ -229,6 +244,11 @@ public final class OperatorRequests {
     public record LegacyScatter(
             long regionId, Region fallback, String group, boolean skipStoreLimit)
             implements Request {
+        @Override
+        public List<Operator> plan(Scheduling state) {
+            return List.of();
+        }
+
         @Override
         public void start(Scheduling state) {
             Region cached = state.cluster().regions().get(regionId);
@@ -248,12 +268,6 @@ public final class OperatorRequests {
             if (operator != null && !state.scatter().start(operator)) {
                 throw new ApiException(ClusterErrors.OPERATOR_NOT_ADDED);
             }
-        }
-    }
-
-    private static void add(Scheduling state, List<Operator> operators) {
-        if (!state.operators().add(operators)) {
-            throw new ApiException(RequestErrors.OPERATOR_EXISTS);
         }
     }
 

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Consumer;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.bytes.Bytes;
@@ -131,17 +132,17 @@ public final class RegionRequests {
      */
     private static final class OperatorStart {
         private final Scheduling state;
-        private final OperatorRequests.Request request;
+        private final Consumer<Scheduling> action;
         private int tries;
 
-        OperatorStart(Scheduling state, OperatorRequests.Request request) {
+        OperatorStart(Scheduling state, Consumer<Scheduling> action) {
             this.state = state;
-            this.request = request;
+            this.action = action;
         }
 
         boolean tryStart() {
             try {
-                request.start(state);
+                action.accept(state);
                 return true;
             } catch (OperatorRefused e) {
                 if (e.retryable() && ++tries < START_ATTEMPTS_MAX) {
@@ -154,7 +155,12 @@ public final class RegionRequests {
 
     /** Starts an operator. The future fails with the reason if the operator is rejected. */
     public CompletableFuture<Void> startOperator(OperatorRequests.Request request) {
-        return requests.run(1, state -> new OperatorStart(state, request), OperatorStart::tryStart)
+        return runWithPeerIds(request::start);
+    }
+
+    /** Runs an action that builds operators, and repeats it until peer ids are available. */
+    public CompletableFuture<Void> runWithPeerIds(Consumer<Scheduling> action) {
+        return requests.run(1, state -> new OperatorStart(state, action), OperatorStart::tryStart)
                 .thenApply(start -> null);
     }
 }

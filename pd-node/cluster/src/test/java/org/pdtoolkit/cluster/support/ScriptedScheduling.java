@@ -3,6 +3,7 @@ package org.pdtoolkit.cluster.support;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -65,8 +66,13 @@ public final class ScriptedScheduling implements PdScheduling {
         return query(state -> write(decision.apply(state)));
     }
 
+    @Override
+    public void validate(Map<String, Optional<Bytes>> writes) {
+        writes.forEach((path, value) -> value.ifPresent(it -> validate(path, it)));
+    }
+
     private <T> T write(Change<T> change) {
-        change.writes().forEach((path, value) -> value.ifPresent(it -> validate(path, it)));
+        validate(change.writes());
         return store(change);
     }
 

@@ -206,7 +206,8 @@ final class RecordStore {
         try {
             change = next.decision().apply(scheduling);
             if (next.checked()) {
-                check(change.writes());
+                validate(change.writes());
+                kv.requireSpace(writer.ops(change.writes()));
             }
         } catch (RuntimeException | StackOverflowError e) {
             next.answer().completeExceptionally(e);
@@ -229,7 +230,8 @@ final class RecordStore {
                 });
     }
 
-    private void check(Map<String, Optional<Bytes>> writes) {
+    /** Throws if a record is too large, or if its reader cannot parse it. */
+    void validate(Map<String, Optional<Bytes>> writes) {
         for (Map.Entry<String, Optional<Bytes>> write : writes.entrySet()) {
             int size = RecordBatch.encodedSize(write);
             if (size > RecordBatch.RECORD_BYTES_MAX) {
@@ -241,7 +243,6 @@ final class RecordStore {
             }
         }
         readers.validate(writes);
-        kv.requireSpace(writer.ops(writes));
     }
 
     private <T> void finish(Change<T> change, CompletableFuture<T> answer) {

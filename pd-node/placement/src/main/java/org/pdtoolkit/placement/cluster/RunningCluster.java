@@ -1,10 +1,13 @@
 package org.pdtoolkit.placement.cluster;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.ClusterListener;
@@ -282,6 +285,11 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
     @Override
     public <T> CompletableFuture<T> change(Function<Scheduling, Change<T>> decision) {
         return whileRunning(answer -> ledger.change(decision, answer));
+    }
+
+    @Override
+    public void validate(Map<String, Optional<Bytes>> writes) {
+        ledger.validate(writes);
     }
 
     private <T> CompletableFuture<T> whileRunning(Consumer<CompletableFuture<T>> request) {

@@ -75,6 +75,12 @@ public final class OperatorController {
         return true;
     }
 
+    /** Returns whether {@link #add(List)} would start the operators. */
+    public boolean admits(List<Operator> operators) {
+        return !exceedsLimits(operators)
+                && admission.rejectReason(operators, false, OperatorListener.NONE) == null;
+    }
+
     /** Adds operators to the waiting queue; see {@link #offer(List)}. */
     public int offer(Operator... operators) {
         return offer(List.of(operators));

@@ -174,7 +174,8 @@ public final class Schedulers {
         }
     }
 
-    private static String name(SchedulerType type, Entry entry) {
+    /** Returns the name under which the scheduler of a list entry runs. */
+    public static String name(SchedulerType type, Entry entry) {
         return type == SchedulerType.SCATTER_RANGE && entry.arguments().size() == 3
                 ? type.text() + "-" + entry.arguments().get(2)
                 : type.text();

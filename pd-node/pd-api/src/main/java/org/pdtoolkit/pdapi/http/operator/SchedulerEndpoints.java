@@ -195,7 +195,7 @@ public final class SchedulerEndpoints implements HttpEndpoints {
     }
 
     /** Returns the {@code delay} field of the request body, in seconds. */
-    static long delay(HttpCall call) {
+    public static long delay(HttpCall call) {
         Object delay = JsonBody.object(call).get("delay");
         if (delay == null) {
             throw new ApiException(RequestErrors.PAUSE_MISSING);
