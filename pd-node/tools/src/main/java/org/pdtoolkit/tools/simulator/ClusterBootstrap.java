@@ -136,6 +136,8 @@ final class ClusterBootstrap {
         }
         requireAccepted(store.number, answer);
         store.stoppedAt = SimStore.ALIVE;
+        // A region that regains a peer or its quorum sends a heartbeat at once, as in TiKV.
+        world.reportAll();
         return "has restarted";
     }
 

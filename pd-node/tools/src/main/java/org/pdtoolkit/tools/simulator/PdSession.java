@@ -300,10 +300,11 @@ final class PdSession implements SimCluster.Pd, AutoCloseable {
                     StoreStats.newBuilder()
                             .setStoreId(store.id)
                             .setCapacity(store.capacityMib * BYTES_PER_MIB)
-                            .setAvailable((store.capacityMib - used) * BYTES_PER_MIB)
+                            .setAvailable(
+                                    store.full ? 0 : (store.capacityMib - used) * BYTES_PER_MIB)
                             .setUsedSize(used * BYTES_PER_MIB)
                             .setRegionCount((int) sums[0])
-                            .setSlowScore(store.slow ? 100 : 1)
+                            .setSlowScore(store.slow || store.slowByFile ? 100 : 1)
                             .setBytesWritten((long) (store.written * BYTES_PER_MIB))
                             .setKeysWritten((long) (store.written * KEYS_PER_MIB))
                             .setInterval(

@@ -1,5 +1,7 @@
 package org.pdtoolkit.tools.simulator;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 import org.pdtoolkit.wire.metapb.Store;
 import org.pdtoolkit.wire.metapb.StoreLabel;
@@ -29,6 +31,12 @@ final class SimStore {
 
     boolean slow;
 
+    /** True while the file store-N.slow exists. */
+    boolean slowByFile;
+
+    /** True while the file store-N.full exists: other files take up all free disk space. */
+    boolean full;
+
     /** True once PD has responded to a heartbeat and therefore shows the store as up. */
     boolean acknowledged;
 
@@ -48,6 +56,12 @@ final class SimStore {
         this.id = id;
         this.number = number;
         this.capacityMib = capacityMib;
+    }
+
+    /** Applies the faults that files in the directory request. */
+    void readFaults(Path dir) {
+        slowByFile = Files.exists(dir.resolve("store-" + number + ".slow"));
+        full = Files.exists(dir.resolve("store-" + number + ".full"));
     }
 
     boolean alive() {
