@@ -1,5 +1,6 @@
 package org.pdtoolkit.cluster.operator;
 
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -7,12 +8,15 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.checker.MissingPeer;
 import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
+import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.scheduler.Diagnosis;
+import org.pdtoolkit.schedule.scheduler.Scheduler;
 import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.wire.ApiException;
@@ -34,14 +38,6 @@ public final class Explanations {
 
     private final PdScheduling cluster;
 
-    /**
-     * One line of an explanation.
-     *
-     * @param source the checker, scheduler or other component that the reason comes from
-     * @param storeId the store that the reason refers to, or 0
-     */
-    public record Finding(String source, String reason, long storeId) {}
-
     public Explanations(PdScheduling cluster) {
         this.cluster = cluster;
     }
@@ -52,8 +48,8 @@ public final class Explanations {
     }
 
     /**
-     * Explains a store: returns the store states that restrict scheduling, and the reason why each
-     * scheduler last skipped the store.
+     * Explains a store: returns the progress of its removal if it is Offline, the store states that
+     * restrict scheduling, and the reason why each scheduler last skipped the store.
      */
     public CompletableFuture<List<Finding>> ofStore(long id) {
         return cluster.query(state -> explainStore(state, id));
@@ -64,27 +60,70 @@ public final class Explanations {
         if (region == null) {
             throw new ApiException(RequestErrors.REGION_NOT_THERE, Long.toUnsignedString(id));
         }
-        ReasonText texts = new ReasonText(state);
-        Set<Finding> findings = clusterFindings(state, texts);
+        RepairDiagnosis repair = new RepairDiagnosis(state);
+        Set<Finding> findings = new LinkedHashSet<>();
+        Set<Long> lost = repair.lostVoters(region);
+        if (!lost.isEmpty()) {
+            findings.add(RepairDiagnosis.noQuorum(lost));
+        }
+        findings.addAll(repair.halts());
         Operator running = state.operators().get(id);
         if (running != null) {
-            findings.add(new Finding("operators", "running: " + summary(running), 0));
+            findings.add(Finding.remark("operators", "running: " + summary(running), 0));
         }
+        // Without a quorum, the checkers would judge a heartbeat from before the failure.
+        if (!lost.isEmpty()) {
+            return List.copyOf(findings);
+        }
+        List<Finding> silent = repair.silentPeers(region);
+        findings.addAll(silent);
+        List<Finding> remarks = new ArrayList<>();
+        ReasonText texts = new ReasonText(state);
         DiagnosisListener skipped =
                 (checker, reason, regionId, storeId) -> {
-                    // The merge checker may report that a neighbour is too large, in which case
-                    // regionId is the neighbour's id. Name that neighbour in the message.
-                    String text =
-                            reason == Reason.REGION_TOO_LARGE && regionId != id
-                                    ? "adjacent region %s is too large to merge into"
-                                            .formatted(Long.toUnsignedString(regionId))
-                                    : texts.of(reason, checker, storeId);
-                    findings.add(new Finding(checker, text, storeId));
+                    if (reason != Reason.REGION_FITS || silent.isEmpty()) {
+                        String text =
+                                describe(
+                                        texts,
+                                        reason,
+                                        checker,
+                                        regionId == id ? 0 : regionId,
+                                        storeId);
+                        remarks.add(Finding.remark(checker, text, storeId));
+                    }
                 };
-        for (Operator operator : state.patrol().check().check(region, skipped)) {
-            findings.add(new Finding("checkers", "would create: " + summary(operator), 0));
+        List<Operator> next = state.patrol().check().explain(region, skipped);
+        if (!MissingPeer.of(state.cluster(), region).isEmpty()
+                || !Replicas.fullyReplicated(state.cluster(), region)) {
+            findings.addAll(repair.disabledRepair());
+        }
+        if (running == null) {
+            findings.addAll(repair.missingTargets(region, next));
+        }
+        findings.addAll(remarks);
+        for (Operator operator : next) {
+            findings.add(Finding.remark("checkers", "would create: " + summary(operator), 0));
         }
         return List.copyOf(findings);
+    }
+
+    /**
+     * Describes a checker's reason.
+     *
+     * @param neighbour the adjacent region that the reason refers to, or 0
+     */
+    private static String describe(
+            ReasonText texts, Reason reason, String checker, long neighbour, long storeId) {
+        if (reason == Reason.REGION_TOO_LARGE && neighbour != 0) {
+            return "adjacent region %s is too large to merge into"
+                    .formatted(Long.toUnsignedString(neighbour));
+        }
+        // The rule checker gives this reason with a store only for an orphan peer that it keeps.
+        if (reason == Reason.REGION_UNHEALTHY && storeId != 0) {
+            return "the surplus peer on this store is kept until every placement rule has all its"
+                    + " peers and they are healthy";
+        }
+        return texts.of(reason, checker, storeId);
     }
 
     private static List<Finding> explainStore(Scheduling state, long id) {
@@ -93,7 +132,12 @@ public final class Explanations {
             throw new ApiException(RequestErrors.STORE_NOT_THERE, Long.toUnsignedString(id));
         }
         ReasonText texts = new ReasonText(state);
-        Set<Finding> findings = clusterFindings(state, texts);
+        Set<Finding> findings =
+                new LinkedHashSet<>(
+                        store.removing()
+                                ? new DrainDiagnosis(state, store).findings()
+                                : new RepairDiagnosis(state).halts());
+        findings.addAll(evictions(state, store));
         for (StoreFilter.Role role : ROLES) {
             Reason reason = StoreFilter.check(state.cluster(), store, role, Priority.MEDIUM);
             if (reason != null) {
@@ -101,7 +145,7 @@ public final class Explanations {
                         role == StoreFilter.Role.LEADER_SOURCE
                                 ? texts.ofSource(reason, "", id)
                                 : texts.of(reason, "", id);
-                findings.add(new Finding("store state", exclusion(role) + text, id));
+                findings.add(Finding.remark("store state", exclusion(role) + text, id));
             }
         }
         for (Map.Entry<String, Diagnosis.Verdict> entry :
@@ -110,11 +154,11 @@ public final class Explanations {
             Diagnosis.Verdict verdict = entry.getValue();
             if (verdict.asSource() != null) {
                 String text = texts.ofSource(verdict.asSource(), scheduler, id);
-                findings.add(new Finding(scheduler, "skipped as a source: " + text, id));
+                findings.add(Finding.remark(scheduler, "skipped as a source: " + text, id));
             }
             if (verdict.asTarget() != null) {
                 String text = texts.of(verdict.asTarget(), scheduler, id);
-                findings.add(new Finding(scheduler, "skipped as a target: " + text, id));
+                findings.add(Finding.remark(scheduler, "skipped as a target: " + text, id));
             }
         }
         return List.copyOf(findings);
@@ -129,14 +173,25 @@ public final class Explanations {
         };
     }
 
-    /** Returns a new set with the conditions that stop scheduling in the whole cluster. */
-    private static Set<Finding> clusterFindings(Scheduling state, ReasonText texts) {
-        Set<Finding> findings = new LinkedHashSet<>();
-        if (state.cluster().halted()) {
-            findings.add(new Finding("settings", texts.of(Reason.SCHEDULING_HALTED, "", 0), 0));
-        }
-        if (!state.patrol().prepared()) {
-            findings.add(new Finding("patrol", texts.of(Reason.NOT_PREPARED, "", 0), 0));
+    /** Returns a finding for each scheduler that has decided to keep leaders off the store. */
+    private static List<Finding> evictions(Scheduling state, Store store) {
+        List<Finding> findings = new ArrayList<>();
+        for (String name : state.schedulers().names()) {
+            for (Scheduler.Eviction eviction : state.schedulers().get(name).evictions()) {
+                if (eviction.storeId() == store.id()) {
+                    String text = "keeps leaders off this store: " + eviction.cause();
+                    if (store.evictedAsSlow()) {
+                        text += " (slow score " + store.stats().slowScore() + ")";
+                    }
+                    findings.add(
+                            Finding.of(name, Finding.Cause.EVICTION, text)
+                                    .onStore(store.id())
+                                    .withStep(
+                                            "check the store's host; leaders return after the store"
+                                                    + " has recovered",
+                                            false));
+                }
+            }
         }
         return findings;
     }

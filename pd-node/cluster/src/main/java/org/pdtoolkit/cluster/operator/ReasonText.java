@@ -1,6 +1,8 @@
 package org.pdtoolkit.cluster.operator;
 
 import java.math.BigDecimal;
+import java.util.Collection;
+import java.util.stream.Collectors;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
@@ -19,6 +21,8 @@ import org.pdtoolkit.units.GoDuration;
  * <p>Not thread-safe; use only on the "regions" thread.
  */
 final class ReasonText {
+    private static final int STORES_NAMED_MAX = 8;
+
     private final Scheduling state;
 
     ReasonText(Scheduling state) {
@@ -102,11 +106,22 @@ final class ReasonText {
     }
 
     /** Formats a setting as its name and its value, such as {@code max-replicas (3)}. */
-    private String setting(Setting setting) {
+    String setting(Setting setting) {
         String name = setting.path().substring(setting.path().lastIndexOf('.') + 1);
         Object value = state.cluster().settings().get(setting);
         boolean duration = setting.kind() == Setting.Kind.DURATION;
         return name + " (" + (duration ? GoDuration.formatMillis((Long) value) : value) + ")";
+    }
+
+    /** Formats store ids, such as {@code store 4} or {@code stores 4, 5}. */
+    static String stores(Collection<Long> ids) {
+        int more = ids.size() - STORES_NAMED_MAX;
+        return (ids.size() == 1 ? "store " : "stores ")
+                + ids.stream()
+                        .limit(STORES_NAMED_MAX)
+                        .map(Long::toUnsignedString)
+                        .collect(Collectors.joining(", "))
+                + (more > 0 ? " and " + more + " more" : "");
     }
 
     private String scheduleLimit(String checker) {

@@ -1,5 +1,6 @@
 package org.pdtoolkit.schedule.region;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -140,6 +141,24 @@ public final class StoreRegions {
 
     public long writtenKeysPerSecond() {
         return writtenKeysPerSecond;
+    }
+
+    /**
+     * Returns {@code max} regions at even distances, taken from the leaders, followers and learners
+     * in proportion. Returns all regions if there are no more than that.
+     */
+    public List<Region> sample(int max) {
+        int size = Math.min(max, count());
+        List<Region> sample = new ArrayList<>(size);
+        for (int i = 0; i < size; i++) {
+            int position = (int) ((long) i * count() / size);
+            int part = 0;
+            while (position >= places[part].size()) {
+                position -= places[part++].size();
+            }
+            sample.add(regions.get(places[part], position));
+        }
+        return sample;
     }
 
     /**

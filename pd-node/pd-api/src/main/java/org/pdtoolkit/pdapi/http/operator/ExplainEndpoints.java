@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.pdtoolkit.cluster.operator.Explanations;
+import org.pdtoolkit.cluster.operator.Finding;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.GoNumbers;
@@ -17,8 +18,8 @@ import org.pdtoolkit.placement.PdCluster;
 
 /**
  * Endpoints that explain why a region or a store is or is not being scheduled. The response is a
- * list of findings, each with its component ({@code who}), reason and store. PD does not have these
- * endpoints.
+ * list of findings, each with its component ({@code who}), reason and store; see {@link Finding}
+ * for the optional fields. PD does not have these endpoints.
  */
 public final class ExplainEndpoints implements HttpEndpoints {
     private final PdCluster bootstrap;
@@ -46,14 +47,27 @@ public final class ExplainEndpoints implements HttpEndpoints {
         return explanations.ofStore(id).thenApply(ExplainEndpoints::reply);
     }
 
-    private static HttpReply reply(List<Explanations.Finding> findings) {
+    private static HttpReply reply(List<Finding> findings) {
         List<Object> list = new ArrayList<>();
-        for (Explanations.Finding finding : findings) {
+        for (Finding finding : findings) {
             Map<String, Object> json = new LinkedHashMap<>();
             json.put("who", finding.source());
             json.put("reason", finding.reason());
             if (finding.storeId() != 0) {
                 json.put("store", finding.storeId());
+            }
+            if (finding.cause() != null) {
+                json.put("cause", finding.cause().text());
+                json.put("blocking", finding.blocking());
+            }
+            if (!finding.nextStep().isEmpty()) {
+                json.put("next_step", finding.nextStep());
+            }
+            if (finding.regions() != 0) {
+                json.put("regions", finding.regions());
+            }
+            if (finding.regionId() != 0) {
+                json.put("region", finding.regionId());
             }
             list.add(json);
         }

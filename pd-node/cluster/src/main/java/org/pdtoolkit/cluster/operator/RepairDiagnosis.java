@@ -1,0 +1,186 @@
+package org.pdtoolkit.cluster.operator;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.pdtoolkit.cluster.operator.Finding.Cause;
+import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.checker.Checker;
+import org.pdtoolkit.schedule.checker.MissingPeer;
+import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.Failures;
+import org.pdtoolkit.schedule.cluster.Reason;
+import org.pdtoolkit.schedule.cluster.StoreFilter;
+import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.PeerRole;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.store.Store;
+
+/**
+ * Finds what keeps the checkers from repairing regions. The checkers stop at the first obstacle;
+ * this class reports all obstacles, so that they can be resolved together.
+ *
+ * <p>Not thread-safe; use only on the "regions" thread.
+ */
+final class RepairDiagnosis {
+    static final String SOURCE = "repair";
+
+    private final Scheduling state;
+    private final Cluster cluster;
+    private final ReasonText texts;
+
+    RepairDiagnosis(Scheduling state) {
+        this.state = state;
+        cluster = state.cluster();
+        texts = new ReasonText(state);
+    }
+
+    /** Returns the conditions that stop all checkers and schedulers. */
+    List<Finding> halts() {
+        List<Finding> found = new ArrayList<>();
+        if (cluster.halted()) {
+            found.add(
+                    Finding.of("settings", Cause.HALTED, texts.of(Reason.SCHEDULING_HALTED, "", 0))
+                            .withStep(
+                                    cluster.recovering()
+                                            ? "pdctl unsafe remove-failed-stores show"
+                                            : "pdctl config set halt-scheduling false",
+                                    !cluster.recovering()));
+        }
+        cluster.failures().invalidRecords().stream()
+                .filter(Failures.InvalidRecord::blocksScheduling)
+                .findFirst()
+                .map(record -> "scheduling is stopped by invalid record " + record.path())
+                .map(text -> Finding.of("settings", Cause.HALTED, text))
+                .ifPresent(halt -> found.add(halt.blocks("correct it as 'pdctl doctor' says")));
+        if (!state.patrol().prepared()) {
+            String text = texts.of(Reason.NOT_PREPARED, "", 0);
+            found.add(
+                    Finding.of("patrol", Cause.NOT_PREPARED, text)
+                            .withStep("wait; scheduling starts within 5 minutes", false));
+        }
+        return found;
+    }
+
+    /** Returns the settings and pauses that stop only the repair of regions. */
+    List<Finding> disabledRepair() {
+        List<Finding> found = new ArrayList<>();
+        if (cluster.settings().count(Setting.REPLICA_SCHEDULE_LIMIT) == 0) {
+            found.add(
+                    Finding.of(SOURCE, Cause.SCHEDULE_LIMIT, "replica-schedule-limit is 0")
+                            .blocks("pdctl config set replica-schedule-limit 64"));
+        }
+        Checker checker = ruled() ? Checker.RULE : Checker.REPLICA;
+        if (state.patrol().check().isPaused(checker)) {
+            String name = checker.text();
+            found.add(
+                    Finding.of(SOURCE, Cause.CHECKER_PAUSED, "the " + name + " checker is paused")
+                            .blocks("resume it: POST {\"delay\":0} to /pd/api/v1/checker/" + name));
+        }
+        return found;
+    }
+
+    /** Returns a finding if the replica checker is set to leave peers on Offline stores. */
+    List<Finding> disabledDrain() {
+        if (ruled() || cluster.settings().enabled(Setting.ENABLE_REPLACE_OFFLINE_REPLICA)) {
+            return List.of();
+        }
+        return List.of(
+                Finding.of(SOURCE, Cause.REPAIR_DISABLED, "enable-replace-offline-replica is false")
+                        .blocks("pdctl config set enable-replace-offline-replica true"));
+    }
+
+    private boolean ruled() {
+        return cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES);
+    }
+
+    /**
+     * Returns the stores of the region's unreachable voters if the other voters are no quorum, and
+     * otherwise an empty set. Uses store heartbeats, because a region without a quorum has no
+     * leader that could report its down peers.
+     */
+    Set<Long> lostVoters(Region region) {
+        Set<Long> lost = new TreeSet<>(Long::compareUnsigned);
+        for (Peer peer : region.peers()) {
+            Store store = cluster.stores().get(peer.storeId());
+            boolean gone = store == null || store.removed() || store.silent(cluster.now());
+            if (gone && !peer.isLearner()) {
+                lost.add(peer.storeId());
+            }
+        }
+        // The joint state needs a majority of both the old and the new voters.
+        boolean quorum =
+                majority(region, lost, PeerRole.DEMOTING_VOTER)
+                        && majority(region, lost, PeerRole.INCOMING_VOTER);
+        return quorum ? Set.of() : lost;
+    }
+
+    private static boolean majority(Region region, Set<Long> lost, PeerRole alsoVotes) {
+        List<Peer> voters =
+                region.peers().stream()
+                        .filter(peer -> peer.role() == PeerRole.VOTER || peer.role() == alsoVotes)
+                        .toList();
+        long alive = voters.stream().filter(peer -> !lost.contains(peer.storeId())).count();
+        return alive > voters.size() / 2;
+    }
+
+    /** Returns the finding for regions whose quorum is lost with the given stores. */
+    static Finding noQuorum(Set<Long> lost) {
+        String stores = ReasonText.stores(lost);
+        return Finding.of(
+                        "quorum",
+                        Cause.NO_QUORUM,
+                        "no quorum, because no heartbeat arrives from %s; writes fail and peers"
+                                        .formatted(stores)
+                                + " cannot be moved")
+                .blocks("start " + stores + "; if the data is lost for good, run 'pdctl recover'");
+    }
+
+    /** Returns a finding for each peer on a silent store that is not due for replacement yet. */
+    List<Finding> silentPeers(Region region) {
+        List<Finding> found = new ArrayList<>();
+        for (Peer peer : region.peers()) {
+            Store store = cluster.stores().get(peer.storeId());
+            if (store != null
+                    && store.up()
+                    && store.silent(cluster.now())
+                    && !StoreFilter.down(cluster, store)) {
+                String name = ReasonText.stores(List.of(store.id()));
+                String text =
+                        "%s sends no heartbeats; its peer is replaced after %s"
+                                .formatted(name, texts.setting(Setting.MAX_STORE_DOWN_TIME));
+                found.add(
+                        Finding.of(SOURCE, Cause.STORE_SILENT, text)
+                                .onStore(store.id())
+                                .withStep("start " + name, false));
+            }
+        }
+        return found;
+    }
+
+    /**
+     * Returns why no store takes the peers that the region needs.
+     *
+     * @param next the operators that the checkers would create. If there are any, only a store
+     *     limit can be in the way
+     */
+    List<Finding> missingTargets(Region region, List<Operator> next) {
+        if (!next.isEmpty() && !state.operators().exceedsLimits(next)) {
+            return List.of();
+        }
+        Map<String, Finding> found = new LinkedHashMap<>();
+        for (MissingPeer peer : MissingPeer.of(cluster, region)) {
+            new TargetDiagnosis(state, region, peer)
+                    .findings()
+                    .forEach(finding -> found.put(finding.reason(), finding));
+        }
+        return found.values().stream()
+                .filter(finding -> next.isEmpty() || finding.cause() == Cause.STORE_LIMIT)
+                .toList();
+    }
+}

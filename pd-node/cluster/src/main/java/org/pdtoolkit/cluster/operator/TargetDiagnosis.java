@@ -1,0 +1,215 @@
+package org.pdtoolkit.cluster.operator;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.pdtoolkit.cluster.operator.Finding.Cause;
+import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.checker.MissingPeer;
+import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.Reason;
+import org.pdtoolkit.schedule.cluster.Replicas;
+import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.rule.LabelConstraint;
+import org.pdtoolkit.schedule.rule.Rule;
+import org.pdtoolkit.schedule.store.Priority;
+import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreLimits;
+
+/**
+ * Explains why no store takes a peer that a region needs. Reduces the reasons for skipping each
+ * store to their causes, such as too few stores or full disks.
+ *
+ * <p>Not thread-safe; use only on the "regions" thread.
+ */
+final class TargetDiagnosis {
+    /** A store limit below this many peers per minute counts as blocking. */
+    private static final double RATE_MIN = 1;
+
+    private static final long SUGGESTED_RATE_MIN = 15;
+
+    private final Cluster cluster;
+    private final ReasonText texts;
+    private final Region region;
+    private final MissingPeer peer;
+    private final Rule rule;
+    private final boolean ruled;
+
+    TargetDiagnosis(Scheduling state, Region region, MissingPeer peer) {
+        this.region = region;
+        this.peer = peer;
+        cluster = state.cluster();
+        texts = new ReasonText(state);
+        rule = peer.rule();
+        ruled = cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES);
+    }
+
+    /** Returns the causes, or an empty list if the peer can be added now. */
+    List<Finding> findings() {
+        if (peer.target() != null) {
+            return removalThrottled()
+                    ? List.of(
+                            throttled(Reason.STORE_REMOVE_PEER_THROTTLED, List.of(peer.replaces())))
+                    : List.of();
+        }
+        Map<Reason, List<Long>> candidates = new EnumMap<>(Reason.class);
+        peer.skipped()
+                .forEach(
+                        (id, reason) -> {
+                            boolean free = region.peerOn(id) == null;
+                            if (free
+                                    && matches(cluster.stores().get(id))
+                                    && reason.temporary() == peer.temporary()) {
+                                candidates.computeIfAbsent(reason, r -> new ArrayList<>()).add(id);
+                            }
+                        });
+        if (candidates.isEmpty()) {
+            return List.of(tooFewStores());
+        }
+        List<Finding> found = new ArrayList<>();
+        candidates.forEach((reason, stores) -> found.add(rejected(reason, stores)));
+        return found;
+    }
+
+    private boolean removalThrottled() {
+        return peer.replaces() != 0
+                && !cluster.limits()
+                        .allows(
+                                peer.replaces(),
+                                StoreLimits.Change.REMOVE_PEER,
+                                StoreLimits.REGION_COST,
+                                Priority.HIGH);
+    }
+
+    private boolean matches(Store store) {
+        return store != null && store.up() && (!ruled || rule.allows(store));
+    }
+
+    private Finding tooFewStores() {
+        long matching = cluster.stores().all().stream().filter(this::matches).count();
+        String left = matching == 1 ? "1 store is" : matching + " stores are";
+        if (matching >= rule.count()) {
+            int wanted =
+                    Replicas.fit(cluster, region).rules().stream()
+                            .mapToInt(served -> served.rule().count())
+                            .sum();
+            return finding(
+                            Cause.TOO_FEW_STORES,
+                            "too few stores: the placement rules need %d replicas, and every store"
+                                    + " that %s allows already has one",
+                            wanted,
+                            policy())
+                    .blocks(step("add a store"));
+        }
+        String replicas = rule.count() == 1 ? "1 replica" : rule.count() + " replicas";
+        if (ruled && !rule.constraints().isEmpty()) {
+            String labels =
+                    rule.constraints().stream()
+                            .map(TargetDiagnosis::text)
+                            .collect(Collectors.joining(" and "));
+            return finding(
+                            Cause.NO_MATCHING_STORE,
+                            "too few stores with matching labels: %s needs %s on stores with %s,"
+                                    + " and %s available",
+                            policy(),
+                            replicas,
+                            labels,
+                            left)
+                    .blocks(step("add or label such a store, or change the rule"));
+        }
+        return finding(
+                        Cause.TOO_FEW_STORES,
+                        "too few stores: %s needs %s, and %s available",
+                        policy(),
+                        replicas,
+                        left)
+                .blocks(step("add a store, or lower the replica count"));
+    }
+
+    private static String text(LabelConstraint constraint) {
+        String values = String.join(",", constraint.values());
+        return constraint.key()
+                + " "
+                + constraint.op().text()
+                + (values.isEmpty() ? "" : " [" + values + "]");
+    }
+
+    private Finding rejected(Reason reason, List<Long> ids) {
+        String stores = ReasonText.stores(ids);
+        String why = stores + " cannot take the peer: " + texts.of(reason, "", ids.get(0));
+        return switch (reason) {
+            case STORE_NOT_MATCH_ISOLATION ->
+                    finding(
+                                    Cause.ISOLATION,
+                                    "%s cannot take the peer: isolation-level (%s) of %s forbids"
+                                            + " two replicas in one %2$s",
+                                    stores,
+                                    rule.isolationLevel(),
+                                    ruled ? policy() : "the replication settings")
+                            .blocks(step("add a store in an unused " + rule.isolationLevel()));
+            case STORE_LOW_SPACE ->
+                    finding(Cause.LOW_SPACE, "%s", why)
+                            .blocks(step("free disk space on " + stores + ", or add a store"));
+            case STORE_DOWN, STORE_DISCONNECTED ->
+                    finding(Cause.TARGET_DOWN, "%s", why)
+                            .withStep(step("start " + stores), anySilent(ids));
+            case STORE_NOT_MATCH_RULE ->
+                    finding(
+                                    Cause.RESERVED_STORE,
+                                    "%s cannot take the peer: reserved by the label specialUse",
+                                    stores)
+                            .blocks(step("remove the label, or add a store"));
+            case STORE_ADD_PEER_THROTTLED -> throttled(reason, ids);
+            default -> finding(Cause.TARGET_BUSY, "%s", why);
+        };
+    }
+
+    /** Returns false if a new PD leader may just not have received the stores' heartbeats yet. */
+    private boolean anySilent(List<Long> ids) {
+        return ids.stream().anyMatch(id -> cluster.stores().get(id).silent(cluster.now()));
+    }
+
+    /** Reports the store with the highest limit, because that store takes the next peer first. */
+    private Finding throttled(Reason reason, List<Long> ids) {
+        boolean adding = reason == Reason.STORE_ADD_PEER_THROTTLED;
+        StoreLimits.Change change =
+                adding ? StoreLimits.Change.ADD_PEER : StoreLimits.Change.REMOVE_PEER;
+        long id = ids.get(0);
+        for (long other : ids) {
+            id =
+                    cluster.limits().rate(other, change) > cluster.limits().rate(id, change)
+                            ? other
+                            : id;
+        }
+        double rate = cluster.limits().rate(id, change);
+        String name = Long.toUnsignedString(id);
+        long higher = Math.max(SUGGESTED_RATE_MIN, Math.round(2 * rate));
+        String type = adding ? " add-peer" : " remove-peer";
+        return finding(Cause.STORE_LIMIT, "store %s: %s", name, texts.of(reason, "", id))
+                .onStore(id)
+                .withStep("pdctl store limit " + name + " " + higher + type, rate < RATE_MIN);
+    }
+
+    private String policy() {
+        return ruled ? "placement rule " + rule.groupId() + "/" + rule.id() : "max-replicas";
+    }
+
+    /** Adds the alternative of keeping the store, if the peer is leaving an Offline store. */
+    private String step(String step) {
+        Store old = cluster.stores().get(peer.replaces());
+        return old != null && old.removing() && !old.silent(cluster.now())
+                ? step
+                        + "; to keep the store: pdctl store cancel-delete "
+                        + Long.toUnsignedString(old.id())
+                : step;
+    }
+
+    private static Finding finding(Cause cause, String format, Object... values) {
+        return Finding.of(
+                RepairDiagnosis.SOURCE, cause, String.format(Locale.ROOT, format, values));
+    }
+}

@@ -1,0 +1,353 @@
+package org.pdtoolkit.cluster.operator;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.operator.Finding.Cause;
+import org.pdtoolkit.cluster.support.ScriptedScheduling;
+import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.checker.Checker;
+import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.region.Epoch;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.PeerRole;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionFlow;
+import org.pdtoolkit.schedule.rule.LabelConstraint;
+import org.pdtoolkit.schedule.rule.Rule;
+import org.pdtoolkit.schedule.store.NodeState;
+import org.pdtoolkit.schedule.store.Priority;
+import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreInfo;
+import org.pdtoolkit.schedule.store.StoreLimits;
+import org.pdtoolkit.schedule.store.StoreStats;
+
+/** Checks each explanation against what the real checkers do with the same cluster. */
+class ExplanationsTest {
+    private static final long GIB = 1L << 30;
+    private static final long MINUTE = 60_000;
+    private static final StoreStats ROOMY = StoreStats.ofSpace(100 * GIB, 90 * GIB, 10 * GIB);
+
+    private final ScriptedScheduling scripted = new ScriptedScheduling();
+    private final Scheduling state = scripted.scheduling;
+    private final Cluster cluster = state.cluster();
+    private final Explanations explanations = new Explanations(scripted);
+
+    /** Creates stores 1 to 4 in the zones z1, z2, z3, z1, and region 100 on the first three. */
+    ExplanationsTest() {
+        cluster.now(60 * MINUTE);
+        for (long id = 1; id <= 4; id++) {
+            store(id, Map.of("zone", "z" + ((id - 1) % 3 + 1)));
+        }
+        region(100, "1 2 3");
+    }
+
+    private void store(long id, Map<String, String> labels) {
+        cluster.stores().put(new Store(StoreInfo.of(id, "store" + id, labels)));
+        heartbeat(id, ROOMY, 0);
+    }
+
+    private void heartbeat(long id, StoreStats stats, long millisAgo) {
+        cluster.stores().get(id).heartbeat(stats, cluster.now() - millisAgo);
+    }
+
+    /** Adds a region. A store id may end in L (learner), I, D (joint state) or p (pending). */
+    private void region(long id, String stores) {
+        Region.Builder region = Region.builder(id);
+        List<Peer> peers = new ArrayList<>();
+        for (String text : stores.split(" ", -1)) {
+            long store = text.charAt(0) - '0';
+            PeerRole role =
+                    switch (text.substring(1).replace("p", "")) {
+                        case "L" -> PeerRole.LEARNER;
+                        case "I" -> PeerRole.INCOMING_VOTER;
+                        case "D" -> PeerRole.DEMOTING_VOTER;
+                        default -> PeerRole.VOTER;
+                    };
+            peers.add(new Peer(id * 10 + store, store, role, false));
+            if (text.endsWith("p")) {
+                region.pending(peers.get(peers.size() - 1));
+            }
+        }
+        region.span(new KeySpan(Bytes.utf8("k" + id), Bytes.utf8("k" + (id + 1))))
+                .epoch(new Epoch(1, 1))
+                .flow(RegionFlow.ofSize(96, 900_000));
+        cluster.regions().put(region.peers(peers).leader(peers.get(0)).reported(true).build());
+    }
+
+    private void set(Setting setting, Object value) {
+        cluster.settings(cluster.settings().with(setting, value));
+    }
+
+    private void offline(long id) {
+        Store store = cluster.stores().get(id);
+        store.info(store.info().withState(NodeState.REMOVING));
+    }
+
+    private List<Finding> drain(long id) {
+        return explanations.ofStore(id).join().stream()
+                .filter(finding -> finding.source().equals("drain"))
+                .toList();
+    }
+
+    private String regionText() {
+        return explanations.ofRegion(100).join().toString();
+    }
+
+    private boolean patrolRepairs() {
+        for (int i = 0; i < 5; i++) {
+            state.tick(cluster.now() + 20, () -> false);
+        }
+        return state.operators().get(100) != null;
+    }
+
+    /** Asserts that exactly this cause blocks the store, and that no operator is created. */
+    private void assertStuck(long id, Cause cause, String reason, String step) {
+        List<Finding> blocking = drain(id).stream().filter(Finding::blocking).toList();
+        assertEquals(List.of(cause), blocking.stream().map(Finding::cause).toList());
+        assertTrue(blocking.get(0).reason().contains(reason), blocking.toString());
+        assertTrue(blocking.get(0).nextStep().contains(step), blocking.toString());
+        assertFalse(patrolRepairs());
+    }
+
+    private void assertMoves(long id) {
+        assertEquals(
+                List.of(Cause.REMAINING, Cause.MOVING),
+                drain(id).stream().map(Finding::cause).toList());
+        assertTrue(patrolRepairs());
+        assertEquals("1 region: an operator is running", drain(id).get(1).reason());
+    }
+
+    @Test
+    void aDrainShowsWhatIsLeft() {
+        assertEquals(List.of(), drain(1));
+        offline(1);
+        assertEquals("1 region left (96 MiB, 1 leader)", drain(1).get(0).reason());
+        assertMoves(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void tooFewStores(boolean rules) {
+        set(Setting.ENABLE_PLACEMENT_RULES, rules);
+        cluster.stores().remove(4);
+        offline(3);
+        assertStuck(
+                3,
+                Cause.TOO_FEW_STORES,
+                "needs 3 replicas, and 2 stores are available",
+                "pdctl store cancel-delete 3");
+        store(5, Map.of());
+        assertMoves(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void isolation(boolean rules) {
+        set(Setting.ENABLE_PLACEMENT_RULES, rules);
+        set(Setting.LOCATION_LABELS, List.of("zone"));
+        set(Setting.ISOLATION_LEVEL, "zone");
+        offline(3);
+        assertStuck(3, Cause.ISOLATION, "store 4 cannot take the peer", "in an unused zone");
+        store(5, Map.of("zone", "z3"));
+        assertMoves(3);
+    }
+
+    @Test
+    void theLastStoreThatMatchesARule() {
+        store(5, Map.of("engine", "tiflash"));
+        Rule learner =
+                Rule.of("tiflash", "t1", Rule.Role.LEARNER, 1)
+                        .withConstraints(LabelConstraint.in("engine", "tiflash"));
+        cluster.rules(cluster.rules().change().set(learner).build(0));
+        region(100, "1 2 3 5L");
+        // A full store that the rule does not allow is not the cause.
+        heartbeat(4, StoreStats.ofSpace(100 * GIB, GIB, 99 * GIB), 0);
+        offline(5);
+        assertStuck(
+                5,
+                Cause.NO_MATCHING_STORE,
+                "tiflash/t1 needs 1 replica on stores with engine in [tiflash], and 0 stores",
+                "label such a store");
+        store(6, Map.of("engine", "tiflash"));
+        assertMoves(5);
+    }
+
+    @Test
+    void unusableTargets() {
+        offline(3);
+        heartbeat(4, StoreStats.ofSpace(100 * GIB, GIB, 99 * GIB), 0);
+        assertStuck(3, Cause.LOW_SPACE, "low-space-ratio (0.8)", "free disk space on store 4");
+        heartbeat(4, ROOMY, MINUTE);
+        assertStuck(3, Cause.TARGET_DOWN, "within 20 seconds", "start store 4");
+        heartbeat(4, ROOMY, 31 * MINUTE);
+        assertStuck(3, Cause.TARGET_DOWN, "max-store-down-time", "start store 4");
+        store(4, Map.of("specialUse", "reserved"));
+        assertStuck(3, Cause.RESERVED_STORE, "specialUse", "remove the label");
+        store(4, Map.of());
+        assertMoves(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"4 add-peer", "3 remove-peer"})
+    void onlyATinyStoreLimitBlocks(String limit) {
+        offline(3);
+        long id = limit.charAt(0) - '0';
+        StoreLimits.Change change =
+                id == 4 ? StoreLimits.Change.ADD_PEER : StoreLimits.Change.REMOVE_PEER;
+        cluster.limits().take(id, change, StoreLimits.REGION_COST, Priority.HIGH);
+        assertEquals(Cause.STORE_LIMIT, drain(3).get(1).cause());
+        assertFalse(drain(3).get(1).blocking());
+        cluster.limits().rate(id, change, 0.001);
+        cluster.limits().take(id, change, StoreLimits.REGION_COST, Priority.HIGH);
+        String step = "pdctl store limit " + limit.replace(" ", " 15 ");
+        assertStuck(3, Cause.STORE_LIMIT, "(0.001 per minute)", step);
+        cluster.limits().rate(id, change, 15);
+        assertMoves(3);
+    }
+
+    @Test
+    void stoppedRepair() {
+        offline(3);
+        set(Setting.HALT_SCHEDULING, true);
+        assertStuck(3, Cause.HALTED, "halt-scheduling (true)", "set halt-scheduling false");
+        set(Setting.HALT_SCHEDULING, false);
+        cluster.failures().blockingRecord("rules/x", "not JSON");
+        assertStuck(3, Cause.HALTED, "invalid record rules/x", "pdctl doctor");
+        cluster.failures().corrected("rules/x");
+        set(Setting.REPLICA_SCHEDULE_LIMIT, 0L);
+        assertStuck(3, Cause.SCHEDULE_LIMIT, "is 0", "set replica-schedule-limit 64");
+        set(Setting.REPLICA_SCHEDULE_LIMIT, 64L);
+        state.patrol().check().pause(Checker.RULE, MINUTE);
+        assertStuck(3, Cause.CHECKER_PAUSED, "rule checker", "/checker/rule");
+        set(Setting.ENABLE_PLACEMENT_RULES, false);
+        set(Setting.ENABLE_REPLACE_OFFLINE_REPLICA, false);
+        assertStuck(3, Cause.REPAIR_DISABLED, "is false", "enable-replace-offline-replica true");
+        set(Setting.ENABLE_REPLACE_OFFLINE_REPLICA, true);
+        assertMoves(3);
+    }
+
+    @Test
+    void allObstaclesAreReportedTogether() {
+        cluster.stores().remove(4);
+        offline(3);
+        set(Setting.HALT_SCHEDULING, true);
+        set(Setting.REPLICA_SCHEDULE_LIMIT, 0L);
+        assertEquals(
+                List.of(Cause.REMAINING, Cause.HALTED, Cause.SCHEDULE_LIMIT, Cause.TOO_FEW_STORES),
+                drain(3).stream().map(Finding::cause).toList());
+    }
+
+    @Test
+    void aSurplusPeerOnTheOnlyFreeStoreDoesNotBlock() {
+        offline(3);
+
+        region(100, "1 2 3 4L");
+        assertMoves(3);
+    }
+
+    @Test
+    void aLargeStoreIsSampled() {
+        for (long id = 101; id < 400; id++) {
+            region(id, id % 2 == 0 ? "3 1 2" : "1 2 3");
+        }
+        cluster.stores().remove(4);
+        offline(3);
+        assertEquals(300, drain(3).get(0).regions());
+        assertTrue(drain(3).get(1).reason().startsWith("64 of 64 sampled regions: too few"));
+    }
+
+    @Test
+    void anEmptyStoreSaysWhyItIsNoTombstoneYet() {
+        offline(4);
+        assertEquals(Cause.DRAINED, drain(4).get(1).cause());
+        heartbeat(4, stats(7, 0), 0);
+        assertEquals(Cause.STORE_REPORTS_REGIONS, drain(4).get(1).cause());
+        heartbeat(4, stats(7, 0), MINUTE);
+        assertEquals(Cause.UNVERIFIED, drain(4).get(1).cause());
+    }
+
+    private static StoreStats stats(int regions, long slowScore) {
+        return new StoreStats(
+                100 * GIB, 90 * GIB, 0, regions, 0, 0, false, false, slowScore, Map.of(), 0, 0, 0,
+                0, 0, 0, 10);
+    }
+
+    @Test
+    void aSlowStoreEvictionIsNamed() {
+        heartbeat(2, stats(1, 100), 0);
+        state.tick(cluster.now() + 5_000, () -> false);
+        Finding eviction = explanations.ofStore(2).join().get(0);
+        assertEquals("evict-slow-store-scheduler", eviction.source());
+        assertEquals("keeps leaders off this store: slow disk (slow score 100)", eviction.reason());
+    }
+
+    @Test
+    void aLostQuorumIsReportedInsteadOfTheStaleHeartbeat() {
+        assertTrue(regionText().contains("satisfy the placement rules"));
+        heartbeat(2, ROOMY, MINUTE);
+        assertFalse(regionText().matches(".*(satisfy|quorum).*"), regionText());
+        assertTrue(regionText().contains("store 2 sends no heartbeats"), regionText());
+        heartbeat(3, ROOMY, MINUTE);
+        List<Finding> findings = explanations.ofRegion(100).join();
+        assertEquals(List.of(Cause.NO_QUORUM), findings.stream().map(Finding::cause).toList());
+        assertTrue(findings.get(0).nextStep().startsWith("start stores 2, 3;"));
+        offline(3);
+        assertEquals(Cause.NO_QUORUM, drain(3).get(1).cause());
+    }
+
+    @Test
+    void learnersDoNotVoteAndTheJointStateNeedsBothMajorities() {
+        heartbeat(3, ROOMY, MINUTE);
+        heartbeat(4, ROOMY, MINUTE);
+        Map.of(
+                        "1 2 3 4L",
+                        false,
+                        "1 3 2L",
+                        true,
+                        "1 2 3D 4I",
+                        false,
+                        "1 3 2D 4I",
+                        true,
+                        "1 3 4D 2I",
+                        true)
+                .forEach(
+                        (peers, lost) -> {
+                            region(100, peers);
+                            assertEquals(lost, regionText().contains("NO_QUORUM"), peers);
+                        });
+    }
+
+    @Test
+    void fiveReplicasOnThreeStoresAreTooFewStores() {
+        cluster.stores().remove(4);
+        set(Setting.MAX_REPLICAS, 5L);
+        assertEquals(
+                "too few stores: placement rule pd/default needs 5 replicas, and 3 stores are"
+                        + " available",
+                explanations.ofRegion(100).join().get(0).reason());
+    }
+
+    @Test
+    void aHealthySurplusPeerIsNotCalledDown() {
+        region(100, "1 2 3p 4L");
+        List<Finding> onSurplus =
+                explanations.ofRegion(100).join().stream()
+                        .filter(finding -> finding.reason().contains("surplus peer"))
+                        .toList();
+        assertEquals(1, onSurplus.size(), regionText());
+        assertFalse(
+                explanations.ofRegion(100).join().stream()
+                        .anyMatch(f -> f.storeId() != 0 && f.reason().contains("down")));
+    }
+}
