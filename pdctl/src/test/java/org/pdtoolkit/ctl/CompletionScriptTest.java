@@ -25,7 +25,7 @@ class CompletionScriptTest {
             mem                        | member
             h                          | health hot help
             -u x:1 cl                  | cluster
-            member l                   | leader leader_priority
+            member l                   | leader leader_priority list
             -o json member leader t            | transfer
             -u x:1 member leader transfer p    | pd1 pd2
             -u x:1 member leader_priority pd2  | pd2

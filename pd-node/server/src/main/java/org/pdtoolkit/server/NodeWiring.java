@@ -36,6 +36,7 @@ record NodeWiring(List<Wiring> all, Optional<PlacementWiring> placement) {
                         new RegionWiring(node, placement, cluster),
                         new RuleWiring(placement, cluster),
                         new OperatorWiring(node, placement, cluster),
+                        new DryRunWiring(node, placement, cluster),
                         new ReplicationWiring(node, placement, cluster),
                         new AccessWiring(node, placement, cluster),
                         new MaintenanceWiring(placement, cluster, etcd.checks()),

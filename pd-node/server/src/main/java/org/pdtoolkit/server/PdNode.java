@@ -29,6 +29,7 @@ import org.pdtoolkit.member.start.StoreBounds;
 import org.pdtoolkit.net.observe.MetricRegistry;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFiles;
+import org.pdtoolkit.server.observe.DataDirMetrics;
 import org.pdtoolkit.server.observe.ProcessMetrics;
 import org.pdtoolkit.server.proxy.ProxyNode;
 import org.pdtoolkit.server.start.ConfiguredColdStart;
@@ -102,6 +103,7 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
             EtcdLayout.mark(config.dataDir());
             MetricRegistry metrics = new MetricRegistry();
             ProcessMetrics.register(metrics);
+            DataDirMetrics.register(metrics, config.dataDir());
             NodeContext context = new NodeContext(config, runtime, threads, tls, metrics);
             return start(context, build.apply(context));
         } catch (BindException e) {

@@ -27,7 +27,9 @@ import picocli.CommandLine.ParameterException;
                     + " no data, but they send heartbeats, grow, split, merge, and execute PD's"
                     + " commands.",
             "To simulate a power failure of store N, create the file DIR/store-N.stopped."
-                    + " Delete the file to restart the store."
+                    + " Delete the file to restart the store. Likewise, store-N.slow makes the"
+                    + " store"
+                    + " report a slow disk, and store-N.full a full one."
         },
         footer = "Example: pd-node stores --pd http://127.0.0.1:2379 --stores 4 --regions 100")
 public final class StoresCommand implements Runnable {
@@ -119,7 +121,7 @@ public final class StoresCommand implements Runnable {
     @Option(
             names = "--dir",
             paramLabel = "DIR",
-            description = "Directory to watch for store-N.stopped files.")
+            description = "Directory to watch for store-N.* files.")
     private Path dir;
 
     @Option(
@@ -323,6 +325,7 @@ public final class StoresCommand implements Runnable {
                 return;
             }
             for (SimStore store : cluster.stores()) {
+                store.readFaults(dir);
                 boolean stopped = Files.exists(dir.resolve("store-" + store.number + ".stopped"));
                 if (stopped && store.alive()) {
                     store.stoppedAt = now;
