@@ -9,17 +9,19 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import org.apache.hc.core5.http2.hpack.HPackEncoder;
 import org.apache.hc.core5.util.ByteArrayBuffer;
 
 /**
- * A minimal client for read-only unary gRPC calls, used for the little data that PD does not serve
- * over HTTP. Loading grpc-java would take longer than the rest of the command.
+ * A minimal client for unary and server-streaming gRPC calls, used for the little that PD does not
+ * serve over HTTP. Loading grpc-java would take longer than the rest of the command.
  *
- * <p>Each call is one HTTP/2 stream on a new connection. The client announces the largest
- * flow-control window, so it never has to update the window.
+ * <p>Each call is one HTTP/2 stream on a new connection. The flow-control window is replenished as
+ * data is consumed, so a stream may have any length.
  */
 public final class GrpcCall {
     private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
@@ -44,7 +46,7 @@ public final class GrpcCall {
 
     private static final int SETTINGS_ENABLE_PUSH = 2;
     private static final int SETTINGS_INITIAL_WINDOW_SIZE = 4;
-    private static final int WINDOW_MAX = Integer.MAX_VALUE;
+    private static final int WINDOW_BYTES = 8 << 20;
     private static final int WINDOW_DEFAULT = 65_535;
     private static final int FRAME_BYTES_MAX = 1 << 14;
     private static final int PRIORITY_BYTES = 5;
@@ -56,41 +58,110 @@ public final class GrpcCall {
     }
 
     /**
-     * Calls a gRPC method on one member.
+     * Calls a read-only unary method on one member.
      *
      * @param what describes the call in error messages, such as "get the GC state"
      * @param method the full method name, such as {@code pdpb.PD/GetGCState}
      * @throws CtlException if the connection fails or the gRPC status is not OK
      */
     public ProtoMessage ask(String what, Endpoint endpoint, String method, ProtoMessage message) {
-        Request request = new Request(what, "GET", "/" + method, null);
-        Failures.Failure failure;
-        try {
-            GrpcResponse response = exchange(endpoint, method, message.bytes());
-            GrpcStatus status = response.status();
-            if (status == GrpcStatus.OK) {
-                return new ProtoMessage(response.message());
-            }
-            failure = Failures.grpcStatus(endpoint, method, status, response.statusMessage());
-        } catch (Dialer.NotSentException e) {
-            Cancellation.check();
-            failure = Failures.notSent(endpoint, e.getCause());
-        } catch (IOException e) {
-            Cancellation.check();
-            failure = Failures.noResponse(request, endpoint, e);
-        }
-        throw Failures.report(request, List.of(failure));
+        return call(new Request(what, "GET", "/" + method, null), List.of(endpoint), message, null);
     }
 
-    private GrpcResponse exchange(Endpoint endpoint, String method, byte[] message)
+    /**
+     * Calls a read-only unary method on the connection's endpoints, in order, until one succeeds.
+     */
+    public ProtoMessage askAny(String what, String method, ProtoMessage message) {
+        return call(
+                new Request(what, "GET", "/" + method, null),
+                connection.endpoints(),
+                message,
+                null);
+    }
+
+    /**
+     * Calls a unary method that changes the cluster, at most once. The next endpoint is tried only
+     * if the request was not sent or a learner rejected it.
+     *
+     * @throws CtlException with {@link ExitCode#UNKNOWN_OUTCOME} if the request was sent but got no
+     *     response
+     */
+    public ProtoMessage change(String what, String method, ProtoMessage message) {
+        return call(
+                new Request(what, "POST", "/" + method, null),
+                connection.endpoints(),
+                message,
+                null);
+    }
+
+    /**
+     * Calls a read-only server-streaming method, and passes each message to the reader as it
+     * arrives. The connection's timeout applies to the wait for more data, not to the whole call.
+     */
+    public void stream(
+            String what,
+            Endpoint endpoint,
+            String method,
+            ProtoMessage message,
+            Consumer<ProtoMessage> reader) {
+        call(new Request(what, "GET", "/" + method, null), List.of(endpoint), message, reader);
+    }
+
+    /** Returns the response of a unary call, or {@code null} if there is a stream reader. */
+    private ProtoMessage call(
+            Request request,
+            List<Endpoint> endpoints,
+            ProtoMessage message,
+            Consumer<ProtoMessage> reader) {
+        String method = request.path().substring(1);
+        List<Failures.Failure> failures = new ArrayList<>();
+        for (Endpoint endpoint : endpoints) {
+            boolean next = request.isRead();
+            try {
+                GrpcResponse response = exchange(endpoint, method, message.bytes(), reader);
+                GrpcStatus status = response.status();
+                if (status == GrpcStatus.OK) {
+                    if (reader != null && response.hasPartialMessage()) {
+                        throw new IOException("the stream ended in the middle of a message");
+                    }
+                    return reader == null ? new ProtoMessage(response.message()) : null;
+                }
+                String text = response.statusMessage();
+                failures.add(Failures.grpcStatus(endpoint, method, status, text));
+                next |= text.contains("rpc not supported for learner");
+            } catch (Dialer.NotSentException e) {
+                Cancellation.check();
+                failures.add(Failures.notSent(endpoint, e.getCause()));
+                next = true;
+            } catch (IOException e) {
+                Cancellation.check();
+                failures.add(Failures.noResponse(request, endpoint, e));
+            }
+            if (!next) {
+                break;
+            }
+        }
+        // The outcome of a write is that of the last attempt; a learner's rejection must not mask
+        // it.
+        Failures.Failure last = failures.get(failures.size() - 1);
+        boolean sent = !request.isRead() && last.exit() != ExitCode.CANNOT_CONNECT;
+        throw Failures.report(request, sent ? List.of(last) : failures);
+    }
+
+    private GrpcResponse exchange(
+            Endpoint endpoint, String method, byte[] message, Consumer<ProtoMessage> reader)
             throws IOException {
-        long deadline = System.nanoTime() + connection.timeout().toNanos();
+        long deadline = nextDeadline();
         try (Socket socket = new Dialer(connection).open(endpoint, deadline, "h2")) {
             socket.getOutputStream().write(request(endpoint, method, message));
-            return readResponse(socket, deadline);
+            return readResponse(socket, deadline, reader);
         } catch (EOFException e) {
             throw new IOException("connection closed", e);
         }
+    }
+
+    private long nextDeadline() {
+        return System.nanoTime() + connection.timeout().toNanos();
     }
 
     /**
@@ -103,7 +174,7 @@ public final class GrpcCall {
         DataOutputStream out = new DataOutputStream(bytes);
         out.writeBytes(PREFACE);
         writeFrame(out, SETTINGS, 0, 0, settings());
-        writeFrame(out, WINDOW_UPDATE, 0, 0, int32(WINDOW_MAX - WINDOW_DEFAULT));
+        writeFrame(out, WINDOW_UPDATE, 0, 0, int32(WINDOW_BYTES - WINDOW_DEFAULT));
         writeFrame(out, HEADERS, END_HEADERS, STREAM_ID, headers(endpoint, method));
         ByteArrayOutputStream data = new ByteArrayOutputStream();
         data.write(0);
@@ -119,7 +190,7 @@ public final class GrpcCall {
         out.writeShort(SETTINGS_ENABLE_PUSH);
         out.writeInt(0);
         out.writeShort(SETTINGS_INITIAL_WINDOW_SIZE);
-        out.writeInt(WINDOW_MAX);
+        out.writeInt(WINDOW_BYTES);
         return bytes.toByteArray();
     }
 
@@ -158,7 +229,10 @@ public final class GrpcCall {
     }
 
     /** Reads frames until the server ends the stream. */
-    private static GrpcResponse readResponse(Socket socket, long deadline) throws IOException {
+    private GrpcResponse readResponse(
+            Socket socket, long firstDeadline, Consumer<ProtoMessage> reader) throws IOException {
+        long deadline = firstDeadline;
+        int consumed = 0;
         DataInputStream in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
         GrpcResponse response = new GrpcResponse();
         boolean streamEnded = false;
@@ -172,6 +246,20 @@ public final class GrpcCall {
                 case DATA -> {
                     response.addData(frame.content());
                     streamEnded = frame.has(END_STREAM);
+                    if (reader != null) {
+                        for (byte[] next = response.nextMessage();
+                                next != null;
+                                next = response.nextMessage()) {
+                            reader.accept(new ProtoMessage(next));
+                        }
+                        deadline = nextDeadline();
+                    }
+                    // Padding counts towards flow control too.
+                    consumed += frame.payload().length;
+                    if (consumed >= WINDOW_BYTES / 2) {
+                        replenishWindow(socket, consumed);
+                        consumed = 0;
+                    }
                 }
                 case HEADERS, CONTINUATION -> {
                     headersEnded = frame.has(END_HEADERS);
@@ -182,6 +270,14 @@ public final class GrpcCall {
             }
         }
         return response;
+    }
+
+    private static void replenishWindow(Socket socket, int bytes) throws IOException {
+        ByteArrayOutputStream frames = new ByteArrayOutputStream();
+        DataOutputStream out = new DataOutputStream(frames);
+        writeFrame(out, WINDOW_UPDATE, 0, 0, int32(bytes));
+        writeFrame(out, WINDOW_UPDATE, 0, STREAM_ID, int32(bytes));
+        frames.writeTo(socket.getOutputStream());
     }
 
     private static void handleControlFrame(Frame frame, Socket socket) throws IOException {

@@ -11,10 +11,11 @@ import java.util.Map;
 import org.apache.hc.core5.http.Header;
 import org.apache.hc.core5.http2.hpack.HPackDecoder;
 import org.apache.hc.core5.http2.hpack.HPackException;
+import org.apache.hc.core5.util.ByteArrayBuffer;
 
 /**
- * Collects the headers, data and trailers of one unary gRPC response. Headers and trailers are
- * merged, because a server that fails before it responds sends the status in its only header block.
+ * Collects the headers, data and trailers of one gRPC response. Headers and trailers are merged,
+ * because a server that fails before it responds sends the status in its only header block.
  */
 final class GrpcResponse {
     /** HTTP/2's default SETTINGS_HEADER_TABLE_SIZE, which the client does not change. */
@@ -34,7 +35,7 @@ final class GrpcResponse {
 
     private final ByteArrayOutputStream headerBlock = new ByteArrayOutputStream();
     private final Map<String, String> headers = new HashMap<>();
-    private final ByteArrayOutputStream data = new ByteArrayOutputStream();
+    private final ByteArrayBuffer data = new ByteArrayBuffer(256);
 
     /** Adds a fragment of a header block, and decodes the block after its last fragment. */
     void addHeaders(byte[] fragment, boolean last) throws IOException {
@@ -56,8 +57,8 @@ final class GrpcResponse {
     }
 
     void addData(byte[] bytes) throws IOException {
-        data.writeBytes(bytes);
-        if (data.size() > DATA_BYTES_MAX) {
+        data.append(bytes, 0, bytes.length);
+        if (data.length() > DATA_BYTES_MAX) {
             throw new IOException("the response is larger than 256 MiB");
         }
     }
@@ -92,13 +93,41 @@ final class GrpcResponse {
         }
     }
 
-    /** Returns the response message, without its prefix. */
-    byte[] message() throws IOException {
-        byte[] bytes = data.toByteArray();
-        int length = bytes.length - MESSAGE_PREFIX_BYTES;
-        if (length < 0 || bytes[0] != 0 || ByteBuffer.wrap(bytes).getInt(1) != length) {
-            throw new IOException("expected exactly one uncompressed gRPC message");
+    /** Removes and returns the next complete message, without its prefix, or {@code null}. */
+    byte[] nextMessage() throws IOException {
+        if (data.length() < MESSAGE_PREFIX_BYTES) {
+            return null;
         }
-        return Arrays.copyOfRange(bytes, MESSAGE_PREFIX_BYTES, bytes.length);
+        byte[] bytes = data.array();
+        int length = ByteBuffer.wrap(bytes).getInt(1);
+        if (bytes[0] != 0 || length < 0) {
+            throw notOneMessage();
+        }
+        if (data.length() - MESSAGE_PREFIX_BYTES < length) {
+            return null;
+        }
+        int end = MESSAGE_PREFIX_BYTES + length;
+        byte[] message = Arrays.copyOfRange(bytes, MESSAGE_PREFIX_BYTES, end);
+        System.arraycopy(bytes, end, bytes, 0, data.length() - end);
+        data.setLength(data.length() - end);
+        return message;
+    }
+
+    /** Returns the message of a unary call, without its prefix. */
+    byte[] message() throws IOException {
+        byte[] message = nextMessage();
+        if (message == null || !data.isEmpty()) {
+            throw notOneMessage();
+        }
+        return message;
+    }
+
+    /** Returns whether the data ends in the middle of a message. */
+    boolean hasPartialMessage() {
+        return !data.isEmpty();
+    }
+
+    private static IOException notOneMessage() {
+        return new IOException("expected exactly one uncompressed gRPC message");
     }
 }

@@ -10,11 +10,8 @@ import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.TabularResponse;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.Endpoint;
-import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.Members;
+import org.pdtoolkit.ctl.client.LeaderRpc;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.render.Table;
 
@@ -23,7 +20,7 @@ import org.pdtoolkit.ctl.render.Table;
  * gRPC.
  */
 public final class GcStateCommand {
-    private static final String SERVICE = "pdpb.PD/";
+
     private static final String GET = "get the GC state";
     private static final String EXAMPLE = "pdctl gc-state keyspace 4294967295";
 
@@ -63,34 +60,7 @@ public final class GcStateCommand {
     }
 
     private static ProtoMessage callLeader(Invocation call, String method, ProtoMessage request) {
-        Members members = Members.parse(call.client().get("get the leader", Members.PATH).body());
-        Endpoint leader =
-                members.members().stream()
-                        .filter(member -> member.name().equals(members.leader()))
-                        .flatMap(member -> member.clientUrls().stream())
-                        .findFirst()
-                        .map(url -> Endpoint.parseList(url).get(0))
-                        .orElseThrow(GcStateCommand::noLeader);
-        long cluster = Long.parseUnsignedLong(members.clusterId());
-        request.with(1, new ProtoMessage().with(1, cluster));
-        ProtoMessage answer =
-                new GrpcCall(call.settings().connection())
-                        .ask(GET, leader, SERVICE + method, request);
-        ProtoMessage error = answer.message(1).message(2);
-        if (error.number(1) != 0) {
-            throw new CtlException(
-                    ExitCode.FAILED,
-                    "cannot " + GET + ": " + error.text(2),
-                    "check that the cluster is bootstrapped: pdctl cluster status");
-        }
-        return answer;
-    }
-
-    private static CtlException noLeader() {
-        return new CtlException(
-                ExitCode.NO_LEADER,
-                "cannot " + GET + ": the cluster has no leader",
-                "check the members with 'pdctl health'");
+        return LeaderRpc.call(call.client(), GET, method, request);
     }
 
     private static void all(Invocation call) {

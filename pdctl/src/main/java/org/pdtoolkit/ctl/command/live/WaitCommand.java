@@ -8,6 +8,7 @@ import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Durations;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Members;
@@ -17,6 +18,8 @@ import org.pdtoolkit.ctl.client.PdClient;
 public final class WaitCommand {
     private static final String LIMIT = "--limit";
     private static final Duration DEFAULT_LIMIT = Duration.ofMinutes(5);
+    private static final String MEMBERS = "--members";
+    private static final String CAUGHT_UP = "--caught-up";
     private static final long PAUSE_MILLIS = 500;
 
     private WaitCommand() {}
@@ -34,10 +37,23 @@ public final class WaitCommand {
                 .about("Intended for scripts. Exits with 5 on timeout.")
                 .with(
                         limited(
-                                "ready",
-                                "Waits until there is a leader and all members are healthy.",
-                                call -> await(call, WaitCommand::ready),
-                                "pdctl wait ready && systemctl restart pd-node@pd2"))
+                                        "ready",
+                                        "Waits until there is a leader and all members"
+                                                + " are healthy.",
+                                        WaitCommand::ready,
+                                        "pdctl wait ready --members 3")
+                                .option(
+                                        MEMBERS,
+                                        "N",
+                                        "also wait until the cluster has at least N members",
+                                        List.of("3", "5"))
+                                .flag(
+                                        CAUGHT_UP,
+                                        "also wait until each member could take over as leader")
+                                .about(
+                                        "With --caught-up, pdctl connects to each"
+                                                + " member and checks that it has applied the log"
+                                                + " and loaded the regions."))
                 .with(SchedulingWaits.idleNode())
                 .with(SchedulingWaits.storeNode());
     }
@@ -53,20 +69,66 @@ public final class WaitCommand {
                 .example(example);
     }
 
-    private static String ready(PdClient client) {
+    private static void ready(Invocation call) {
+        String count = call.option(MEMBERS);
+        if (count != null && !count.matches("[1-9][0-9]{0,2}")) {
+            throw CtlException.usage(
+                    "invalid " + MEMBERS + " '" + count + "': expected 1 to 999",
+                    "for example: pdctl wait ready --members 3");
+        }
+        int expected = count == null ? 0 : Integer.parseInt(count);
+        await(call, client -> whyNotReady(client, expected, call.flag(CAUGHT_UP)));
+    }
+
+    private static String whyNotReady(PdClient client, int expected, boolean caughtUp) {
         Members members = Members.parse(client.get("get the members", Members.PATH).body());
         if (members.leader().isEmpty()) {
             return "there is no leader";
+        }
+        if (members.names().size() < expected) {
+            return members.names().size() + " of " + expected + " members have joined";
         }
         String health = client.get("get the member health", "/pd/api/v1/health").body();
         if (Json.parse(health) instanceof List<?> all) {
             for (Object member : all) {
                 if (!Json.text(member, "health").equals("true")) {
-                    return Json.text(member, "name") + " is not healthy";
+                    String name = Json.text(member, "name");
+                    return name.isEmpty()
+                            ? "a member was added but has not started"
+                            : name + " is not healthy";
+                }
+            }
+        }
+        if (caughtUp) {
+            for (Members.Member member : members.members()) {
+                String why = whyBehind(client, member);
+                if (!why.isEmpty()) {
+                    return why;
                 }
             }
         }
         return "";
+    }
+
+    /** Calls the member's readiness probe, which makes a linearizable read on that member. */
+    private static String whyBehind(PdClient client, Members.Member member) {
+        List<Endpoint> endpoints = Endpoint.parseList(String.join(",", member.clientUrls()));
+        try {
+            new PdClient(client.connection().withEndpoints(endpoints))
+                    .getLocal("check " + member.name(), "/pd/api/v2/ready");
+            return "";
+        } catch (CtlException e) {
+            if (e.exit() == ExitCode.INTERRUPTED || e.exit() == ExitCode.PERMISSION) {
+                throw e;
+            }
+            // An older pd-server has no such probe, and serves no request until it has caught up.
+            if (e.getMessage().contains("404 page not found")) {
+                return "";
+            }
+            return e.exit() == ExitCode.CANNOT_CONNECT
+                    ? e.getMessage()
+                    : member.name() + " has not caught up";
+        }
     }
 
     /** Polls until the condition holds, and prints each new reason why it does not. */

@@ -63,6 +63,9 @@ final class LeaderTransfer {
             call.success(Map.of("leader", name));
             return;
         }
+        if (call.isDryRun()) {
+            MemberConditions.read(client).checkTransfer(requireMember(call, name));
+        }
         client.post(
                 "transfer the leadership to " + name,
                 "/pd/api/v1/leader/transfer/" + ApiCommands.segment(name),
@@ -171,6 +174,15 @@ final class LeaderTransfer {
                 return;
             }
         }
+    }
+
+    /** Returns the member with this name, or throws an error that lists the valid names. */
+    static Members.Member requireMember(Invocation call, String name) {
+        Members members = members(call.client());
+        return members.members().stream()
+                .filter(member -> !name.isEmpty() && member.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> unknownMember(name, members));
     }
 
     /** Fetches the member list and returns an "unknown member" error that lists the valid names. */

@@ -1,31 +1,60 @@
 package org.pdtoolkit.ctl.command.member;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
+import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.MemberClient;
+import org.pdtoolkit.ctl.cli.TabularResponse;
+import org.pdtoolkit.ctl.client.Cancellation;
+import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
+import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Request;
+import org.pdtoolkit.ctl.render.Table;
 
-/** {@code log}: sets the log level of a member. */
+/** {@code log}: shows or sets the log level of a member. */
 public final class LogCommand {
     private static final List<String> LEVELS = List.of("debug", "info", "warn", "error", "fatal");
 
     private LogCommand() {}
 
     public static CommandNode node() {
-        return CommandNode.command("log", "Sets the log level of a member.", LogCommand::run)
-                .argument("LEVEL", "debug, info, warn, error or fatal", LEVELS)
-                .optional("ADDRESS", "the member's client URL; default: the leader", List.of())
+        return CommandNode.command(
+                        "log", "Shows or sets the log level of a member.", LogCommand::run)
+                .optional(
+                        "LEVEL",
+                        "debug, info, warn, error or fatal; default: show all levels",
+                        LEVELS)
+                .optional(
+                        "ADDRESS",
+                        "the member's name or client URL; default: the leader",
+                        List.of())
                 .about("The level lasts until the member restarts.")
-                .example("pdctl log debug", "pdctl log info http://127.0.0.1:2379");
+                .example("pdctl log", "pdctl log debug", "pdctl log info pd1");
     }
 
     private static void run(Invocation call) {
+        if (call.arguments().isEmpty()) {
+            show(call);
+            return;
+        }
         String level = call.argument(0);
+        if (call.isDryRun() && !isLevel(level)) {
+            throw CtlException.usage(
+                    "'"
+                            + level
+                            + "' is not a valid log level; expected debug, info, warn, error or"
+                            + " fatal",
+                    "for example: pdctl log debug");
+        }
         Request request =
                 new Request(
                         "set the log level", "POST", "/pd/api/v1/admin/log", Json.compact(level));
@@ -33,11 +62,78 @@ public final class LogCommand {
         if (words.size() == 1) {
             call.client().call(request);
         } else {
-            for (Endpoint member : Endpoint.parseList(words.get(1))) {
-                PdClient client = MemberClient.client(call, member);
-                client.call(request.local());
+            List<Endpoint> members = new ArrayList<>();
+            for (String word : words.get(1).split(",", -1)) {
+                members.add(resolve(call, word.strip()).get(0));
+            }
+            for (Endpoint member : members) {
+                MemberClient.client(call, member).call(request.local());
             }
         }
         call.success(Map.of("level", level));
+    }
+
+    private static boolean isLevel(String level) {
+        return LEVELS.contains(level.toLowerCase(Locale.ROOT))
+                || level.equalsIgnoreCase("warning")
+                || level.equalsIgnoreCase("panic");
+    }
+
+    /**
+     * Resolves a member name or an address. A word without a port or a scheme is a member name,
+     * unless it has dots and no member has that name.
+     */
+    private static List<Endpoint> resolve(Invocation call, String word) {
+        if (word.matches("[^:/%]+")) {
+            try {
+                return endpoints(LeaderTransfer.requireMember(call, word));
+            } catch (CtlException e) {
+                if (!word.contains(".") || e.exit() == ExitCode.INTERRUPTED) {
+                    throw e;
+                }
+            }
+        }
+        return Endpoint.parseList(word);
+    }
+
+    private static List<Endpoint> endpoints(Members.Member member) {
+        return Endpoint.parseList(String.join(",", member.clientUrls()));
+    }
+
+    /** Shows each member's level, which is null if the member does not respond. */
+    private static void show(Invocation call) {
+        PdClient client = call.client();
+        Map<String, Object> levels = new TreeMap<>();
+        CtlException failure = null;
+        for (Members.Member member :
+                Members.parse(client.get("get the members", Members.PATH).body()).members()) {
+            if (member.name().isEmpty()) {
+                continue;
+            }
+            try {
+                String config =
+                        new PdClient(client.connection().withEndpoints(endpoints(member)))
+                                .getLocal(
+                                        "get the log level of " + member.name(), ApiCommands.CONFIG)
+                                .body();
+                levels.put(
+                        member.name(), Json.text(Json.field(Json.parse(config), "log"), "level"));
+            } catch (CtlException e) {
+                Cancellation.check();
+                levels.put(member.name(), null);
+                failure = e;
+            }
+        }
+        List<List<String>> rows = new ArrayList<>();
+        levels.forEach(
+                (name, level) ->
+                        rows.add(List.of(name, level == null ? "unknown" : level.toString())));
+        call.show(
+                new TabularResponse(
+                        Json.pretty(levels), tree -> new Table(List.of("NAME", "LEVEL"), rows)));
+        if (failure != null) {
+            throw new CtlException(
+                    ExitCode.PARTIAL, failure.getMessage(), failure.hint(), failure.getCause());
+        }
     }
 }

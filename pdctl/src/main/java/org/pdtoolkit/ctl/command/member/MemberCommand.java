@@ -8,9 +8,8 @@ import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Members;
 
-/** {@code member}: lists the members and manages the leadership. */
+/** {@code member}: lists and changes the members, and manages the leadership. */
 public final class MemberCommand {
     private MemberCommand() {}
 
@@ -25,7 +24,10 @@ public final class MemberCommand {
                                 .with(LeaderTransfer.transferNode()))
                 .with(ElectionsCommand.node())
                 .with(MemberRemoval.node())
-                .with(priority());
+                .with(priority())
+                .with(MemberList.node())
+                .with(MemberAddition.node())
+                .with(MemberPromotion.node());
     }
 
     private static CommandNode showLeader() {
@@ -48,7 +50,7 @@ public final class MemberCommand {
     }
 
     private static void show(Invocation call) {
-        call.show(new MemberView(call.client().get("get the members", Members.PATH).body()));
+        call.show(MemberView.read(call.client()));
     }
 
     private static void leader(Invocation call) {
@@ -58,6 +60,9 @@ public final class MemberCommand {
     private static void setPriority(Invocation call) {
         String name = call.argument(0);
         BigDecimal priority = number(call.argument(1));
+        if (call.isDryRun()) {
+            LeaderTransfer.requireMember(call, name);
+        }
         try {
             call.client()
                     .post(

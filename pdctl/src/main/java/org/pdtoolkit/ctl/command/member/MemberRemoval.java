@@ -18,6 +18,12 @@ import org.pdtoolkit.ctl.client.Members;
 final class MemberRemoval {
     private static final String EXAMPLE = "pdctl member delete id 17812345678901234561";
 
+    /**
+     * An id in hex without 0x, as tables and logs show it. The minimum length keeps short names
+     * from passing as ids.
+     */
+    private static final String BARE_HEX = "(?=.*[a-fA-F])[0-9a-fA-F]{10,16}";
+
     private MemberRemoval() {}
 
     static CommandNode node() {
@@ -39,7 +45,8 @@ final class MemberRemoval {
                                                 MemberRemoval::byId)
                                         .argument(
                                                 "ID",
-                                                "the member id, in decimal or as 0x and hex digits")
+                                                "the member id, in decimal or in hex as"
+                                                        + " 'member' shows it")
                                         .example(EXAMPLE)));
     }
 
@@ -54,14 +61,8 @@ final class MemberRemoval {
 
     private static void byName(Invocation call) {
         String name = call.argument(0);
-        if (Confirmation.isRequired(call)) {
-            Members members = members(call);
-            Members.Member member =
-                    members.members().stream()
-                            .filter(m -> m.name().equals(name))
-                            .findFirst()
-                            .orElseThrow(() -> LeaderTransfer.unknownMember(call, name));
-            confirm(call, members, member, name);
+        if (needsLookup(call)) {
+            review(call, LeaderTransfer.requireMember(call, name), name);
         }
         try {
             call.client()
@@ -76,22 +77,22 @@ final class MemberRemoval {
 
     private static void byId(Invocation call) {
         String typed = call.argument(0);
-        String id = Ids.decimal(typed, "member id", EXAMPLE);
-        if (Confirmation.isRequired(call)) {
-            Members members = members(call);
-            Members.Member member =
-                    members.members().stream()
+        String id =
+                Ids.decimal(typed.matches(BARE_HEX) ? "0x" + typed : typed, "member id", EXAMPLE);
+        if (needsLookup(call)) {
+            review(
+                    call,
+                    members(call).members().stream()
                             .filter(m -> m.id().equals(id))
                             .findFirst()
-                            .orElseThrow(
-                                    () ->
-                                            new CtlException(
-                                                    ExitCode.NOT_FOUND,
-                                                    "there is no member with the id " + typed,
-                                                    "'pdctl member' lists the members"));
-            confirm(call, members, member, typed);
+                            .orElseThrow(() -> unknownId(typed)),
+                    typed);
         }
-        call.client().delete("delete member " + id, "/pd/api/v1/members/id/" + id);
+        try {
+            call.client().delete("delete member " + id, "/pd/api/v1/members/id/" + id);
+        } catch (CtlException e) {
+            throw e.exit() == ExitCode.NOT_FOUND ? unknownId(typed) : e;
+        }
         call.success(Map.of("member_id", id));
     }
 
@@ -99,18 +100,42 @@ final class MemberRemoval {
         return Members.parse(call.client().get("get the members", Members.PATH).body());
     }
 
-    private static void confirm(
-            Invocation call, Members members, Members.Member member, String expected) {
+    private static CtlException unknownId(String typed) {
+        return new CtlException(
+                ExitCode.NOT_FOUND,
+                "there is no member with the id " + typed,
+                "'pdctl member' lists the members; write a hex id that has no letters"
+                        + " with the prefix 0x");
+    }
+
+    private static boolean needsLookup(Invocation call) {
+        return Confirmation.isRequired(call) || call.isDryRun();
+    }
+
+    /** Describes the removal, and then either checks it for a dry run or asks for confirmation. */
+    private static void review(Invocation call, Members.Member member, String expected) {
+        Members members = members(call);
         String who = member.name().isEmpty() ? "a member that never started" : member.name();
-        Confirmation.require(
-                call,
+        String effect =
                 who
                         + (who.equals(members.leader()) ? ", the leader," : "")
                         + " will be removed permanently; "
                         + (members.members().size() - 1)
                         + " of "
                         + members.members().size()
-                        + " members will remain",
-                expected);
+                        + " members will remain";
+        if (!call.isDryRun()) {
+            Confirmation.require(call, effect, expected);
+            return;
+        }
+        MemberConditions known = MemberConditions.read(call.client());
+        if (known.isComplete()) {
+            known.membership().checkRemoval(member.id(), known.unhealthy());
+        } else {
+            call.note(
+                    "the quorum was not checked, because the members' health or roles"
+                            + " are unavailable");
+        }
+        call.note(effect.replace(" will ", " would "));
     }
 }

@@ -3,13 +3,25 @@ package org.pdtoolkit.ctl.command.member;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Supplier;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Members;
+import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.View;
 
-/** The member list, as pd-ctl's JSON or as a table with one row per member. */
-record MemberView(String body) implements View {
+/**
+ * The member list, as pd-ctl's JSON or as a table with one row per member.
+ *
+ * @param conditions called only for the table, because it sends further requests
+ */
+record MemberView(String body, Supplier<MemberConditions> conditions) implements View {
+    static MemberView read(PdClient client) {
+        return new MemberView(
+                client.get("get the members", Members.PATH).body(),
+                () -> MemberConditions.read(client));
+    }
+
     @Override
     public String raw() {
         return body + "\n";
@@ -28,6 +40,7 @@ record MemberView(String body) implements View {
     @Override
     public Table table() {
         Members list = Members.parse(body);
+        MemberConditions known = conditions.get();
         List<List<String>> rows = new ArrayList<>();
         List<Members.Member> members = new ArrayList<>(list.members());
         members.sort(Comparator.comparing(Members.Member::name));
@@ -35,7 +48,7 @@ record MemberView(String body) implements View {
             rows.add(
                     List.of(
                             member.name().isEmpty() ? "(not started)" : member.name(),
-                            role(list, member.name()),
+                            role(list, member, known),
                             Long.toString(member.leaderPriority()),
                             hex(member.id()),
                             urls(member.clientUrls()),
@@ -45,7 +58,14 @@ record MemberView(String body) implements View {
                 List.of("NAME", "ROLE", "PRIO", "ID (HEX)", "CLIENT URLS", "VERSION"), rows);
     }
 
-    private static String role(Members list, String name) {
+    private static String role(Members list, Members.Member member, MemberConditions known) {
+        if (known.isUnhealthy(member.id())) {
+            return "UNHEALTHY";
+        }
+        if (known.isLearner(member.id())) {
+            return "learner";
+        }
+        String name = member.name();
         boolean leads = !name.isEmpty() && name.equals(list.leader());
         boolean leadsRaft = !name.isEmpty() && name.equals(list.etcdLeader());
         if (leads == leadsRaft) {
@@ -55,7 +75,7 @@ record MemberView(String body) implements View {
     }
 
     /** Formats a member id in hex, as etcd's tools do. PD's API uses decimal. */
-    private static String hex(String id) {
+    static String hex(String id) {
         try {
             return Long.toHexString(Long.parseUnsignedLong(id));
         } catch (NumberFormatException e) {

@@ -3,6 +3,7 @@ package org.pdtoolkit.ctl.command.member;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,12 +11,19 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TimeZone;
 import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.GrpcDryRun;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.LeaderRpc;
+import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.render.View;
 
-/** {@code tso TS}: decodes a timestamp locally. Also the parent of {@code tso allocators}. */
+/**
+ * {@code tso TS}: decodes a timestamp locally. Also the parent of {@code tso now} and {@code tso
+ * allocators}.
+ */
 public final class TsoCommand {
     private static final String ZONE = "--zone";
     private static final List<String> ZONES =
@@ -40,6 +48,15 @@ public final class TsoCommand {
                                 + " bits are a logical counter. The time is shown in the local"
                                 + " zone (TZ) unless --zone is given.")
                 .example(EXAMPLE, "pdctl tso --zone Asia/Tokyo 435994838032056321")
+                .with(
+                        CommandNode.command(
+                                        "now",
+                                        "Allocates a timestamp from the cluster.",
+                                        TsoCommand::now)
+                                .about(
+                                        "In a pipe, prints only the number. With"
+                                                + " --dry-run, allocates nothing.")
+                                .example("pdctl tso now", "pdctl tso now -o json"))
                 .with(AllocatorCommand.node());
     }
 
@@ -65,6 +82,43 @@ public final class TsoCommand {
                     "for example: " + EXAMPLE);
         }
         call.show(new TsoView(ts, zone(call.option(ZONE))));
+    }
+
+    private static void now(Invocation call) {
+        String what = "get a timestamp";
+        GrpcDryRun.stopBefore(call, what, "pdpb.PD/Tso", "{\"count\":1}");
+        ProtoMessage timestamp =
+                LeaderRpc.call(call.client(), what, "Tso", new ProtoMessage().with(2, 1))
+                        .message(3);
+        if (timestamp.number(1) <= 0) {
+            throw new CtlException(
+                    ExitCode.FAILED,
+                    "cannot " + what + ": the response has no timestamp",
+                    "check the leader with 'pdctl doctor'");
+        }
+        call.show(
+                new NowView(
+                        new TsoView(
+                                timestamp.number(1) << LOGICAL_BITS | timestamp.number(2),
+                                ZoneOffset.UTC)));
+    }
+
+    /** A newly allocated timestamp, which scripts get as a plain number. */
+    private record NowView(TsoView decoded) implements View {
+        @Override
+        public String raw() {
+            return Long.toUnsignedString(decoded.ts()) + "\n";
+        }
+
+        @Override
+        public Object tree() {
+            return decoded.tree();
+        }
+
+        @Override
+        public boolean defaultsToTable() {
+            return true;
+        }
     }
 
     private static ZoneId zone(String name) {

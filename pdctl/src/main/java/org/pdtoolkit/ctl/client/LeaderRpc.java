@@ -1,0 +1,41 @@
+package org.pdtoolkit.ctl.client;
+
+/** Calls a method of PD's gRPC service on the PD leader. */
+public final class LeaderRpc {
+    private LeaderRpc() {}
+
+    /**
+     * Finds the leader, adds the request header and sends the request.
+     *
+     * @param what describes the call in error messages, such as "get the GC state"
+     * @param method a method of {@code pdpb.PD}, such as {@code GetGCState}
+     * @throws CtlException if the call fails or the response header has an error
+     */
+    public static ProtoMessage call(
+            PdClient client, String what, String method, ProtoMessage request) {
+        Members members = Members.parse(client.get("get the leader", Members.PATH).body());
+        Endpoint leader =
+                members.members().stream()
+                        .filter(member -> member.name().equals(members.leader()))
+                        .flatMap(member -> member.clientUrls().stream())
+                        .findFirst()
+                        .map(url -> Endpoint.parseList(url).get(0))
+                        .orElseThrow(
+                                () ->
+                                        new CtlException(
+                                                ExitCode.NO_LEADER,
+                                                "cannot " + what + ": the cluster has no leader",
+                                                "check the members with 'pdctl health'"));
+        request.with(1, new ProtoMessage().with(1, Long.parseUnsignedLong(members.clusterId())));
+        ProtoMessage response =
+                new GrpcCall(client.connection()).ask(what, leader, "pdpb.PD/" + method, request);
+        ProtoMessage error = response.message(1).message(2);
+        if (error.number(1) != 0) {
+            throw new CtlException(
+                    ExitCode.FAILED,
+                    "cannot " + what + ": " + error.text(2),
+                    "check that the cluster is bootstrapped: pdctl cluster status");
+        }
+        return response;
+    }
+}

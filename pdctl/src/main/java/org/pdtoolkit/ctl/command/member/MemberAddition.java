@@ -1,0 +1,229 @@
+package org.pdtoolkit.ctl.command.member;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.GrpcDryRun;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Summary;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.GrpcCall;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.ProtoMessage;
+
+/** {@code member add}: adds a member to the Raft group and prints how to start it. */
+final class MemberAddition {
+    private static final String LEARNER = "--learner";
+    private static final String METHOD = Membership.SERVICE + "MemberAdd";
+    private static final String EXAMPLE = "pdctl member add pd4 http://10.0.1.14:2380 --learner";
+
+    /** A server rejects additions until its peers have been connected for 5 seconds. */
+    private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private MemberAddition() {}
+
+    static CommandNode node() {
+        return CommandNode.command(
+                        "add", "Adds a member and prints how to start it.", MemberAddition::run)
+                .argument("NAME", "the name that the new member will use")
+                .argument(
+                        "PEER_URL",
+                        "its advertised peer URLs, separated by commas",
+                        List.of("http://", "https://"))
+                .flag(LEARNER, "add it without a vote, until 'member promote'")
+                .about(
+                        "A new voter counts towards the quorum before it has"
+                                + " started. A learner does not, so a wrong URL does no"
+                                + " harm. Repeating the command before the member has"
+                                + " started prints the instructions again.")
+                .example(EXAMPLE);
+    }
+
+    private static void run(Invocation call) {
+        String name = name(call.argument(0));
+        List<String> urls = peerUrls(call.argument(1));
+        boolean learner = call.flag(LEARNER);
+        Membership before = Membership.read(call.client(), false);
+        Optional<Membership.Member> pending =
+                before.find(
+                        m -> !m.started() && m.peerUrls().equals(urls) && m.learner() == learner);
+        if (pending.isPresent()) {
+            call.note("this member was already added and has not started; nothing was changed");
+            call.show(instructions(name, pending.get(), before));
+            return;
+        }
+        before = Membership.read(call.client(), true);
+        before.members().forEach(member -> requireNoConflict(member, name, urls));
+        String what = "add " + name + (learner ? " as a learner" : " as a voter");
+        if (call.isDryRun()) {
+            before.checkAddition(Membership.unhealthyIds(call.client()));
+            if (learner && before.find(Membership.Member::learner).isPresent()) {
+                call.note("the cluster already has a learner; by default PD refuses a second one");
+            }
+        }
+        if (!learner && before.voters().size() == 1) {
+            call.note(
+                    "the cluster has one voter, so it has no quorum from this change until "
+                            + name
+                            + " starts; "
+                            + LEARNER
+                            + " avoids that");
+        }
+        GrpcDryRun.stopBefore(
+                call,
+                what,
+                METHOD,
+                "{\"peerURLs\":" + Json.compact(urls) + ",\"isLearner\":" + learner + "}");
+        ProtoMessage request = new ProtoMessage().with(2, learner ? 1 : 0);
+        urls.forEach(url -> request.with(1, url));
+        call.show(instructions(name, add(call, what, request, before), before));
+    }
+
+    private static Membership.Member add(
+            Invocation call, String what, ProtoMessage request, Membership before) {
+        PdClient client = call.client();
+        long start = System.nanoTime();
+        for (boolean first = true; ; first = false) {
+            try {
+                return Membership.Member.of(
+                        new GrpcCall(client.connection()).change(what, METHOD, request).message(2));
+            } catch (CtlException e) {
+                if (e.getMessage().contains("too many learner members")) {
+                    throw new CtlException(
+                            ExitCode.REFUSED,
+                            e.getMessage(),
+                            "promote or delete the existing learner first; 'pdctl"
+                                    + " member list' shows it");
+                }
+                if (!e.getMessage().contains("unhealthy cluster")
+                        || System.nanoTime() - start > SETTLE_NANOS) {
+                    throw e;
+                }
+            }
+            if (first) {
+                before.checkAddition(Membership.unhealthyIds(client));
+                call.note("waiting until the members have been connected for 5 s");
+            }
+            client.pause(500);
+        }
+    }
+
+    /** Rejects an addition after which the new member could not join. */
+    private static void requireNoConflict(
+            Membership.Member member, String name, List<String> urls) {
+        if (!member.started()) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "the "
+                            + (member.learner() ? "learner" : "voter")
+                            + " at "
+                            + String.join(",", member.peerUrls())
+                            + " was added but has not started",
+                    "start it first, or remove it: pdctl member delete id " + member.id());
+        }
+        if (member.name().equals(name)) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "there is already a member named " + name,
+                    "choose another name, or remove that member first: pdctl member delete name "
+                            + name);
+        }
+        for (String url : urls) {
+            boolean peer = member.peerUrls().contains(url);
+            if (peer || member.clientUrls().contains(url)) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        url + " is the " + (peer ? "peer" : "client") + " URL of " + member.name(),
+                        "pass the new member's peer URL; to reuse this one, first run"
+                                + " 'pdctl member delete'");
+            }
+        }
+    }
+
+    private static Summary instructions(String name, Membership.Member added, Membership before) {
+        List<String> join = new ArrayList<>();
+        before.voters().forEach(voter -> join.addAll(voter.clientUrls()));
+        Map<String, Object> config = new LinkedHashMap<>();
+        config.put("name", name);
+        config.put("advertise-peer-urls", String.join(",", added.peerUrls()));
+        config.put("join", String.join(",", join));
+        StringBuilder text =
+                new StringBuilder(
+                        "Added "
+                                + name
+                                + " as a "
+                                + (added.learner() ? "learner" : "voter")
+                                + " with id "
+                                + MemberView.hex(added.id())
+                                + ".\n");
+        text.append(
+                "In /etc/pd-node/"
+                        + name
+                        + ".toml on its host, remove initial-cluster and set:\n\n");
+        config.forEach(
+                (key, value) -> text.append("  " + key + " = " + Json.compact(value) + "\n"));
+        text.append("\nSet client-urls and peer-urls too. Then, with an empty data directory:\n\n");
+        text.append("  sudo systemctl enable --now pd-node@" + name + "\n");
+        text.append(
+                added.learner()
+                        ? "  pdctl member promote " + name + "\n"
+                        : "  pdctl wait ready --members "
+                                + (before.find(m -> m.id().equals(added.id())).isPresent()
+                                        ? before.members().size()
+                                        : before.members().size() + 1)
+                                + "\n");
+        Map<String, Object> details = new LinkedHashMap<>();
+        details.put("name", name);
+        details.put("member_id", added.id());
+        details.put("is_learner", added.learner());
+        details.put("config", config);
+        return new Summary(text.toString(), details);
+    }
+
+    /** Accepts only names that need no quoting in a shell, a file name or a unit name. */
+    private static String name(String text) {
+        if (!text.matches("[A-Za-z0-9_][A-Za-z0-9_.-]*")) {
+            throw CtlException.usage(
+                    "'"
+                            + text
+                            + "' is not a valid member name; expected letters, digits, '_', '.'"
+                            + " and '-'",
+                    "for example: " + EXAMPLE);
+        }
+        return text;
+    }
+
+    /** Returns the URLs in the server's order. */
+    private static List<String> peerUrls(String text) {
+        List<String> urls = List.of(text.split(",", -1));
+        for (String url : urls) {
+            if (!isPeerUrl(url)) {
+                throw CtlException.usage(
+                        "'"
+                                + url
+                                + "' is not a valid peer URL; expected http://HOST:PORT or"
+                                + " https://HOST:PORT, with a host that the other members can"
+                                + " reach",
+                        "for example: " + EXAMPLE);
+            }
+        }
+        return urls.stream().distinct().sorted().toList();
+    }
+
+    private static boolean isPeerUrl(String text) {
+        if (!text.matches("https?://([\\w.-]+|\\[[0-9A-Fa-f:.]+]):[1-9][0-9]{0,4}")) {
+            return false;
+        }
+        int colon = text.lastIndexOf(':');
+        String host = text.substring(text.indexOf("://") + 3, colon);
+        return Integer.parseInt(text.substring(colon + 1)) <= 65_535
+                && !host.equals("0.0.0.0")
+                && !host.equals("[::]");
+    }
+}

@@ -1,0 +1,59 @@
+package org.pdtoolkit.ctl.command.member;
+
+import java.util.Set;
+import java.util.function.Supplier;
+import org.pdtoolkit.ctl.client.Cancellation;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Members;
+import org.pdtoolkit.ctl.client.PdClient;
+
+/**
+ * What PD's member list leaves out: which members are learners, and which are unhealthy. Either
+ * part is {@code null} if it could not be read, as when etcd authentication rejects the request.
+ *
+ * @param unhealthy the ids of the members that do not respond
+ */
+record MemberConditions(Membership membership, Set<String> unhealthy) {
+    static MemberConditions read(PdClient client) {
+        return new MemberConditions(
+                orNull(() -> Membership.read(client, false)),
+                orNull(() -> Membership.unhealthyIds(client)));
+    }
+
+    /** Returns the result of an optional request, or {@code null} if the request fails. */
+    static <T> T orNull(Supplier<T> request) {
+        try {
+            return request.get();
+        } catch (CtlException e) {
+            Cancellation.check();
+            return null;
+        }
+    }
+
+    boolean isComplete() {
+        return membership != null && unhealthy != null;
+    }
+
+    boolean isUnhealthy(String id) {
+        return unhealthy != null && unhealthy.contains(id);
+    }
+
+    boolean isLearner(String id) {
+        return membership != null
+                && membership.find(m -> m.id().equals(id) && m.learner()).isPresent();
+    }
+
+    /** Throws if the member is known to be unable to become the leader. */
+    void checkTransfer(Members.Member target) {
+        boolean learner = isLearner(target.id());
+        if (learner || isUnhealthy(target.id())) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "the transfer would fail: "
+                            + target.name()
+                            + (learner ? " is a learner" : " is not healthy"),
+                    "choose a healthy voter; 'pdctl member list' shows the members");
+        }
+    }
+}

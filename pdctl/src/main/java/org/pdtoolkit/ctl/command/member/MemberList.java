@@ -1,0 +1,82 @@
+package org.pdtoolkit.ctl.command.member;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.client.Endpoint;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.Members;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.render.Table;
+import org.pdtoolkit.ctl.render.View;
+
+/** {@code member list}: the table of {@code member}, and JSON with one flat record per member. */
+record MemberList(PdClient client, MemberView view) implements View {
+    static CommandNode node() {
+        return CommandNode.command(
+                        "list",
+                        "Lists the members with their role and health.",
+                        call ->
+                                call.show(
+                                        new MemberList(
+                                                call.client(), MemberView.read(call.client()))))
+                .about(
+                        "Shows the same table as 'member'. In JSON, 'member' prints PD's"
+                                + " response, while 'member list' adds each member's role, health"
+                                + " and start time.")
+                .example("pdctl member list", "pdctl member list -o csv");
+    }
+
+    @Override
+    public String raw() {
+        return Json.pretty(tree());
+    }
+
+    @Override
+    public Object tree() {
+        Members list = Members.parse(view.body());
+        MemberConditions known = view.conditions().get();
+        List<Members.Member> members = new ArrayList<>(list.members());
+        members.sort(Comparator.comparing(Members.Member::name));
+        List<Object> records = new ArrayList<>();
+        for (Members.Member member : members) {
+            boolean unhealthy = known.isUnhealthy(member.id());
+            Map<String, Object> record = new LinkedHashMap<>();
+            record.put("name", member.name());
+            record.put("member_id", new Json.Num(member.id()));
+            record.put(
+                    "is_leader", !member.name().isEmpty() && member.name().equals(list.leader()));
+            record.put(
+                    "is_learner", known.membership() == null ? null : known.isLearner(member.id()));
+            record.put("health", known.unhealthy() == null ? null : !unhealthy);
+            record.put("client_urls", member.clientUrls());
+            record.put("binary_version", member.version());
+            record.put(
+                    "start_timestamp",
+                    unhealthy ? null : MemberConditions.orNull(() -> startTimestamp(member)));
+            records.add(record);
+        }
+        return records;
+    }
+
+    private Object startTimestamp(Members.Member member) {
+        List<Endpoint> endpoints = Endpoint.parseList(String.join(",", member.clientUrls()));
+        PdClient direct = new PdClient(client.connection().withEndpoints(endpoints));
+        return Json.field(
+                Json.parse(direct.getLocal("get the status", "/pd/api/v1/status").body()),
+                "start_timestamp");
+    }
+
+    @Override
+    public boolean defaultsToTable() {
+        return true;
+    }
+
+    @Override
+    public Table table() {
+        return view.table();
+    }
+}

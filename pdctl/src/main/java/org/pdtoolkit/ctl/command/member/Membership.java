@@ -1,0 +1,145 @@
+package org.pdtoolkit.ctl.command.member;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.GrpcCall;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.ProtoMessage;
+
+/**
+ * The Raft membership, which unlike PD's member list distinguishes learners from voters. Also
+ * predicts etcd's strict reconfiguration check for {@code --dry-run}.
+ *
+ * @param members the members, sorted by name
+ */
+record Membership(List<Member> members) {
+    static final String SERVICE = "etcdserverpb.Cluster/";
+
+    /**
+     * A Raft member.
+     *
+     * @param id the member id as an unsigned decimal
+     * @param name empty if the member has never started
+     */
+    record Member(
+            String id,
+            String name,
+            List<String> peerUrls,
+            List<String> clientUrls,
+            boolean learner) {
+        static Member of(ProtoMessage member) {
+            return new Member(
+                    Long.toUnsignedString(member.number(1)),
+                    member.text(2),
+                    member.texts(3),
+                    member.texts(4),
+                    member.number(5) != 0);
+        }
+
+        boolean started() {
+            return !name.isEmpty();
+        }
+
+        String label() {
+            return started() ? name : "the unstarted member at " + String.join(",", peerUrls);
+        }
+    }
+
+    /**
+     * Reads the membership from the client's endpoints.
+     *
+     * @param linearizable whether the list must be current, which needs a quorum
+     */
+    static Membership read(PdClient client, boolean linearizable) {
+        ProtoMessage list =
+                new GrpcCall(client.connection())
+                        .askAny(
+                                "get the members",
+                                SERVICE + "MemberList",
+                                new ProtoMessage().with(1, linearizable ? 1 : 0));
+        return new Membership(
+                list.messages(2).stream()
+                        .map(Member::of)
+                        .sorted(Comparator.comparing(Member::name))
+                        .toList());
+    }
+
+    /** Returns the ids of the members that PD reports as not responding. */
+    static Set<String> unhealthyIds(PdClient client) {
+        Set<String> ids = new HashSet<>();
+        if (Json.parse(client.get("get the member health", "/pd/api/v1/health").body())
+                instanceof List<?> all) {
+            for (Object member : all) {
+                if (!Json.text(member, "health").equals("true")) {
+                    ids.add(Json.text(member, "member_id"));
+                }
+            }
+        }
+        return ids;
+    }
+
+    Optional<Member> find(Predicate<Member> test) {
+        return members.stream().filter(test).findFirst();
+    }
+
+    List<Member> voters() {
+        return members.stream().filter(member -> !member.learner()).toList();
+    }
+
+    /** Throws if the server would reject a new member. The second member is always accepted. */
+    void checkAddition(Set<String> unhealthy) {
+        List<Member> voters = voters();
+        if (voters.size() > 1) {
+            requireQuorum("addition", voters, voters.size() + 1, unhealthy);
+        }
+    }
+
+    /** Throws if the server would reject the removal of the member with this id. */
+    void checkRemoval(String id, Set<String> unhealthy) {
+        List<Member> rest = new ArrayList<>(voters());
+        if (!rest.removeIf(member -> member.id().equals(id))) {
+            return;
+        }
+        if (rest.isEmpty()) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "PD would refuse the removal: this is the only voting member",
+                    "add another member first with 'pdctl member add'");
+        }
+        requireQuorum("removal", rest, rest.size(), unhealthy);
+    }
+
+    private static void requireQuorum(
+            String change, List<Member> voters, int size, Set<String> unhealthy) {
+        List<String> down =
+                voters.stream()
+                        .filter(member -> unhealthy.contains(member.id()))
+                        .map(Member::label)
+                        .toList();
+        int healthy = voters.size() - down.size();
+        int quorum = size / 2 + 1;
+        if (healthy < quorum) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "PD would refuse the "
+                            + change
+                            + ": a quorum of "
+                            + size
+                            + " voters is "
+                            + quorum
+                            + ", but only "
+                            + healthy
+                            + " would be healthy; not healthy: "
+                            + String.join(", ", down),
+                    "start the unhealthy members, or remove them first with 'pdctl member delete'");
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package org.pdtoolkit.ctl.command.snapshot;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.CompletionSource;
+import org.pdtoolkit.ctl.cli.GrpcDryRun;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Sizes;
+import org.pdtoolkit.ctl.cli.Summary;
+import org.pdtoolkit.ctl.cli.UserFiles;
+import org.pdtoolkit.ctl.client.CtlException;
+
+/** {@code snapshot save}: backs up the replicated data of a running cluster. */
+public final class SnapshotCommand {
+    static final String SAVE = "save a snapshot";
+
+    private static final String EXAMPLE = "pdctl snapshot save pd.snapshot";
+
+    /** pd-node scans its whole store to compute the size before it sends the first byte. */
+    private static final Duration DATA_TIMEOUT = Duration.ofMinutes(2);
+
+    private SnapshotCommand() {}
+
+    public static CommandNode node() {
+        return CommandNode.group("snapshot", "Backs up the cluster.")
+                .about(
+                        "To inspect or restore a snapshot, use 'pd-node snapshot', or"
+                                + " etcdutl if it was saved from pd-server.")
+                .with(
+                        CommandNode.command(
+                                        "save",
+                                        "Saves a snapshot of the replicated data to a file.",
+                                        SnapshotCommand::save)
+                                .argument(
+                                        "FILE",
+                                        "the file to create or replace",
+                                        CompletionSource.FILES)
+                                .flag(
+                                        SnapshotSource.ALLOW_STALE,
+                                        "without a quorum, save the newest data that is reachable")
+                                .about(
+                                        "The snapshot comes from the first given member"
+                                                + " that is up to date. FILE is replaced only"
+                                                + " after the checksum has been verified. It has"
+                                                + " mode 0600, because it contains password"
+                                                + " hashes.")
+                                .example(EXAMPLE));
+    }
+
+    private static void save(Invocation call) {
+        Path target = target(UserFiles.expandHome(call, call.argument(0)));
+        SnapshotSource source =
+                SnapshotSource.choose(
+                        call.settings().connection(), call.flag(SnapshotSource.ALLOW_STALE));
+        if (source.stale()) {
+            call.note(
+                    source.endpoint()
+                            + " could not confirm that it is up to date; the snapshot may"
+                            + " lack writes after revision "
+                            + source.revision());
+        }
+        String origin = " from " + source.endpoint() + " at revision " + source.revision();
+        GrpcDryRun.stopBefore(call, SAVE + origin + " to " + target, SnapshotDownload.METHOD, null);
+        SnapshotDownload download = new SnapshotDownload(target, call::note);
+        String digest = download.run(call.client(DATA_TIMEOUT).connection(), source.endpoint());
+        Map<String, Object> details = new LinkedHashMap<>();
+        details.put("file", target.toString());
+        details.put("bytes", download.bytes());
+        details.put("checksum", digest);
+        details.put("endpoint", source.endpoint().toString());
+        details.put("revision", source.revision());
+        details.put("stale", source.stale());
+        call.show(
+                new Summary(
+                        "Saved "
+                                + target
+                                + ": "
+                                + Sizes.text(download.bytes())
+                                + origin
+                                + ", checksum verified\n",
+                        details));
+    }
+
+    /** Validates the file name and returns its absolute path, with a symbolic link resolved. */
+    private static Path target(String name) {
+        if (name.isEmpty() || name.equals("-") || name.endsWith("/")) {
+            throw badTarget(name, "expected the name of a regular file");
+        }
+        try {
+            Path path = Path.of(name).toAbsolutePath();
+            if (Files.exists(path)) {
+                if (!Files.isRegularFile(path)) {
+                    throw badTarget(name, "it exists and is not a regular file");
+                }
+                path = path.toRealPath();
+            } else if (Files.isSymbolicLink(path)) {
+                throw badTarget(name, "it is a broken symbolic link");
+            }
+            Path directory = path.getParent();
+            if (!Files.isDirectory(directory)) {
+                throw badTarget(name, "there is no directory " + directory);
+            }
+            if (!Files.isWritable(directory)) {
+                throw badTarget(name, "the directory " + directory + " is not writable");
+            }
+            return path;
+        } catch (IOException | InvalidPathException e) {
+            throw badTarget(name, e.getMessage());
+        }
+    }
+
+    private static CtlException badTarget(String name, String why) {
+        return CtlException.usage(
+                "cannot " + SAVE + " to '" + name + "': " + why,
+                "name a file in a writable directory, for example: " + EXAMPLE);
+    }
+}

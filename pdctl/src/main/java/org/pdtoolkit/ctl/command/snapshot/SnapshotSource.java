@@ -1,0 +1,83 @@
+package org.pdtoolkit.ctl.command.snapshot;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.pdtoolkit.ctl.client.Cancellation;
+import org.pdtoolkit.ctl.client.Connection;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Endpoint;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.GrpcCall;
+import org.pdtoolkit.ctl.client.ProtoMessage;
+
+/**
+ * The member to take a snapshot from.
+ *
+ * <p>etcd's Snapshot RPC returns a member's local state, however old. A member is therefore chosen
+ * only after it has served a linearizable read, which proves that it has applied every write
+ * committed before the command started.
+ *
+ * @param revision the member's revision just before the snapshot
+ * @param stale whether the member failed the linearizable read
+ */
+record SnapshotSource(Endpoint endpoint, long revision, boolean stale) {
+    static final String ALLOW_STALE = "--allow-stale";
+
+    /**
+     * Returns the first endpoint that is up to date.
+     *
+     * @param allowStale if no endpoint is up to date, whether to return the one with the highest
+     *     revision instead of failing
+     */
+    static SnapshotSource choose(Connection connection, boolean allowStale) {
+        GrpcCall grpc = new GrpcCall(connection);
+        List<CtlException> failures = new ArrayList<>();
+        SnapshotSource newest = null;
+        for (Endpoint endpoint : connection.endpoints()) {
+            try {
+                long local = revision(grpc, endpoint, true);
+                if (newest == null || local > newest.revision()) {
+                    newest = new SnapshotSource(endpoint, local, true);
+                }
+                return new SnapshotSource(endpoint, revision(grpc, endpoint, false), false);
+            } catch (CtlException e) {
+                Cancellation.check();
+                failures.add(e);
+            }
+        }
+        if (newest != null && allowStale) {
+            return newest;
+        }
+        String prefix = "cannot " + SnapshotCommand.SAVE + ": ";
+        String causes =
+                String.join(
+                        "; ",
+                        failures.stream().map(e -> e.getMessage().replace(prefix, "")).toList());
+        if (newest == null) {
+            CtlException first =
+                    failures.stream()
+                            .filter(e -> e.exit() != ExitCode.CANNOT_CONNECT)
+                            .findFirst()
+                            .orElse(failures.get(0));
+            throw new CtlException(first.exit(), prefix + causes, first.hint(), first.getCause());
+        }
+        throw new CtlException(
+                ExitCode.NO_LEADER,
+                prefix
+                        + "no given member is a voter that reaches a quorum, so the data may be"
+                        + " stale: "
+                        + causes,
+                "pass all members with -u; if the quorum is lost, "
+                        + ALLOW_STALE
+                        + " saves the newest data that they have");
+    }
+
+    /** Counts one key with a Range request, and returns the revision in the response header. */
+    private static long revision(GrpcCall grpc, Endpoint endpoint, boolean serializable) {
+        ProtoMessage range =
+                new ProtoMessage().with(1, "health").with(7, serializable ? 1 : 0).with(9, 1);
+        return grpc.ask(SnapshotCommand.SAVE, endpoint, "etcdserverpb.KV/Range", range)
+                .message(1)
+                .number(3);
+    }
+}
