@@ -4,12 +4,14 @@ import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.DecoderResult;
 import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -20,7 +22,8 @@ import java.util.concurrent.TimeUnit;
  * does so by passing a message with a failed decoder result to Netty's HTTP aggregator.
  *
  * <p>The rest of the body is read and discarded before the connection closes. Otherwise a client
- * that sends its whole body first would see a connection reset instead of the response.
+ * that sends its whole body first would see a connection reset instead of the response. The same
+ * applies after a request line or header that is too long or malformed.
  *
  * <p>Runs on the connection's event loop.
  */
@@ -69,7 +72,9 @@ final class BodyLimiter extends ChannelDuplexHandler {
 
     private void checkHead(HttpRequest head) {
         received = 0;
-        if (head.decoderResult().isSuccess() && HttpUtil.getContentLength(head, 0L) > bytesMax) {
+        if (head.decoderResult().isFailure()) {
+            refused = true;
+        } else if (HttpUtil.getContentLength(head, 0L) > bytesMax) {
             // Clear Expect and Content-Length. Otherwise Netty's aggregator would reject the
             // request itself, without an error message.
             HttpUtil.set100ContinueExpected(head, false);
@@ -117,6 +122,11 @@ final class BodyLimiter extends ChannelDuplexHandler {
         if (!refused) {
             ctx.close(promise);
             return;
+        }
+        if (ctx.channel() instanceof DuplexChannel socket
+                && ctx.pipeline().get(SslHandler.class) == null) {
+            // Ends the response for a client that reads until the end of the stream.
+            socket.shutdownOutput();
         }
         Future<?> timeout =
                 ctx.executor()

@@ -239,6 +239,8 @@ class ClientPortTest {
                     1            | 8000         | 0          | 200
                     1            | 9000         | 0          | 431
                     1            | 900000       | 0          | 431
+                    9000000      | 0            | 0          | 414
+                    1            | 9000000      | 0          | 431
                     1            | 0            | 65536      | 200
                     1            | 0            | 65537      | 413
                     1            | 0            | 6553600    | 413
@@ -247,24 +249,11 @@ class ClientPortTest {
             throws IOException {
         open(echo, limits(100, 5_000, 5_000));
         Map<String, String> fields = header == 0 ? Map.of() : Map.of("X", "h".repeat(header));
-        String answer;
         try (RawHttp http = new RawHttp(address())) {
-            try {
-                http.send("POST", "/" + "t".repeat(target - 1), fields, "b".repeat(body));
-            } catch (IOException closedWhileSending) {
-                assertTrue(status != 200);
-            }
-            try {
-                answer = String.valueOf(http.answer().status());
-            } catch (IOException reset) {
-                // Accept a connection reset too: the response can be lost if the server closes the
-                // socket with unread data.
-                answer = "reset";
-            }
+            http.send("POST", "/" + "t".repeat(target - 1), fields, "b".repeat(body));
+
+            assertEquals(status, http.answer().status());
         }
-        assertTrue(
-                answer.equals(String.valueOf(status)) || status != 200 && answer.equals("reset"),
-                answer);
         assertServes();
     }
 
