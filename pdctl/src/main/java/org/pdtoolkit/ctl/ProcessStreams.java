@@ -46,6 +46,7 @@ final class ProcessStreams {
                         System.getenv(),
                         tty);
         console.setSizeProbe(() -> queryTerminalSize(console));
+        console.setOwnsProcess();
         return console;
     }
 

@@ -28,6 +28,7 @@ class ContextTest {
 
     @BeforeEach
     void serve() throws IOException {
+        osaka.on("GET /pd/api/v1/members", 200, Bodies.members("pd1"));
         tokyo.on("GET /pd/api/v1/cluster", 200, "tokyo");
         osaka.on("GET /pd/api/v1/cluster", 200, "osaka");
         other.on("GET /pd/api/v1/cluster", 200, "other");
@@ -140,6 +141,57 @@ class ContextTest {
         assertEquals("other\n", run("", "--context kyoto cluster").out());
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            useHeadersInDisplayName = true,
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    ENVIRONMENT         | LINE                    | NOTE
+                    PD_ADDR=OTHER       | cluster                 | PD_ADDR overrides pd of
+                    PD_ADDR=OTHER       | context use osaka       | of context 'osaka'
+                    PDCTL_CONTEXT=osaka | cluster                 | 'osaka', not 'tokyo'
+                    PD_ADDR=OTHER       | --context osaka cluster |
+                    PD_ADDR=OTHER       | -u OTHER cluster        |
+                    PDCTL_TIMEOUT=5s    | cluster                 |
+                    """)
+    void oneLineSaysWhenTheEnvironmentOverridesAContext(
+            String environment, String line, String note) {
+        String err = run(environment, line).err();
+
+        assertEquals(note == null ? 0 : 1, err.lines().count(), err);
+        assertTrue(note == null || err.startsWith("note: ") && err.contains(note), err);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-f", "source"})
+    void theFlagsThatStartAScriptApplyToItsCommands(String how) throws IOException {
+        Path reads = Files.writeString(home.resolve("reads"), "cluster\n");
+        Path writes =
+                Files.writeString(
+                        home.resolve("writes"), "context use osaka\nmember leader resign\n");
+
+        assertEquals("osaka\n", run("", "--context osaka " + how + " " + reads).out());
+        run("", "--dry-run " + how + " " + writes);
+
+        assertTrue(
+                osaka.requests().stream()
+                        .noneMatch(request -> request.startsWith("POST /pd/api/v1/leader")),
+                osaka.requests().toString());
+        run("", how + " " + writes);
+        assertTrue(
+                osaka.requests().contains("POST /pd/api/v1/leader/resign"),
+                osaka.requests().toString());
+    }
+
+    @Test
+    void headersAndQuotesCanBeLeftOut() {
+        assertEquals("osaka\ntokyo\n", run("", "context --jq .[].name -r").out());
+        assertTrue(run("", "context -o csv --no-headers").out().startsWith("osaka,"));
+        assertTrue(run("", "context -o table --no-headers").out().startsWith("osaka "));
+    }
+
     @Test
     void aliasDoesNotOverrideACommand() {
         tokyo.on("GET /pd/api/v1/members", 200, Bodies.members("pd1"));
@@ -155,6 +207,8 @@ class ContextTest {
 
         write("pdd = 1\n");
         assertTrue(run("", "cluster").err().contains("unknown key 'pdd' in " + home));
+        write("confirm = \"allways\"\n");
+        assertTrue(run("", "cluster").err().contains("invalid confirm 'allways' in " + home));
         write("pd = \n");
         Cli broken = run("", "cluster");
         assertEquals(2, broken.exit());

@@ -3,11 +3,16 @@ package org.pdtoolkit.ctl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -15,7 +20,7 @@ import org.pdtoolkit.ctl.command.CommandTree;
 import org.pdtoolkit.ctl.command.HelpPage;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Tests that destructive commands ask for confirmation on a terminal, and only there. */
+/** Tests that destructive commands ask for confirmation. */
 class DestructiveCommandsTest {
     private static final String TABLE = "/tables/destructive.csv";
 
@@ -74,6 +79,41 @@ class DestructiveCommandsTest {
     }
 
     @ParameterizedTest
+    @CsvFileSource(resources = TABLE, delimiter = '|', useHeadersInDisplayName = true)
+    void confirmAlwaysRefusesWithoutATerminalOrYes(
+            String command, String answer, String call, @TempDir Path home) {
+        serve(call);
+        assertEquals(
+                0, at(home, "", "-u " + pd.url() + " context add prod --confirm always").exit());
+
+        for (Cli refused :
+                List.of(
+                        at(home, answer + "\n", "--context prod " + command),
+                        at(home, command + "\n" + answer + "\n", "--context prod"),
+                        at(home, "", "-u " + pd.url() + " " + command))) {
+            assertEquals(7, refused.exit(), refused.err());
+            assertTrue(refused.err().contains("pass --yes"), refused.err());
+        }
+        assertEquals(0, changes());
+
+        for (Cli done :
+                List.of(
+                        at(home, "", "--context prod " + command + " -y"),
+                        at(home, "", "--yes --context prod " + command),
+                        at(home, command + "\n", "--context prod -y"))) {
+            assertEquals(0, done.exit(), done.err());
+        }
+        assertEquals(3, changes());
+    }
+
+    private static Cli at(Path home, String input, String line) {
+        return Cli.run(
+                Map.of("HOME", home.toString()),
+                new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),
+                line.split(" "));
+    }
+
+    @ParameterizedTest
     @ValueSource(
             strings = {
                 // Neither file deletes the existing rule: one contains it, and the other does not
@@ -105,7 +145,7 @@ class DestructiveCommandsTest {
     }
 
     private static void collect(CommandSpec spec, Set<String> asking) {
-        if (spec.findOption("--yes") != null) {
+        if (spec.parent() != null && spec.findOption("--yes") != null) {
             asking.add(HelpPage.path(spec));
         }
         HelpPage.children(spec).forEach(child -> collect(child, asking));

@@ -44,6 +44,8 @@ public final class PdServer implements AutoCloseable {
     private final List<String> requests = new ArrayList<>();
     private final CountDownLatch closed = new CountDownLatch(1);
 
+    private volatile String lastAuthorization;
+
     private PdServer(HttpServer server, String scheme) {
         this.server = server;
         this.scheme = scheme;
@@ -153,7 +155,13 @@ public final class PdServer implements AutoCloseable {
         }
     }
 
+    /** Returns the Authorization header of the latest request, or null if it had none. */
+    String lastAuthorization() {
+        return lastAuthorization;
+    }
+
     private void handle(HttpExchange exchange) throws IOException {
+        lastAuthorization = exchange.getRequestHeaders().getFirst("Authorization");
         String call = exchange.getRequestMethod() + " " + exchange.getRequestURI();
         String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
         synchronized (requests) {

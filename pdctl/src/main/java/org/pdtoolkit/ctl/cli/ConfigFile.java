@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.render.Console;
 
 /**
@@ -16,11 +17,24 @@ import org.pdtoolkit.ctl.render.Console;
  * system-wide file.
  */
 public final class ConfigFile {
+    /** The values of the {@code confirm} key. */
+    public static final List<String> CONFIRM_WORDS = List.of("always", "terminal");
+
     private static final Path SYSTEM_FILE = Path.of("/etc/pdctl/config.toml");
     private static final String CONTEXTS = "contexts.";
     private static final String ALIASES = "aliases.";
     private static final Set<String> CONTEXT_KEYS =
-            Set.of("pd", "cacert", "cert", "key", "timeout", "output", "production");
+            Set.of(
+                    "pd",
+                    "cacert",
+                    "cert",
+                    "key",
+                    "timeout",
+                    "output",
+                    "production",
+                    "confirm",
+                    "user",
+                    "password-file");
 
     private final Console console;
     private final Map<String, String> texts;
@@ -71,6 +85,13 @@ public final class ConfigFile {
                         "unknown key '" + key + "' in " + files.get(0),
                         "the FILES section of 'man pdctl' lists the valid keys");
             }
+            String value = texts.get(key);
+            boolean confirm = key.equals("confirm") || inContext && key.endsWith(".confirm");
+            if (confirm && !CONFIRM_WORDS.contains(value)) {
+                throw CtlException.usage(
+                        "invalid " + key + " '" + value + "' in " + files.get(0),
+                        "use always or terminal");
+            }
         }
     }
 
@@ -94,7 +115,49 @@ public final class ConfigFile {
      * it is a production cluster.
      */
     Context context(String name) {
-        return new Context(name, text(name, "production").equals("true"));
+        return new Context(
+                name,
+                text(name, "production").equals("true"),
+                text(name, "confirm").equals("always"));
+    }
+
+    /**
+     * Returns the context that lists all of the given addresses, or an empty string for none. An
+     * address from a flag or variable thus gets the confirmation rule of its own cluster, and never
+     * the password of another.
+     *
+     * @param preferred the context to return if several match
+     */
+    String contextAt(List<Endpoint> endpoints, String preferred) {
+        String found = "";
+        for (String name : contexts()) {
+            if (authorities(text(name, "pd")).containsAll(authorities(endpoints))
+                    && (found.isEmpty() || name.equals(preferred))) {
+                found = name;
+            }
+        }
+        return found;
+    }
+
+    private static List<String> authorities(String addresses) {
+        try {
+            return authorities(Endpoint.parseList(addresses));
+        } catch (CtlException e) {
+            // The mistake is reported when that context is used.
+            return List.of();
+        }
+    }
+
+    private static List<String> authorities(List<Endpoint> endpoints) {
+        List<String> authorities = new ArrayList<>();
+        for (Endpoint endpoint : endpoints) {
+            authorities.add(endpoint.authority());
+        }
+        return authorities;
+    }
+
+    String environmentPassword() {
+        return EnvironmentOverrides.value(console, "password-file", "");
     }
 
     /** Returns the context names in sorted order. */
@@ -128,9 +191,11 @@ public final class ConfigFile {
      */
     String current() {
         String told = console.env("PDCTL_CONTEXT");
-        if (!told.isEmpty()) {
-            return told;
-        }
+        return told.isEmpty() ? saved() : told;
+    }
+
+    /** Returns the default context that the files name, or an empty string for none. */
+    String saved() {
         Path chosen = currentContextFile();
         try {
             if (chosen != null && Files.exists(chosen)) {

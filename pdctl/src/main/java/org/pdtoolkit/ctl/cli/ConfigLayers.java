@@ -4,19 +4,16 @@ import com.fasterxml.jackson.dataformat.toml.TomlFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.apache.commons.configuration2.BaseConfiguration;
-import org.apache.commons.configuration2.CompositeConfiguration;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 
 /**
- * Parses and merges configuration files. This class is only loaded if a file exists, because its
- * libraries are slow to load.
+ * Parses and merges configuration files. This class is only loaded if a file exists, because the
+ * TOML parser is slow to load.
  */
 final class ConfigLayers {
     private ConfigLayers() {}
@@ -28,21 +25,14 @@ final class ConfigLayers {
      * @return the values by dotted key
      */
     static Map<String, String> read(List<Path> files) {
-        CompositeConfiguration layers = new CompositeConfiguration();
-        for (Path file : files) {
-            layers.addConfiguration(layer(file));
-        }
         Map<String, String> texts = new TreeMap<>();
-        for (Iterator<String> keys = layers.getKeys(); keys.hasNext(); ) {
-            String key = keys.next();
-            // Avoid getString, which would interpolate ${...} in values.
-            texts.put(key, String.valueOf(layers.getProperty(key)));
+        for (Path file : files) {
+            addFile(texts, file);
         }
         return texts;
     }
 
-    private static BaseConfiguration layer(Path file) {
-        BaseConfiguration layer = new BaseConfiguration();
+    private static void addFile(Map<String, String> layer, Path file) {
         try {
             add(layer, "", Json.read(BomText.read(file), new TomlFactory()));
         } catch (IOException e) {
@@ -52,18 +42,17 @@ final class ConfigLayers {
                     "fix the file or remove it",
                     e);
         }
-        return layer;
     }
 
-    private static void add(BaseConfiguration layer, String prefix, Object tree) {
+    private static void add(Map<String, String> layer, String prefix, Object tree) {
         if (tree instanceof Map<?, ?> table) {
             table.forEach((name, value) -> add(layer, prefix + "." + name, value));
         } else if (tree instanceof List<?> list) {
             List<String> texts = new ArrayList<>();
             list.forEach(item -> texts.add(String.valueOf(item)));
-            layer.addProperty(prefix.substring(1), String.join(",", texts));
+            layer.putIfAbsent(prefix.substring(1), String.join(",", texts));
         } else {
-            layer.addProperty(prefix.substring(1), String.valueOf(tree));
+            layer.putIfAbsent(prefix.substring(1), String.valueOf(tree));
         }
     }
 }

@@ -1,7 +1,10 @@
 package org.pdtoolkit.ctl.cli;
 
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.pdtoolkit.ctl.client.Connection;
+import org.pdtoolkit.ctl.client.Credentials;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.render.Console;
 import org.pdtoolkit.ctl.render.Format;
@@ -12,6 +15,12 @@ import org.pdtoolkit.ctl.render.Format;
 public final class GlobalOptions {
     /** The flag that prints a write request instead of sending it. */
     static final String DRY_RUN = "--dry-run";
+
+    public static final String YES = "--yes";
+    static final String NO_HEADERS = "--no-headers";
+
+    /** The flags that also apply to the commands of a script or shell that they start. */
+    static final List<String> SWITCHES = List.of(DRY_RUN, YES, NO_HEADERS);
 
     public static final String HELP = "--help";
 
@@ -35,6 +44,8 @@ public final class GlobalOptions {
         value(root, "FILE", "PEM file of trusted CA certificates", "--cacert");
         value(root, "FILE", "PEM file of the client certificate", "--cert");
         value(root, "FILE", "PEM file of the client private key", "--key");
+        value(root, "NAME", "etcd user to authenticate as", "--user");
+        value(root, "FILE", "file with the password of --user", "--password-file");
         value(root, "DURATION", "timeout for each request, default 10s", "--timeout");
         root.add(
                 new CommandNode.Flag(
@@ -43,7 +54,12 @@ public final class GlobalOptions {
                         "table, json, jsonl, yaml, csv, tsv or raw (the output of pd-ctl)",
                         Format.words(),
                         true));
-        value(root, "EXPR", "filter the JSON output with a jq expression", "--jq");
+        value(
+                root,
+                "EXPR",
+                "filter the JSON with a jq expression; -r prints strings without quotes",
+                "--jq");
+        value(root, null, "omit the header line of table, csv and tsv", NO_HEADERS);
         value(root, null, "print the write request instead of sending it", DRY_RUN);
         value(root, null, "show the cause of an error", "--debug");
         value(root, null, "show help", "-h", HELP);
@@ -57,39 +73,63 @@ public final class GlobalOptions {
     public static Settings resolve(ParsedCommand line, Session session) {
         Settings base = session.settings();
         String context = line.last("--context");
+        String pd = line.last("--pd");
         if (context != null) {
             ConfigFile config = ConfigFile.read(session.console());
             config.require(context);
             base = inContext(config, context);
         }
+        Context used = base.context();
+        Credentials credentials = base.connection().credentials();
+        if (pd != null && context == null) {
+            ConfigFile config = ConfigFile.read(session.console());
+            String owner = config.contextAt(Endpoint.parseList(pd), used.name());
+            used = config.context(owner);
+            credentials = credentials(session.console(), config, owner);
+        }
+        String output = line.last("--output");
+        String jq = line.last("--jq");
+        Set<String> switches = new HashSet<>(session.settings().switches());
+        for (String name : SWITCHES) {
+            if (line.has(name)) {
+                switches.add(name);
+            }
+        }
+        return new Settings(
+                connection(line, base.connection(), credentials),
+                output == null ? base.format() : Format.parse(output),
+                jq == null ? base.jq() : jq,
+                base.debug() || line.has("--debug"),
+                used,
+                switches);
+    }
+
+    private static Connection connection(ParsedCommand line, Connection base, Credentials known) {
         String pd = line.last("--pd");
         String cacert = line.last("--cacert");
         String cert = line.last("--cert");
         String key = line.last("--key");
+        String user = line.last("--user");
+        String passwordFile = line.last("--password-file");
         String timeout = line.path().contains(RECOVERY) ? null : line.last("--timeout");
-        String output = line.last("--output");
-        String jq = line.last("--jq");
-        Connection connection = base.connection();
         // Create a new Connection only if a flag changes it. Session can then usually compare
         // connections by identity. That avoids the record's generated equals method, which is slow
         // on its first call.
-        if (pd != null || cacert != null || cert != null || key != null || timeout != null) {
-            connection =
-                    new Connection(
-                            pd == null ? connection.endpoints() : Endpoint.parseList(pd),
-                            cacert == null ? connection.cacert() : cacert,
-                            cert == null ? connection.cert() : cert,
-                            key == null ? connection.key() : key,
-                            timeout == null
-                                    ? connection.timeout()
-                                    : Durations.parse("--timeout", timeout));
+        boolean tls = cacert != null || cert != null || key != null;
+        if (pd == null && !tls && user == null && passwordFile == null && timeout == null) {
+            return base;
         }
-        return new Settings(
-                connection,
-                output == null ? base.format() : Format.parse(output),
-                jq == null ? base.jq() : jq,
-                base.debug() || line.has("--debug"),
-                pd == null ? base.context() : Context.NONE);
+        String ownFile = user == null || user.equals(known.user()) ? known.passwordFile() : "";
+        return new Connection(
+                pd == null ? base.endpoints() : Endpoint.parseList(pd),
+                cacert == null ? base.cacert() : cacert,
+                cert == null ? base.cert() : cert,
+                key == null ? base.key() : key,
+                timeout == null ? base.timeout() : Durations.parse("--timeout", timeout),
+                new Credentials(
+                        user == null ? known.user() : user,
+                        passwordFile == null ? ownFile : passwordFile,
+                        known.password()));
     }
 
     /**
@@ -101,15 +141,14 @@ public final class GlobalOptions {
         if (!context.isEmpty()) {
             config.require(context);
         }
-        String pd = first(console, "", "PDCTL_PD", "PD_ADDR");
+        String pd = EnvironmentOverrides.value(console, "pd", "");
+        String owner = pd.isEmpty() ? context : config.contextAt(Endpoint.parseList(pd), context);
         return settings(
-                first(console, config.text(context, "pd"), "PDCTL_PD", "PD_ADDR"),
-                first(console, config.file(context, "cacert"), "PDCTL_CACERT", "CA_PATH"),
-                first(console, config.file(context, "cert"), "PDCTL_CERT", "CERT_PATH"),
-                first(console, config.file(context, "key"), "PDCTL_KEY", "KEY_PATH"),
-                first(console, config.text(context, "timeout"), "PDCTL_TIMEOUT"),
-                first(console, config.text(context, "output"), "PDCTL_OUTPUT"),
-                pd.isEmpty() ? config.context(context) : Context.NONE);
+                config,
+                context,
+                console,
+                credentials(console, config, owner),
+                config.context(owner));
     }
 
     /**
@@ -117,44 +156,54 @@ public final class GlobalOptions {
      * context's values take precedence over environment variables.
      */
     public static Settings inContext(ConfigFile config, String context) {
-        return settings(
-                config.text(context, "pd"),
-                config.file(context, "cacert"),
-                config.file(context, "cert"),
-                config.file(context, "key"),
-                config.text(context, "timeout"),
-                config.text(context, "output"),
-                config.context(context));
+        Credentials credentials =
+                new Credentials(
+                        config.text(context, "user"),
+                        config.file(context, "password-file"),
+                        config.environmentPassword());
+        return settings(config, context, null, credentials, config.context(context));
     }
 
+    /** Returns the credentials from the environment, or else those saved for the context. */
+    private static Credentials credentials(Console console, ConfigFile config, String context) {
+        String saved = config.text(context, "user");
+        String user = EnvironmentOverrides.value(console, "user", saved);
+        String password = config.environmentPassword();
+        boolean useFile = password.isEmpty() && user.equals(saved);
+        return new Credentials(
+                user, useFile ? config.file(context, "password-file") : "", password);
+    }
+
+    /**
+     * Returns the settings that the files have for a context.
+     *
+     * @param console supplies the variables that override the files; {@code null} to ignore them
+     */
     private static Settings settings(
-            String pd,
-            String cacert,
-            String cert,
-            String key,
-            String timeout,
-            String output,
+            ConfigFile config,
+            String name,
+            Console console,
+            Credentials credentials,
             Context context) {
+        String pd = setting(config, name, console, "pd");
+        String timeout = setting(config, name, console, "timeout");
+        String output = setting(config, name, console, "output");
         Connection connection =
                 new Connection(
                         pd.isEmpty() ? Settings.DEFAULT_ENDPOINTS : Endpoint.parseList(pd),
-                        cacert,
-                        cert,
-                        key,
+                        setting(config, name, console, "cacert"),
+                        setting(config, name, console, "cert"),
+                        setting(config, name, console, "key"),
                         timeout.isEmpty()
                                 ? Settings.DEFAULT_TIMEOUT
-                                : Durations.parse("the timeout", timeout));
+                                : Durations.parse("the timeout", timeout),
+                        credentials);
         Format format = output.isEmpty() ? null : Format.parse(output);
-        return new Settings(connection, format, null, false, context);
+        return new Settings(connection, format, null, false, context, Set.of());
     }
 
-    private static String first(Console console, String otherwise, String... names) {
-        for (String name : names) {
-            String value = console.env(name);
-            if (!value.isEmpty()) {
-                return value;
-            }
-        }
-        return otherwise;
+    private static String setting(ConfigFile config, String name, Console console, String key) {
+        String stored = config.file(name, key);
+        return console == null ? stored : EnvironmentOverrides.value(console, key, stored);
     }
 }

@@ -26,7 +26,12 @@ public final class Invocation {
         this.session = session;
         this.settings = settings;
         this.line = line;
-        this.output = new Output(session.console(), settings.format(), settings.jq());
+        this.output =
+                new Output(
+                        session.console(),
+                        settings.format(),
+                        settings.jq(),
+                        !flag(GlobalOptions.NO_HEADERS));
     }
 
     public Session session() {
@@ -111,7 +116,7 @@ public final class Invocation {
     }
 
     public boolean flag(String name) {
-        return line.has(name);
+        return line.has(name) || settings.switches().contains(name);
     }
 
     /**

@@ -2,6 +2,7 @@ package org.pdtoolkit.ctl.cli;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.render.Format;
@@ -12,9 +13,15 @@ import org.pdtoolkit.ctl.render.Format;
  *
  * @param format the output format; {@code null} if none was chosen
  * @param jq the jq filter applied to each result, or {@code null}
+ * @param switches the flags of {@link GlobalOptions#SWITCHES} that are on
  */
 public record Settings(
-        Connection connection, Format format, String jq, boolean debug, Context context) {
+        Connection connection,
+        Format format,
+        String jq,
+        boolean debug,
+        Context context,
+        Set<String> switches) {
     static final List<Endpoint> DEFAULT_ENDPOINTS = Endpoint.parseList("http://127.0.0.1:2379");
     // The default request timeout. A PD follower waits up to 3 s for a leader before it returns an
     // error, and this timeout leaves room for two such waits.
@@ -26,7 +33,12 @@ public record Settings(
 
     /** Returns default settings with the given connection. */
     public static Settings of(Connection connection) {
-        return new Settings(connection, null, null, false, Context.NONE);
+        return new Settings(connection, null, null, false, Context.NONE, Set.of());
+    }
+
+    /** Returns a copy with other switches. */
+    public Settings with(Set<String> others) {
+        return new Settings(connection, format, jq, debug, context, others);
     }
 
     public List<Endpoint> endpoints() {

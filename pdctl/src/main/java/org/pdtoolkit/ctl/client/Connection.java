@@ -11,20 +11,32 @@ import java.util.List;
  * @param cert the PEM file of the client certificate; empty for none
  * @param key the PEM file of the client key; empty for none
  * @param timeout the timeout for one request to one member
+ * @param credentials the etcd user to authenticate as
  */
 public record Connection(
-        List<Endpoint> endpoints, String cacert, String cert, String key, Duration timeout) {
+        List<Endpoint> endpoints,
+        String cacert,
+        String cert,
+        String key,
+        Duration timeout,
+        Credentials credentials) {
     public Connection {
         endpoints = List.copyOf(endpoints);
     }
 
+    /** Creates the settings for a connection without an etcd user. */
+    public Connection(
+            List<Endpoint> endpoints, String cacert, String cert, String key, Duration timeout) {
+        this(endpoints, cacert, cert, key, timeout, Credentials.NONE);
+    }
+
     /** Returns a copy with different endpoints. */
     public Connection withEndpoints(List<Endpoint> others) {
-        return new Connection(others, cacert, cert, key, timeout);
+        return new Connection(others, cacert, cert, key, timeout, credentials);
     }
 
     /** Returns a copy with a different timeout. */
     public Connection withTimeout(Duration limit) {
-        return new Connection(endpoints, cacert, cert, key, limit);
+        return new Connection(endpoints, cacert, cert, key, limit, credentials);
     }
 }

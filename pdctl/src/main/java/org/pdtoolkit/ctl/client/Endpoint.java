@@ -86,7 +86,7 @@ public record Endpoint(String base) {
     }
 
     /** Returns the host and port as written in the URL. */
-    String authority() {
+    public String authority() {
         int from = base.indexOf("://") + 3;
         int slash = base.indexOf('/', from);
         return slash < 0 ? base.substring(from) : base.substring(from, slash);

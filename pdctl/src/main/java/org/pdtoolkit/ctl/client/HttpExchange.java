@@ -18,9 +18,11 @@ final class HttpExchange {
     private static final int BODY_BYTES_MAX = 256 << 20;
 
     private final Dialer dial;
+    private final Credentials credentials;
 
     HttpExchange(Connection connection) {
         this.dial = new Dialer(connection);
+        this.credentials = connection.credentials();
     }
 
     /**
@@ -46,7 +48,7 @@ final class HttpExchange {
         }
     }
 
-    private static byte[] message(Endpoint endpoint, Request request) {
+    private byte[] message(Endpoint endpoint, Request request) {
         String body = request.body() == null ? "" : request.body();
         byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
         StringBuilder head = new StringBuilder(request.method());
@@ -54,6 +56,10 @@ final class HttpExchange {
         head.append(" HTTP/1.1\r\nHost: ").append(endpoint.authority());
         head.append("\r\nConnection: close\r\nAccept: */*\r\nUser-Agent: pdctl\r\n");
         head.append("X-Caller-ID: pdctl\r\n");
+        String authorization = credentials.authorization();
+        if (!authorization.isEmpty()) {
+            head.append("Authorization: ").append(authorization).append("\r\n");
+        }
         if (!request.isRead()) {
             // Send the user name, so that PD can record it in its audit log.
             String user =

@@ -1,6 +1,7 @@
 package org.pdtoolkit.ctl.command;
 
 import org.pdtoolkit.ctl.cli.ConfigFile;
+import org.pdtoolkit.ctl.cli.EnvironmentOverrides;
 import org.pdtoolkit.ctl.cli.GlobalOptions;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.ParsedCommand;
@@ -37,6 +38,9 @@ public final class CommandRunner implements Session.Runner {
                             new CommandRunner(), console, GlobalOptions.defaults(console, config));
             session.setAliases(config.aliases());
             ParsedCommand line = parse(Aliases.expanded(words, session.aliases()));
+            if (!line.path().contains("context")) {
+                EnvironmentOverrides.report(console, config, line);
+            }
             Start start =
                     new Start(
                             GlobalOptions.resolve(line, session),

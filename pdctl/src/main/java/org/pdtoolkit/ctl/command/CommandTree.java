@@ -70,6 +70,7 @@ public final class CommandTree {
                         "FILE",
                         "run the commands in a file, stopping at the first error")
                 .flag("--continue-on-error", "continue a script after a command fails")
+                .flag("-y", GlobalOptions.YES, "skip the confirmation of destructive commands")
                 .flag("-i", "--interact", "start the interactive shell (the default on a terminal)")
                 .flag("-V", VERSION, "show version information");
     }

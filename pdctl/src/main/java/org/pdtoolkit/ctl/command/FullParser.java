@@ -14,9 +14,13 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Parses any command line with picocli. */
 final class FullParser {
+    /** Stands for {@code -o raw}, as in jq. Not a global flag, because store label has its own. */
+    private static final String RAW = "-r";
+
     private FullParser() {}
 
     /**
@@ -32,6 +36,12 @@ final class FullParser {
         try {
             return line(parser.parseArgs(words));
         } catch (ParameterException e) {
+            if (e instanceof UnmatchedArgumentException unknown
+                    && unknown.getUnmatched().contains(RAW)) {
+                String[] spelled = words.clone();
+                spelled[List.of(words).lastIndexOf(RAW)] = "--output=raw";
+                return parse(spelled);
+            }
             CtlException wrong = UsageErrors.explain(e);
             String hint = ShellSyntaxHints.hint(words);
             throw hint == null ? wrong : CtlException.usage(wrong.getMessage(), hint);

@@ -5,6 +5,7 @@ import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Script;
 import org.pdtoolkit.ctl.cli.Session;
+import org.pdtoolkit.ctl.cli.Settings;
 import org.pdtoolkit.ctl.cli.UserFiles;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
@@ -30,10 +31,15 @@ final class SourceCommand {
                     "'source' is nested more than " + DEPTH_MAX + " levels deep",
                     "check whether a file sources itself");
         }
+        Settings outer = session.settings();
+        session.use(call.settings());
         ExitCode exit;
         try {
             exit = Script.file(session, UserFiles.expandHome(call, call.argument(0)), false);
         } finally {
+            // Keep a context that the file selected, but not the flags of this command.
+            boolean switched = session.settings() != call.settings();
+            session.use(switched ? session.settings().with(outer.switches()) : outer);
             session.setLocation(place);
             session.leaveFile();
         }

@@ -47,6 +47,7 @@ public final class Console {
     private volatile Tty tty;
     private Runnable measuring = () -> {};
     private boolean capturing;
+    private boolean ownsProcess;
     private Predicate<String> pager = text -> false;
     private Prompter asking = this::typedLine;
 
@@ -200,6 +201,16 @@ public final class Console {
     /** Prompts the user and returns the reply, or an empty string while output is captured. */
     public String ask(String question) {
         return capturing ? "" : asking.ask(question);
+    }
+
+    /** Declares that the streams are those of this process, which enables {@link #askTerminal}. */
+    public void setOwnsProcess() {
+        ownsProcess = true;
+    }
+
+    /** Prompts with {@link ControllingTerminal#ask}. Returns {@code null} if that is impossible. */
+    public String askTerminal(String question, boolean echo) {
+        return ownsProcess && !capturing ? ControllingTerminal.ask(question, echo) : null;
     }
 
     /** Sets the {@link Prompter} that {@link #ask} uses. */

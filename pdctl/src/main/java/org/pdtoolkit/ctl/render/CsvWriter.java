@@ -17,9 +17,11 @@ final class CsvWriter {
     private static final String NUMBER = "[-+]?\\d+(\\.\\d+)?";
 
     private final boolean tabs;
+    private final boolean headers;
     private Set<String> names = Set.of();
 
-    CsvWriter(boolean tabs) {
+    CsvWriter(boolean tabs, boolean headers) {
+        this.headers = headers;
         this.tabs = tabs;
     }
 
@@ -35,7 +37,9 @@ final class CsvWriter {
         StringBuilder text = new StringBuilder();
         Set<String> now = Records.names(records);
         if (!names.containsAll(now)) {
-            line(text, new ArrayList<>(now));
+            if (headers) {
+                line(text, new ArrayList<>(now));
+            }
             names = now;
         }
         for (Map<String, Object> record : records) {

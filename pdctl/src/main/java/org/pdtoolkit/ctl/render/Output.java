@@ -11,6 +11,7 @@ public final class Output {
     private final Console console;
     private final Format format;
     private final Jq jq;
+    private final boolean headers;
     private CsvWriter sheet;
     private boolean first = true;
 
@@ -20,10 +21,12 @@ public final class Output {
      * @param format the output format, or {@code null} for the default. The default is pd-ctl's
      *     output, except that some results are shown as a table on a terminal.
      * @param jq a filter for each result, or {@code null}
+     * @param headers whether tables, CSV and TSV have a header line
      * @throws CtlException if the filter is invalid; this is detected before the command sends any
      *     request
      */
-    public Output(Console console, Format format, String jq) {
+    public Output(Console console, Format format, String jq, boolean headers) {
+        this.headers = headers;
         this.console = console;
         this.format = format;
         this.jq = jq == null ? null : new Jq(jq);
@@ -42,8 +45,10 @@ public final class Output {
 
     private String picture(View view) {
         Colors paint = console.paint();
-        if (jq != null) {
-            return Table.of(whole(jq.apply(view.tree()))).text(console.tty().columns(), paint);
+        if (jq != null || !headers) {
+            Table table = jq == null ? view.table() : Table.of(whole(jq.apply(view.tree())));
+            Table shown = headers ? table : new Table(List.of(), table.rows());
+            return shown.text(console.tty().columns(), paint);
         }
         return view.render(Screen.of(console.tty()), paint);
     }
@@ -105,7 +110,7 @@ public final class Output {
     }
 
     private String cells(List<?> items, boolean tabs) {
-        sheet = sheet == null ? new CsvWriter(tabs) : sheet;
+        sheet = sheet == null ? new CsvWriter(tabs, headers) : sheet;
         return sheet.text(items);
     }
 }

@@ -31,7 +31,13 @@ class PromptTest {
                         "",
                         Duration.ofSeconds(1));
         Settings plain = Settings.of(connection);
-        return new Settings(plain.connection(), plain.format(), plain.jq(), plain.debug(), context);
+        return new Settings(
+                plain.connection(),
+                plain.format(),
+                plain.jq(),
+                plain.debug(),
+                context,
+                plain.switches());
     }
 
     private static Colors colours() {
@@ -50,7 +56,7 @@ class PromptTest {
         assertEquals("10.0.1.5:2379 (pd2)> ", Prompt.of(settings(Context.NONE), LED, Colors.NONE));
         assertEquals(
                 "tokyo (pd2)> ",
-                Prompt.of(settings(new Context("tokyo", false)), LED, Colors.NONE));
+                Prompt.of(settings(new Context("tokyo", false, false)), LED, Colors.NONE));
         assertEquals(
                 "10.0.1.5:2379 (no response)> ",
                 Prompt.of(
@@ -61,8 +67,8 @@ class PromptTest {
 
     @Test
     void productionIsWhiteOnRed() {
-        String test = Prompt.of(settings(new Context("tokyo", false)), LED, colours());
-        String production = Prompt.of(settings(new Context("tokyo", true)), LED, colours());
+        String test = Prompt.of(settings(new Context("tokyo", false, false)), LED, colours());
+        String production = Prompt.of(settings(new Context("tokyo", true, false)), LED, colours());
 
         assertTrue(production.startsWith("\u001b[1;97;41mtokyo\u001b[0m "), production);
         assertTrue(!test.contains(";41m"), test);

@@ -268,6 +268,33 @@ class TerminalTest {
     }
 
     @Test
+    void aPasswordIsNotShownAndAPipeIsConfirmedOnTheTerminal() throws Exception {
+        pd.on("DELETE /pd/api/v1/stores/remove-tombstone", 200, "\"done\"")
+                .on("GET /pd/api/v1/stores", 200, "{\"stores\":[]}");
+        run(
+                List.of("respawn-pane", "-k"),
+                "context",
+                "add",
+                "prod",
+                "--confirm",
+                "always",
+                "--user",
+                "ops");
+        await("Password of ops:");
+        type("hunter2", "Enter");
+        assertFalse(await("exit 0, terminal as before").contains("hunter2"));
+
+        List<String> piped =
+                List.of("respawn-pane", "-k", "sh", "-c", "\"$@\" </dev/null 2>&1 | cat", "sh");
+        run(piped, "store", "remove-tombstone");
+        Matcher question = Pattern.compile("Type (.*) to continue").matcher(await(" to continue:"));
+        assertTrue(question.find());
+        assertFalse(pd.requests().contains("DELETE /pd/api/v1/stores/remove-tombstone"));
+        type(question.group(1), "Enter");
+        pd.awaitRequest("DELETE /pd/api/v1/stores/remove-tombstone");
+    }
+
+    @Test
     void pastedLinesRunOneAfterTheOther() throws Exception {
         tmux("set-buffer", "tso 1\ncluster\n");
         tmux("paste-buffer", "-p");

@@ -11,9 +11,11 @@ import org.pdtoolkit.ctl.cli.BomText;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.ConfigFile;
+import org.pdtoolkit.ctl.cli.EnvironmentOverrides;
 import org.pdtoolkit.ctl.cli.GlobalOptions;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.Connection;
+import org.pdtoolkit.ctl.client.Credentials;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.Json;
@@ -23,6 +25,7 @@ import org.pdtoolkit.ctl.render.View;
 /** {@code context}: manages named clusters, each with its addresses and TLS files. */
 public final class ContextCommand {
     private static final String PRODUCTION = "--production";
+    private static final String CONFIRM = "--confirm";
 
     private ContextCommand() {}
 
@@ -46,12 +49,23 @@ public final class ContextCommand {
                                 .flag(
                                         PRODUCTION,
                                         "mark the cluster as production in the shell prompt")
+                                .option(
+                                        CONFIRM,
+                                        "WHEN",
+                                        "when destructive commands need confirmation:"
+                                                + " terminal (default) or always")
                                 .about(
-                                        "Saves the addresses and TLS files given on the"
-                                                + " same command line.")
+                                        "Saves the addresses, TLS files and user given"
+                                                + " on the same command line. With --user and no"
+                                                + " --password-file, asks for the password and"
+                                                + " saves it in a file that only you can read.",
+                                        "With --confirm always, destructive commands ask"
+                                                + " on the terminal even in a pipe or script, and"
+                                                + " need --yes where there is no terminal. Use it"
+                                                + " for production.")
                                 .example(
                                         "pdctl -u https://10.0.1.5:2379 --cacert ca.pem context add"
-                                                + " prod --production"))
+                                                + " prod --production --confirm always"))
                 .with(
                         CommandNode.command("remove", "Removes a context.", ContextCommand::remove)
                                 .argument("NAME", "the context name", CompletionSource.CONTEXTS)
@@ -68,8 +82,13 @@ public final class ContextCommand {
             context.put("current", name.equals(current));
             context.put("production", config.text(name, "production").equals("true"));
             context.put("pd", config.text(name, "pd"));
+            context.put(
+                    "confirm",
+                    config.text(name, "confirm").equals("always") ? "always" : "terminal");
+            context.put("user", config.text(name, "user"));
             contexts.add(context);
         }
+        EnvironmentOverrides.report(call.session().console(), config, null);
         call.show(new ContextView(contexts));
     }
 
@@ -78,7 +97,12 @@ public final class ContextCommand {
         String name = call.argument(0);
         config.require(name);
         config.saveCurrent(name);
-        call.session().use(GlobalOptions.inContext(config, name));
+        call.session()
+                .use(
+                        GlobalOptions.inContext(config, name)
+                                .with(call.session().settings().switches()));
+        // Later runs will not use what the environment overrides.
+        EnvironmentOverrides.report(call.session().console(), config, null);
         call.success(Map.of("context", name));
     }
 
@@ -95,6 +119,11 @@ public final class ContextCommand {
                                     : "is not a valid context name"),
                     "use letters, digits, - and _; 'pdctl context' lists the existing names");
         }
+        String confirm = call.option(CONFIRM);
+        if (confirm != null && !ConfigFile.CONFIRM_WORDS.contains(confirm)) {
+            throw CtlException.usage(
+                    "invalid --confirm '" + confirm + "'", "use always or terminal");
+        }
         Path file = ConfigFile.userFile(call.session().console());
         try {
             if (file == null) {
@@ -103,7 +132,7 @@ public final class ContextCommand {
             Files.createDirectories(file.getParent());
             // Append to the file, to preserve its comments and order.
             BomText.append(
-                    file, section(name, call.settings().connection(), call.flag(PRODUCTION)));
+                    file, section(call, name) + credentials(call, PasswordFile.of(file, name)));
         } catch (IOException e) {
             throw CtlException.usage(
                     "cannot write the configuration file: " + e.getMessage(),
@@ -120,6 +149,11 @@ public final class ContextCommand {
         boolean removed;
         try {
             removed = file != null && ConfigEdit.remove(file, name);
+            if (removed
+                    && config.text(name, "password-file")
+                            .equals(absolute(PasswordFile.of(file, name).toString()))) {
+                Files.deleteIfExists(PasswordFile.of(file, name));
+            }
         } catch (IOException e) {
             throw CtlException.usage(
                     "cannot write the configuration file: " + e.getMessage(),
@@ -139,7 +173,8 @@ public final class ContextCommand {
         call.success(Map.of("context", name, "pd", config.text(name, "pd")));
     }
 
-    private static String section(String name, Connection connection, boolean production) {
+    private static String section(Invocation call, String name) {
+        Connection connection = call.settings().connection();
         List<String> urls = new ArrayList<>();
         for (Endpoint endpoint : connection.endpoints()) {
             urls.add(endpoint.toString());
@@ -149,7 +184,23 @@ public final class ContextCommand {
         add(text, "cacert", absolute(connection.cacert()));
         add(text, "cert", absolute(connection.cert()));
         add(text, "key", absolute(connection.key()));
-        return text.append(production ? "production = true\n" : "").toString();
+        add(text, "confirm", call.flag(CONFIRM) ? call.option(CONFIRM) : "");
+        return text.append(call.flag(PRODUCTION) ? "production = true\n" : "").toString();
+    }
+
+    /** Returns the keys for the user of the command line, and saves the password if needed. */
+    private static String credentials(Invocation call, Path ownFile) throws IOException {
+        StringBuilder text = new StringBuilder();
+        if (call.flag("--user")) {
+            Credentials credentials = call.settings().connection().credentials();
+            String given = call.option("--password-file");
+            if (given == null) {
+                PasswordFile.save(ownFile, credentials, call.session().console());
+            }
+            add(text, "user", credentials.user());
+            add(text, "password-file", absolute(given == null ? ownFile.toString() : given));
+        }
+        return text.toString();
     }
 
     private static String absolute(String file) {
@@ -183,9 +234,10 @@ public final class ContextCommand {
                                 context.get("name").toString(),
                                 context.get("current").equals(true) ? "current" : "",
                                 context.get("production").equals(true) ? "production" : "",
+                                context.get("confirm").toString(),
                                 context.get("pd").toString()));
             }
-            return new Table(List.of("NAME", "USE", "KIND", "PD"), rows);
+            return new Table(List.of("NAME", "USE", "KIND", "CONFIRM", "PD"), rows);
         }
     }
 }
