@@ -168,8 +168,7 @@ public final class GrpcCall {
      * Encodes the HTTP/2 connection preface, the SETTINGS frame and the whole request, so that they
      * can be sent in a single write.
      */
-    private static byte[] request(Endpoint endpoint, String method, byte[] message)
-            throws IOException {
+    private byte[] request(Endpoint endpoint, String method, byte[] message) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
         out.writeBytes(PREFACE);
@@ -194,7 +193,7 @@ public final class GrpcCall {
         return bytes.toByteArray();
     }
 
-    private static byte[] headers(Endpoint endpoint, String method) throws IOException {
+    private byte[] headers(Endpoint endpoint, String method) throws IOException {
         String[][] headers = {
             {":method", "POST"},
             {":scheme", endpoint.secure() ? "https" : "http"},
@@ -209,6 +208,10 @@ public final class GrpcCall {
         ByteArrayBuffer block = new ByteArrayBuffer(256);
         for (String[] header : headers) {
             hpack.encodeHeader(block, header[0], header[1], true);
+        }
+        String authorization = connection.credentials().authorization();
+        if (!authorization.isEmpty()) {
+            hpack.encodeHeader(block, "authorization", authorization, true);
         }
         return block.toByteArray();
     }

@@ -12,6 +12,7 @@ import org.pdtoolkit.ctl.command.live.WatchCommand;
 import org.pdtoolkit.ctl.command.member.MemberNamesCommand;
 import org.pdtoolkit.ctl.command.region.KeyCommand;
 import org.pdtoolkit.ctl.command.schedule.ExplainCommand;
+import org.pdtoolkit.ctl.command.snapshot.SnapshotCommand;
 
 /** The top-level commands that only pdctl has, and upstream's pd-ctl does not. */
 final class ExtraCommands {
@@ -25,6 +26,7 @@ final class ExtraCommands {
                     "explain",
                     "key",
                     "wait",
+                    "snapshot",
                     "watch",
                     "source",
                     "timing",
@@ -41,6 +43,7 @@ final class ExtraCommands {
             case "events" -> EventsCommand.node();
             case "audit" -> AuditCommand.node();
             case "wait" -> WaitCommand.node();
+            case "snapshot" -> SnapshotCommand.node();
             case "source" -> SourceCommand.node();
             case "timing" -> TimingCommand.node();
             case "context" -> ContextCommand.node();
