@@ -14,6 +14,9 @@ public interface PdRestore {
      */
     long ID_MARGIN = 1_000_000_000;
 
+    /** Default time to add to the stored timestamp limit when that limit may be out of date. */
+    long TIMESTAMP_MARGIN_SECONDS = 600;
+
     /** Result of {@link #resetTimestamp}. */
     enum ResetResult {
         DONE,

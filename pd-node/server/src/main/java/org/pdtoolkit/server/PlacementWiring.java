@@ -14,6 +14,7 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.member.NodeRuntime;
+import org.pdtoolkit.member.start.ForcedCluster;
 import org.pdtoolkit.net.grpc.MemberChannels;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.pdapi.grpc.LeaderChange;
@@ -31,8 +32,10 @@ import org.pdtoolkit.pdapi.http.member.MemberEndpoints;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdKv;
 import org.pdtoolkit.placement.PdLeadership;
+import org.pdtoolkit.placement.PdRestore;
 import org.pdtoolkit.placement.PlacementConfig;
 import org.pdtoolkit.placement.PlacementEvent;
+import org.pdtoolkit.placement.driver.AllocationMargins;
 import org.pdtoolkit.placement.driver.PlacementDriver;
 import org.pdtoolkit.server.observe.MeasuredKv;
 import org.pdtoolkit.server.observe.NodeMetrics;
@@ -69,6 +72,7 @@ final class PlacementWiring implements Wiring {
     private final TsoCounters counters = new TsoCounters();
     private final PlacementMetrics metrics;
     private final MemberClient memberClient;
+    private volatile boolean driverStarted;
 
     PlacementWiring(NodeContext node) {
         this.node = node;
@@ -179,17 +183,59 @@ final class PlacementWiring implements Wiring {
     /** Starts campaigning for the PD leadership. */
     @Override
     public void start() {
-        if (node.config().forceNewCluster()) {
-            driver.skipPossiblyUsedIds();
+        if (ForcedCluster.needsMargins(node.config().dataDir())) {
+            addMargins();
+        } else {
+            startDriver();
         }
-        driver.start();
         node.threads().cluster().every(tickMillis(), this::tick);
-        node.runtime().onElection(() -> node.threads().cluster().execute(driver::tick));
+        node.runtime().onElection(() -> node.threads().cluster().execute(this::tickDriver));
         seed.logDifferences(() -> driver.clusterId() != 0, node.threads().timer());
     }
 
+    private void startDriver() {
+        driver.start();
+        driverStarted = true;
+    }
+
+    /**
+     * Raises the id and timestamp limits after force-new-cluster, and only then starts the driver.
+     */
+    private void addMargins() {
+        AllocationMargins.add(kv)
+                .whenCompleteAsync(
+                        (added, failure) -> {
+                            if (failure == null && added) {
+                                LOG.warn(
+                                        "force-new-cluster: raised the id limit by {}"
+                                                + " and the timestamp limit by {} s",
+                                        PdRestore.ID_MARGIN,
+                                        PdRestore.TIMESTAMP_MARGIN_SECONDS);
+                                ForcedCluster.marginsAdded(node.config().dataDir());
+                                startDriver();
+                            } else {
+                                LOG.debug(
+                                        "cannot raise the id and timestamp limits yet, retrying",
+                                        failure);
+                                node.threads()
+                                        .timer()
+                                        .schedule(
+                                                this::addMargins,
+                                                TICK_MILLIS,
+                                                TimeUnit.MILLISECONDS);
+                            }
+                        },
+                        node.threads().timer());
+    }
+
+    private void tickDriver() {
+        if (driverStarted) {
+            driver.tick();
+        }
+    }
+
     private void tick() {
-        driver.tick();
+        tickDriver();
         change.poll();
     }
 

@@ -42,6 +42,16 @@ public final class ForcedCluster {
      */
     public static final String MARKER = "force-new-cluster.done";
 
+    /**
+     * Name of the file that exists until PD has raised its id and timestamp limits. It outlasts a
+     * restart without the flag.
+     */
+    public static final String MARGINS_PENDING = "force-new-cluster.pending";
+
+    private static final String PENDING_TEXT =
+            "force-new-cluster has not yet raised the id and timestamp limits. Do not"
+                    + " delete this file.\n";
+
     private static final String MARKER_TEXT =
             "force-new-cluster has acted on this data directory and is ignored while this file"
                     + " exists.\nDelete it only if the quorum is lost for good again.\n";
@@ -77,13 +87,33 @@ public final class ForcedCluster {
                 // Remove the others first, then write the marker file. After a crash between the
                 // two steps the removal is repeated, which is safe because no new member can have
                 // joined yet.
-                removeOthers(log, applied, self);
                 DurableFiles.createDirectories(options.dataDir());
+                DurableFiles.replace(
+                        options.dataDir().resolve(MARGINS_PENDING),
+                        PENDING_TEXT.getBytes(StandardCharsets.UTF_8));
+                removeOthers(log, applied, self);
                 DurableFiles.replace(marker, MARKER_TEXT.getBytes(StandardCharsets.UTF_8));
             }
         } catch (IOException e) {
             throw new NodeStartException(
                     "cannot update " + marker + ": " + e + "; check permissions and free space");
+        }
+    }
+
+    /**
+     * Returns whether the cluster was forced and the id and timestamp limits are still to be
+     * raised.
+     */
+    public static boolean needsMargins(Path dataDir) {
+        return Files.exists(dataDir.resolve(MARGINS_PENDING));
+    }
+
+    /** Records that the limits were raised. If this fails, the next start raises them again. */
+    public static void marginsAdded(Path dataDir) {
+        try {
+            Files.deleteIfExists(dataDir.resolve(MARGINS_PENDING));
+        } catch (IOException e) {
+            LOG.warn("cannot delete {}: {}", dataDir.resolve(MARGINS_PENDING), e.toString());
         }
     }
 

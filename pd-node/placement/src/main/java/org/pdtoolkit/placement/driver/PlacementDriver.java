@@ -64,9 +64,6 @@ public final class PlacementDriver
     private final ReplicatedKv store;
     private final IdPool idPool = new IdPool();
 
-    /** Number of ids to skip when this member first becomes leader. Set before {@link #start}. */
-    private volatile long idsToSkip;
-
     /**
      * The service that the leader runs once the cluster is bootstrapped. Set before {@link #start}.
      */
@@ -135,14 +132,6 @@ public final class PlacementDriver
         others = List.copyOf(more);
     }
 
-    /**
-     * Makes this member skip {@link PdRestore#ID_MARGIN} ids when it first becomes leader, because
-     * the stored data may lack the latest id reservations. Call before {@link #start}.
-     */
-    public void skipPossiblyUsedIds() {
-        idsToSkip = ID_MARGIN;
-    }
-
     /** Starts loading the cluster id, followed by leader election. Call only once. */
     public void start() {
         owner.execute(
@@ -198,7 +187,7 @@ public final class PlacementDriver
                         scheduling,
                         others,
                         opened -> servingTerm = opened);
-        built.ids.skipInNextTerm(idsToSkip);
+
         services = built;
         built.start();
     }

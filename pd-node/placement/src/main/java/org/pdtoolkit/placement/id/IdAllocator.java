@@ -51,9 +51,6 @@ public final class IdAllocator implements LeaderService {
 
     private LeaderTerm term;
 
-    /** Number of ids to skip the next time that this member becomes leader. */
-    private long margin;
-
     /**
      * Whether to suppress the warning that an id in use lies above the reserved range. True if such
      * ids are expected, or once the current leader has logged the warning.
@@ -146,17 +143,8 @@ public final class IdAllocator implements LeaderService {
 
     private void open(long lastOfEarlierTerms) {
         pool.open(lastOfEarlierTerms);
-        pool.observe(lastOfEarlierTerms + margin);
-        overtakingKnown = margin != 0;
-        margin = 0;
-    }
-
-    /**
-     * Skips {@code count} ids the next time that this member becomes leader, because a former
-     * leader whose data is lost may have allocated them.
-     */
-    public void skipInNextTerm(long count) {
-        margin = count;
+        pool.observe(lastOfEarlierTerms);
+        overtakingKnown = false;
     }
 
     /**

@@ -1,0 +1,77 @@
+package org.pdtoolkit.placement.driver;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.kv.Compare;
+import org.pdtoolkit.kv.KeyRange;
+import org.pdtoolkit.kv.KeyValue;
+import org.pdtoolkit.kv.Op;
+import org.pdtoolkit.kv.OpResult;
+import org.pdtoolkit.kv.ReplicatedKv;
+import org.pdtoolkit.placement.PdRestore;
+import org.pdtoolkit.placement.keys.KeyPath;
+
+/**
+ * Raises the stored id and timestamp limits after force-new-cluster. The lost majority may have
+ * reserved ids and timestamps in log entries that the survivor never received.
+ */
+public final class AllocationMargins {
+    private static final long TIMESTAMP_NANOS =
+            TimeUnit.SECONDS.toNanos(PdRestore.TIMESTAMP_MARGIN_SECONDS);
+
+    private AllocationMargins() {}
+
+    /**
+     * Adds the margins in one transaction. Repeating the call only skips more values.
+     *
+     * @return false if a limit changed meanwhile and nothing was written
+     */
+    public static CompletableFuture<Boolean> add(ReplicatedKv kv) {
+        return kv.range(Op.Range.of(KeyPath.CLUSTER_ID))
+                .thenCompose(
+                        read -> {
+                            KeyValue id = read.first();
+                            return id == null || id.value().size() != Long.BYTES
+                                    ? CompletableFuture.completedFuture(true)
+                                    : add(kv, new KeyPath(id.value().toLong()));
+                        });
+    }
+
+    private static CompletableFuture<Boolean> add(ReplicatedKv kv, KeyPath keys) {
+        List<Op.Range> limits =
+                List.of(
+                        Op.Range.of(keys.allocId()),
+                        Op.Range.of(keys.timestamp()),
+                        Op.Range.of(KeyRange.prefix(keys.localTso())));
+        return kv.ranges(limits)
+                .thenCompose(read -> kv.txn(raise(read)))
+                .thenApply(OpResult.Txn::succeeded);
+    }
+
+    private static Op.Txn raise(OpResult.Txn read) {
+        List<Compare> unchanged = new ArrayList<>();
+        List<Op> writes = new ArrayList<>();
+        for (OpResult range : read.responses()) {
+            for (KeyValue pair : ((OpResult.Range) range).pairs()) {
+                Matcher limit = KeyPath.ALLOCATION_LIMITS.matcher(pair.key().toUtf8());
+                // Leave an invalid limit as it is: no member becomes PD leader until it is fixed.
+                if (limit.matches() && pair.value().size() == Long.BYTES) {
+                    long stored = pair.value().toLong();
+                    long raised =
+                            stored
+                                    + (limit.group(1) != null
+                                            ? PdRestore.ID_MARGIN
+                                            : TIMESTAMP_NANOS);
+                    boolean overflows = Long.compareUnsigned(raised, stored) < 0;
+                    unchanged.add(Compare.modRevision(pair.key(), pair.modRevision()));
+                    writes.add(Op.Put.of(pair.key(), Bytes.ofLong(overflows ? -1 : raised)));
+                }
+            }
+        }
+        return Op.Txn.when(unchanged, writes);
+    }
+}

@@ -1,0 +1,86 @@
+package org.pdtoolkit.server;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.grpc.CallOptions;
+import io.grpc.stub.ClientCalls;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.placement.PdRestore;
+import org.pdtoolkit.wire.pdpb.AllocIDRequest;
+import org.pdtoolkit.wire.pdpb.GetMembersRequest;
+import org.pdtoolkit.wire.pdpb.PDGrpc;
+import org.pdtoolkit.wire.pdpb.RequestHeader;
+import org.pdtoolkit.wire.pdpb.TsoRequest;
+
+/**
+ * Tests that force-new-cluster skips the ids and timestamps that a lost majority may have issued.
+ */
+@Tag("slow")
+@Timeout(120)
+class ForcedMarginsTest {
+    private static final String FORCE = "--force-new-cluster";
+    private static final long MARGIN_MILLIS =
+            TimeUnit.SECONDS.toMillis(PdRestore.TIMESTAMP_MARGIN_SECONDS);
+
+    @TempDir private Path data;
+
+    private record Issued(long id, long millis) {}
+
+    /**
+     * @param interrupted whether the forced start ends before PD runs, and the next start lacks the
+     *     flag
+     */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void addsTheMarginsOnce(boolean interrupted) {
+        String[] flags = interrupted ? new String[0] : new String[] {FORCE};
+        Issued before = startAndAllocate();
+        if (interrupted) {
+            new SingleNode(data, "file", FORCE, "--etcd-only").close();
+        }
+        Issued forced = startAndAllocate(flags);
+        assertTrue(forced.id() > before.id() + PdRestore.ID_MARGIN, forced + " after " + before);
+        assertTrue(forced.millis() > before.millis() + MARGIN_MILLIS, forced + " after " + before);
+
+        Issued later = startAndAllocate(flags);
+        assertTrue(
+                later.id() > forced.id() && later.id() < forced.id() + PdRestore.ID_MARGIN,
+                later + " after " + forced);
+        assertTrue(
+                later.millis() > forced.millis()
+                        && later.millis() < forced.millis() + MARGIN_MILLIS,
+                later + " after " + forced);
+    }
+
+    private Issued startAndAllocate(String... flags) {
+        try (SingleNode node = new SingleNode(data, "file", flags)) {
+            node.get("/pd/api/v1/leader");
+            GetMembersRequest members = GetMembersRequest.getDefaultInstance();
+            long cluster =
+                    node.call(to -> PDGrpc.newBlockingStub(to).getMembers(members))
+                            .getHeader()
+                            .getClusterId();
+            RequestHeader header = RequestHeader.newBuilder().setClusterId(cluster).build();
+            AllocIDRequest id = AllocIDRequest.newBuilder().setHeader(header).build();
+            TsoRequest tso = TsoRequest.newBuilder().setHeader(header).setCount(1).build();
+            return new Issued(
+                    node.call(to -> PDGrpc.newBlockingStub(to).allocID(id)).getId(),
+                    node.call(
+                                    to ->
+                                            ClientCalls.blockingServerStreamingCall(
+                                                            to,
+                                                            PDGrpc.getTsoMethod(),
+                                                            CallOptions.DEFAULT,
+                                                            tso)
+                                                    .next())
+                            .getTimestamp()
+                            .getPhysical());
+        }
+    }
+}
