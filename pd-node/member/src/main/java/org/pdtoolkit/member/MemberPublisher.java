@@ -16,6 +16,7 @@ import org.pdtoolkit.member.loop.NodeContext;
 import org.pdtoolkit.member.peer.PeerNetwork;
 import org.pdtoolkit.member.start.NodeOptions;
 import org.pdtoolkit.member.start.NodeStartException;
+import org.pdtoolkit.member.start.RepairState;
 import org.pdtoolkit.member.start.StartDecision;
 
 /**
@@ -121,8 +122,8 @@ final class MemberPublisher {
                         + options.name()
                         + ") has already been bootstrapped: the cluster knows it, but the data dir "
                         + options.dataDir()
-                        + " is empty. A member that lost its data cannot vote safely: remove it"
-                        + " from the cluster and add it again");
+                        + " is empty. A member that lost its data cannot vote safely. "
+                        + RepairState.ADVICE);
     }
 
     /** Proposes this member's name and client URLs, unless the member list already has them. */

@@ -10,7 +10,8 @@ public final class MemberRemovedException extends RuntimeException {
                         + Long.toHexString(memberId)
                         + " ("
                         + name
-                        + ") was removed from the cluster and cannot rejoin it. To reuse this"
-                        + " machine, add a new member and start it with an empty data dir");
+                        + ") was removed from the cluster and cannot rejoin it. To add this"
+                        + " node again as a new member, run 'pd-node storage repair DIR"
+                        + " --config FILE'");
     }
 }

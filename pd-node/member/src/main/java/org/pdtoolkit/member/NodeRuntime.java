@@ -54,6 +54,7 @@ import org.pdtoolkit.member.start.ColdStart;
 import org.pdtoolkit.member.start.ForcedCluster;
 import org.pdtoolkit.member.start.NodeOptions;
 import org.pdtoolkit.member.start.NodeStartException;
+import org.pdtoolkit.member.start.RepairState;
 import org.pdtoolkit.member.start.RuntimeOptions;
 import org.pdtoolkit.member.start.StartDecision;
 import org.pdtoolkit.raft.Message;
@@ -77,6 +78,7 @@ public final class NodeRuntime implements AutoCloseable {
     private static final int LEASE_CHECK_MILLIS = 200;
     private static final int HOUSEKEEPING_MILLIS = 100;
     private static final int LEADER_CHECK_MILLIS = 1_000;
+    private static final int REPAIR_CHECK_MILLIS = 500;
     private static final int QUOTA_CHECK_MILLIS = 500;
     private static final int COMPACTION_CHECK_MILLIS = 1_000;
     private static final int CORRUPT_CHECK_LOOK_MILLIS = 1_000;
@@ -91,6 +93,7 @@ public final class NodeRuntime implements AutoCloseable {
     private final GroupState state = new GroupState();
     private final PeerDirectory directory;
     private final Membership membership;
+    private final RaftLog log;
     private final KvMachine machine;
     private final PeerNetwork transport;
     private final ApplyLoop apply;
@@ -127,7 +130,7 @@ public final class NodeRuntime implements AutoCloseable {
         workers = environment.workers();
         OrderedStore ordered = new MeasuredStore(storage.ordered(), context);
         AppliedState applied = StartDecision.repairLog(storage.log(), ordered.applied());
-        RaftLog log = openLog(applied);
+        log = openLog(applied);
         RuntimeOptions numbers = options.runtime();
         KvLimits limits = KvLimits.DEFAULT.withResponseBytesMax(numbers.store().answerBytes());
         machine = new KvMachine(ordered, limits);
@@ -245,6 +248,8 @@ public final class NodeRuntime implements AutoCloseable {
             ColdStart coldStart,
             Consumer<Throwable> onFatal,
             Environment environment) {
+        // Check before opening, which would create files in a directory that is partly moved.
+        RepairState.requireStartable(options.dataDir());
         Storage storage = environment.openStorage(options);
         try {
             StartDecision decision = StartDecision.of(options, storage, coldStart);
@@ -262,7 +267,7 @@ public final class NodeRuntime implements AutoCloseable {
             return new NodeRuntime(options, storage, decision, context);
         } catch (RuntimeException e) {
             storage.close();
-            throw e;
+            throw RepairState.withAdvice(e);
         }
     }
 
@@ -342,6 +347,10 @@ public final class NodeRuntime implements AutoCloseable {
                         .every(QUOTA_CHECK_MILLIS, quota::check)
                         .every(LEASE_CHECK_MILLIS, this::revokeExpired)
                         .every(COMPACTION_CHECK_MILLIS, this::compactHistory);
+        RepairCompletion.of(options.dataDir(), identity.memberId(), membership, members)
+                .ifPresent(
+                        repair ->
+                                chores.every(REPAIR_CHECK_MILLIS, () -> apply.offer(repair::poll)));
         if (options.runtime().corruptCheckMillis() > 0) {
             corruptionEnd = workers.start("corrupt-check", corruption);
             chores.every(CORRUPT_CHECK_LOOK_MILLIS, corruption::poll);
@@ -436,6 +445,11 @@ public final class NodeRuntime implements AutoCloseable {
     /** Returns the state machine, for metrics and local reads. */
     public KvMachine machine() {
         return machine;
+    }
+
+    /** Returns the term and index of the last persisted log entry. */
+    public RaftLog.Position lastLogEntry() {
+        return log.last();
     }
 
     public long appliedIndex() {

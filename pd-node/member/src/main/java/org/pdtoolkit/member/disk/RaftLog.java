@@ -26,6 +26,10 @@ public final class RaftLog implements RaftStorage {
     private final LogStore store;
     private volatile AppliedState applied;
     private HardState written;
+    private volatile Position last;
+
+    /** The term and index of a log entry. */
+    public record Position(long term, long index) {}
 
     /**
      * @param applied the ordered store's applied state; Raft resumes after its index
@@ -38,6 +42,16 @@ public final class RaftLog implements RaftStorage {
         // because a change of only the commit index is not synced to disk.
         long commit = Math.max(stored.commit(), Math.min(applied.index(), store.lastIndex()));
         this.written = new HardState(stored.term(), stored.vote(), commit);
+        this.last = lastOf(store);
+    }
+
+    private static Position lastOf(LogStore store) {
+        return new Position(store.term(store.lastIndex()), store.lastIndex());
+    }
+
+    /** Returns the position of the last persisted entry. Thread-safe. */
+    public Position last() {
+        return last;
     }
 
     @Override
@@ -125,6 +139,10 @@ public final class RaftLog implements RaftStorage {
                     new LogRecord(e.term(), e.index(), e.type().ordinal(), Bytes.wrap(e.data())));
         }
         store.append(stored(), records);
+        if (!entries.isEmpty()) {
+            Entry newest = entries.get(entries.size() - 1);
+            last = new Position(newest.term(), newest.index());
+        }
         return true;
     }
 
@@ -134,6 +152,7 @@ public final class RaftLog implements RaftStorage {
             written = state;
         }
         store.reset(index, term, stored());
+        last = new Position(term, index);
     }
 
     /** Drops entries up to {@code index}, if there are any. */

@@ -1,6 +1,7 @@
 package org.pdtoolkit.member.start;
 
 import java.util.List;
+import java.util.Optional;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.storage.AppliedState;
 import org.pdtoolkit.storage.HardState;
@@ -35,6 +36,8 @@ public record StartDecision(Kind kind, ClusterIdentity identity, List<Member> me
      */
     public static StartDecision of(NodeOptions options, Storage storage, ColdStart coldStart) {
         LogStore log = storage.log();
+        Optional<ColdStart.Joining> repaired =
+                RepairState.requireStartable(options.dataDir()).flatMap(RepairState::joining);
         boolean fresh =
                 log.lastIndex() == 0
                         && log.hardState().equals(HardState.EMPTY)
@@ -49,7 +52,7 @@ public record StartDecision(Kind kind, ClusterIdentity identity, List<Member> me
                             + options.dataDir()
                             + " is empty: use the data dir of a surviving member");
         }
-        ColdStart.Origin origin = coldStart.origin();
+        ColdStart.Origin origin = repaired.isPresent() ? repaired.get() : coldStart.origin();
         StartDecision decision =
                 origin instanceof ColdStart.Joining joining
                         ? join(joining)
@@ -96,7 +99,8 @@ public record StartDecision(Kind kind, ClusterIdentity identity, List<Member> me
                                         "data dir "
                                                 + options.dataDir()
                                                 + " has a Raft log without a cluster id and"
-                                                + " member id"));
+                                                + " member id. "
+                                                + RepairState.ADVICE));
     }
 
     private static NodeStartException foreignData(NodeOptions options, ClusterIdentity stored) {
@@ -126,8 +130,8 @@ public record StartDecision(Kind kind, ClusterIdentity identity, List<Member> me
                             + applied.index()
                             + " but its Raft log begins at "
                             + log.firstIndex()
-                            + ": some files are missing or out of date. Restore the whole data"
-                            + " dir, or remove this member and add it again with an empty one");
+                            + ": some files are missing or out of date. "
+                            + RepairState.ADVICE);
         }
         if (applied.index() > log.lastIndex() || log.term(applied.index()) != applied.term()) {
             HardState hard = log.hardState();

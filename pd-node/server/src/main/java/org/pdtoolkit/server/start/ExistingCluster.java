@@ -17,6 +17,7 @@ import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.member.peer.PeerHttpClient;
 import org.pdtoolkit.member.start.ColdStart;
 import org.pdtoolkit.member.start.NodeStartException;
+import org.pdtoolkit.member.start.RepairState;
 
 /**
  * Joins a cluster to which this member has already been added. Fetches the member list from the
@@ -147,8 +148,8 @@ final class ExistingCluster {
                             + ") has already been bootstrapped: it is in the cluster's member"
                             + " list, but its data dir "
                             + config.dataDir()
-                            + " is empty. A member that lost its data cannot vote safely:"
-                            + " remove it from the cluster and add it again");
+                            + " is empty. A member that lost its data cannot vote safely. "
+                            + RepairState.ADVICE);
         }
         members.forEach(
                 member -> requireUniqueClientUrls(config, member.name(), member.clientUrls()));

@@ -153,9 +153,8 @@ final class JoinByClientUrl implements ColdStart {
                             + Long.toHexString(member.getID())
                             + "), but the data dir "
                             + config.dataDir()
-                            + " is empty. Remove that member ('pdctl member delete name "
-                            + config.name()
-                            + "') and start again, or choose another --name");
+                            + " is empty. If this node is that member, run 'pd-node storage"
+                            + " repair'; otherwise choose another --name");
         }
         ExistingCluster.requireUniqueClientUrls(
                 config, member.getName(), member.getClientURLsList());

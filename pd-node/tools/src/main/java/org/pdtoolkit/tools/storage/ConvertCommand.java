@@ -3,9 +3,11 @@ package org.pdtoolkit.tools.storage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.pdtoolkit.member.content.ContentEncoder;
 import org.pdtoolkit.member.content.ContentSink;
 import org.pdtoolkit.member.start.ForcedCluster;
+import org.pdtoolkit.member.start.RepairState;
 import org.pdtoolkit.storage.support.DurableFiles;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -67,12 +69,16 @@ final class ConvertCommand extends ProgressCommand {
                                                 ContentSink.all(sink, encoder, progress)));
                                 return encoder.sha256();
                             });
-            // Copy the file that records a completed force-new-cluster. Without it, a
-            // force-new-cluster setting left in the configuration would take effect again.
-            Path marker = directory.resolve(ForcedCluster.MARKER);
-            if (Files.exists(marker)) {
-                DurableFiles.replace(
-                        output.resolve(ForcedCluster.MARKER), Files.readAllBytes(marker));
+            // Copy the files that record the progress of force-new-cluster and of a repair.
+            for (String name :
+                    List.of(
+                            ForcedCluster.MARKER,
+                            ForcedCluster.MARGINS_PENDING,
+                            RepairState.FILE)) {
+                if (Files.exists(directory.resolve(name))) {
+                    DurableFiles.replace(
+                            output.resolve(name), Files.readAllBytes(directory.resolve(name)));
+                }
             }
             streams()
                     .out()

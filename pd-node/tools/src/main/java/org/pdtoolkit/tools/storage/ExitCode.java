@@ -11,7 +11,10 @@ public enum ExitCode {
             3,
             "The data directory or input file is damaged. The message gives the"
                     + " location and the next step."),
-    IN_USE(4, "A running node or another command has locked the directory.");
+    IN_USE(4, "A running node or another command has locked the directory."),
+    NO_QUORUM(
+            5,
+            "For repair, the other members are unreachable, have no quorum, or refuse the change.");
 
     private final int number;
     private final String meaning;

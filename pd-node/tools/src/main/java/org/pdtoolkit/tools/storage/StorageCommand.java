@@ -9,14 +9,15 @@ import picocli.CommandLine.Command;
 @Command(
         name = "pd-node storage",
         description =
-                "Inspects, verifies, exports, imports and converts the data directory of"
+                "Inspects, verifies, exports, imports, converts and repairs the data directory of"
                         + " a stopped node.",
         subcommands = {
             InspectCommand.class,
             VerifyCommand.class,
             ExportCommand.class,
             ImportCommand.class,
-            ConvertCommand.class
+            ConvertCommand.class,
+            RepairCommand.class
         },
         footer = "Example: pd-node storage inspect /var/lib/pd-node/pd1")
 public final class StorageCommand extends ToolCommand {

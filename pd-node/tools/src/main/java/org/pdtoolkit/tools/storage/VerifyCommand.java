@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.pdtoolkit.member.content.ContentEncoder;
 import org.pdtoolkit.member.content.ContentSink;
+import org.pdtoolkit.member.start.RepairState;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -42,9 +43,8 @@ final class VerifyCommand extends ProgressCommand {
                     directory
                             + ": damaged:\n  "
                             + String.join("\n  ", verification.problems())
-                            + "\nKeep a copy of the data directory. Then restore it from a"
-                            + " backup, or remove this member and add it again with an empty"
-                            + " data directory");
+                            + "\n"
+                            + RepairState.ADVICE);
         }
         streams()
                 .out()

@@ -2,8 +2,10 @@ package org.pdtoolkit.tools.storage;
 
 import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import org.pdtoolkit.tools.storage.ToolCommand.Streams;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
@@ -40,12 +42,16 @@ public class CommandManPage {
     }
 
     public final void environmentAndExit() {
+        environmentAndExit(EnumSet.complementOf(EnumSet.of(ExitCode.NO_QUORUM)));
+    }
+
+    final void environmentAndExit(Set<ExitCode> codes) {
         line(".SH ENVIRONMENT");
         item(
                 "\\fBPD_NODE_JAVA_OPTS\\fR",
                 "JVM heap and garbage collector flags, as for \\fBpd-node\\fR(8).");
         line(".SH EXIT STATUS");
-        for (ExitCode code : ExitCode.values()) {
+        for (ExitCode code : codes) {
             item("\\fB" + code.number() + "\\fR", escape(code.meaning()));
         }
         line(".SH SEE ALSO");
@@ -54,13 +60,18 @@ public class CommandManPage {
     final void synopsis(CommandSpec command) {
         line(".B " + escape(command.qualifiedName()));
         StringBuilder words = new StringBuilder();
-        command.positionalParameters().forEach(p -> words.append(italic(p.paramLabel())));
+        command.positionalParameters().stream()
+                .filter(p -> !p.isMultiValue())
+                .forEach(p -> words.append(italic(p.paramLabel())));
         for (OptionSpec option : command.options()) {
             String name = "\\fB" + escape(option.longestName()) + "\\fR";
             boolean flag = option.arity().max() == 0;
             String shown = name + (flag ? "" : " " + italic(option.paramLabel()));
             words.append(' ').append(option.required() ? shown : "[" + shown + "]");
         }
+        command.positionalParameters().stream()
+                .filter(ArgSpec::isMultiValue)
+                .forEach(p -> words.append(" [\\-\\- " + italic(p.paramLabel()) + "...]"));
         line(words.toString());
         line(".br");
     }

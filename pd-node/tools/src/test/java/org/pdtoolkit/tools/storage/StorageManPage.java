@@ -1,5 +1,6 @@
 package org.pdtoolkit.tools.storage;
 
+import java.util.EnumSet;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -17,7 +18,7 @@ final class StorageManPage extends CommandManPage {
         List<CommandSpec> commands =
                 begin(
                         "PD-NODE-STORAGE",
-                        "inspect, verify, copy and convert the data directory of a node",
+                        "inspect, verify, copy, convert and repair the data directory of a node",
                         StorageCommand.of(STREAMS));
         line(".SH DESCRIPTION");
         text(
@@ -25,7 +26,7 @@ final class StorageManPage extends CommandManPage {
                         + " prints its process id. The backend is detected from the data"
                         + " directory; pd\\-node/docs/STORAGE.md describes the backends.",
                 "Like a node start, opening a data directory may run crash recovery and"
-                        + " upgrade an older disk format. Nothing else is written to it. A"
+                        + " upgrade an older disk format. Only repair writes anything else to it. A"
                         + " directory that is not a data directory is rejected and never"
                         + " initialized.",
                 "Results go to standard output, and progress and errors to standard"
@@ -39,8 +40,8 @@ final class StorageManPage extends CommandManPage {
                         + " would vote with the same id. In a cluster with several members, start"
                         + " a copy only if the member has not run since the copy was made. An"
                         + " older copy lacks votes and log entries that the other members rely"
-                        + " on; instead, remove the member and add it again with an empty data"
-                        + " directory. In a one\\-member cluster you can start an older copy, but"
+                        + " on; instead, run repair with \\-\\-force. In a one\\-member cluster"
+                        + " you can start an older copy, but"
                         + " later writes are lost and timestamps may repeat.");
         line(".SH EXPORT FORMAT");
         text(
@@ -56,7 +57,7 @@ final class StorageManPage extends CommandManPage {
                 "Version 2 adds regions to version 1, and is written only if the data"
                         + " directory has regions. Both versions can be imported. A backend that"
                         + " does not store regions imports everything else.");
-        environmentAndExit();
+        environmentAndExit(EnumSet.allOf(ExitCode.class));
         line(".BR pd-node (8),");
         line(".BR pd-node-snapshot (8)");
     }

@@ -107,7 +107,12 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private static DataDirectory lock(Path path) throws IOException {
+    /**
+     * Locks an existing directory without reading or migrating it, for a tool that moves its files.
+     *
+     * @throws StorageException.Locked if the directory is in use
+     */
+    public static DataDirectory lock(Path path) throws IOException {
         String key = path.toRealPath().toUri().toString();
         if (!HELD.add(key)) {
             throw locked(path, Long.toString(ProcessHandle.current().pid()));

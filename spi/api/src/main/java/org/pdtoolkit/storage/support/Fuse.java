@@ -62,9 +62,9 @@ public final class Fuse {
                         + found
                         + ", expected "
                         + expected
-                        + ". A crash cannot cause this damage. Keep a copy of the data"
-                        + " directory, then restore from a backup, or remove this member and"
-                        + " add it again with an empty data directory");
+                        + ". A crash cannot cause this damage. Repair the member with 'pd-node"
+                        + " storage repair DIR --config FILE', or restore a backup if the other"
+                        + " members have no quorum");
     }
 
     /** Returns whether a failure has been recorded. */

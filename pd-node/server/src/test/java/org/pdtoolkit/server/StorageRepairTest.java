@@ -1,0 +1,306 @@
+package org.pdtoolkit.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.grpc.Metadata;
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.member.start.NodeStartException;
+import org.pdtoolkit.member.start.RepairState;
+import org.pdtoolkit.net.support.Certificates;
+import org.pdtoolkit.storage.StorageException;
+import org.pdtoolkit.tools.storage.StorageCommand;
+import org.pdtoolkit.tools.storage.Tool;
+import org.pdtoolkit.wire.etcdserverpb.AuthEnableRequest;
+import org.pdtoolkit.wire.etcdserverpb.AuthGrpc;
+import org.pdtoolkit.wire.etcdserverpb.AuthUserAddRequest;
+import org.pdtoolkit.wire.etcdserverpb.AuthUserGrantRoleRequest;
+import org.pdtoolkit.wire.etcdserverpb.AuthenticateRequest;
+import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
+import org.pdtoolkit.wire.etcdserverpb.Member;
+import org.pdtoolkit.wire.etcdserverpb.MemberAddRequest;
+import org.pdtoolkit.wire.etcdserverpb.MemberRemoveRequest;
+
+/** Tests {@code pd-node storage repair} against real members. */
+@Tag("slow")
+@Timeout(300)
+class StorageRepairTest {
+    private static final String COMMAND = "pd-node storage repair";
+
+    @TempDir private Path folder;
+
+    /** The log holds the hard state and the member's identity. */
+    @ParameterizedTest
+    @ValueSource(strings = {"file", "h2"})
+    void repairsDamageInEveryKindOfFileAndKeepsTheOldData(String backend) throws IOException {
+        try (RepairCluster cluster =
+                new RepairCluster(folder, "http", "storage = '" + backend + "'")) {
+            Path data = cluster.data("pd3");
+            for (String part : List.of("log", "state", "FORMAT")) {
+                cluster.put(part);
+                long oldId = cluster.member("pd3").getID();
+                cluster.stop("pd3");
+                damage(data, part);
+                Tool.Result verified = Tool.run("verify", data);
+                assertOutcome(3, COMMAND, verified);
+                String refusal =
+                        assertThrows(StorageException.class, () -> cluster.start("pd3"))
+                                .getMessage();
+                assertTrue(refusal.contains(COMMAND), refusal);
+                Map<String, Bytes> damaged = files(data);
+
+                Tool.Result repaired = cluster.repair("pd3");
+                assertOutcome(0, "repaired", repaired);
+                Path aside = Path.of(repaired.out().replaceAll("(?s).*may delete ", "").strip());
+                assertEquals(damaged, files(aside));
+                assertOutcome(0, "nothing was changed", cluster.repair("pd3"));
+                cluster.assertRejoins("pd3", oldId, false, part);
+            }
+        }
+    }
+
+    /**
+     * If pd3 returned empty while pd1 is down, pd2 and pd3 could elect a leader without the key.
+     */
+    @Test
+    void keepsAWriteThatOnlyTheDamagedMemberAndOneOtherAcknowledged() throws IOException {
+        try (RepairCluster cluster = new RepairCluster(folder, "http", "")) {
+            long oldId = cluster.member("pd3").getID();
+            cluster.stop("pd2");
+            cluster.put("acknowledged");
+            cluster.stop("pd3");
+            cluster.stop("pd1");
+            damage(cluster.data("pd3"), "log");
+            cluster.start("pd2");
+            Map<String, Bytes> before = files(cluster.data("pd3"));
+
+            assertOutcome(5, "pdctl recover", cluster.repair("pd3"));
+            assertEquals(before, files(cluster.data("pd3")));
+
+            cluster.start("pd1");
+            assertEquals(oldId, cluster.member("pd3").getID());
+            assertOutcome(0, "repaired", cluster.repair("pd3"));
+            cluster.assertRejoins("pd3", oldId, false, "acknowledged");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void continuesAfterAnInterruptionAtEachStepAndKeepsTheRole(boolean learner) throws IOException {
+        try (RepairCluster cluster = new RepairCluster(folder, "http", "")) {
+            cluster.put("key");
+            if (learner) {
+                makeLearner(cluster);
+            }
+            Path data = cluster.data("pd3");
+            for (String step : List.of("removed member", "moved the old data", "added this node")) {
+                long oldId = cluster.member("pd3").getID();
+                cluster.stop("pd3");
+                damage(data, "log");
+                Map<String, Bytes> damaged = files(data);
+                interruptAfter(step, cluster);
+                if (!step.equals("removed member")) {
+                    String refusal =
+                            assertThrows(NodeStartException.class, () -> cluster.start("pd3"))
+                                    .getMessage();
+                    assertTrue(refusal.contains("has not finished"), refusal);
+                    assertEquals(List.of(RepairState.FILE), List.copyOf(files(data).keySet()));
+                }
+                if (step.equals("moved the old data")) {
+                    // The state after an interruption between two renames.
+                    Path aside = data.resolve(RepairState.read(data).orElseThrow().setAside());
+                    Files.move(aside.resolve("state"), data.resolve("state"));
+                }
+
+                assertOutcome(0, "repaired", cluster.repair("pd3"));
+                Path aside = data.resolve(RepairState.read(data).orElseThrow().setAside());
+                assertEquals(damaged, files(aside));
+                cluster.assertRejoins("pd3", oldId, learner, "key");
+            }
+        }
+    }
+
+    /** Replaces pd3 by a learner. */
+    private static void makeLearner(RepairCluster cluster) {
+        Member old = cluster.member("pd3");
+        cluster.stop("pd3");
+        MemberRemoveRequest remove = MemberRemoveRequest.newBuilder().setID(old.getID()).build();
+        cluster.call("pd1", to -> ClusterGrpc.newBlockingStub(to).memberRemove(remove));
+        MemberAddRequest add =
+                MemberAddRequest.newBuilder()
+                        .addAllPeerURLs(old.getPeerURLsList())
+                        .setIsLearner(true)
+                        .build();
+        cluster.call("pd1", to -> ClusterGrpc.newBlockingStub(to).memberAdd(add));
+        assertOutcome(0, "stays a learner", cluster.repair("pd3"));
+        cluster.assertRejoins("pd3", old.getID(), true, "key");
+    }
+
+    /** Aborts a repair when it reports the step, before it records anything else. */
+    private static void interruptAfter(String step, RepairCluster cluster) {
+        PrintStream steps =
+                new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8) {
+                    @Override
+                    public void println(String line) {
+                        if (line.startsWith(step)) {
+                            throw new IllegalStateException("interrupted");
+                        }
+                    }
+                };
+        String[] words = {
+            "repair", cluster.data("pd3").toString(), "--config=" + cluster.file("pd3")
+        };
+        assertEquals(1, StorageCommand.run(words, InputStream.nullInputStream(), steps, steps));
+    }
+
+    @Test
+    void refusesToRemoveTheWrongMemberOrToMoveOtherFiles() throws IOException {
+        try (RepairCluster cluster = new RepairCluster(folder, "http", "")) {
+            cluster.put("key");
+            List<Member> before = cluster.members();
+            Path data = cluster.data("pd3");
+            String pd1 = "--endpoints=" + cluster.config("pd1").clientUrls().get(0);
+            String asPd2 = "--peer-urls=" + cluster.config("pd2").peerUrls().get(0);
+            String asPd3 = "--peer-urls=" + cluster.config("pd3").peerUrls().get(0);
+            Path empty = Files.createDirectory(folder.resolve("empty"));
+            assertOutcome(4, "in use", cluster.repair("pd3"));
+            assertOutcome(2, "is running", Tool.run("repair", empty, pd1, "--", asPd2));
+            cluster.stop("pd3");
+            assertOutcome(0, "no damage found", cluster.repair("pd3"));
+            assertOutcome(
+                    2,
+                    "is for data-dir",
+                    Tool.run("repair", data, "--config", cluster.file("pd2")));
+            assertOutcome(
+                    2,
+                    "but the configuration has",
+                    Tool.run("repair", data, pd1, "--", "--peer-urls=http://127.0.0.1:1"));
+            assertOutcome(
+                    2,
+                    "not a pd-node data directory",
+                    Tool.run("repair", folder, pd1, "--", asPd3));
+            assertOutcome(
+                    2,
+                    "no such directory",
+                    Tool.run("repair", folder.resolve("typo"), pd1, "--", asPd3));
+            assertOutcome(2, "no other member is known", Tool.run("repair", empty, "--", asPd3));
+            assertOutcome(
+                    2, "force-new-cluster", cluster.repair("pd3", "--", "--force-new-cluster"));
+            assertOutcome(2, "invalid --endpoints", cluster.repair("pd3", "--endpoints=pd1"));
+            assertEquals(before, cluster.members());
+
+            long oldId = cluster.member("pd3").getID();
+            assertOutcome(0, "repaired", cluster.repair("pd3", "--force"));
+            cluster.assertRejoins("pd3", oldId, false, "key");
+        }
+    }
+
+    @Test
+    void replacesALostDiskUnderMutualTlsAndAuthentication() throws Exception {
+        X509Bundle authority = Certificates.authority("CN=test authority");
+        X509Bundle node =
+                new CertificateBuilder()
+                        .ecp256()
+                        .subject("CN=node")
+                        .addSanIpAddress("127.0.0.1")
+                        .buildIssuedBy(authority);
+        String security =
+                "[security]\ncacert-path = '%s'\ncert-path = '%s'\nkey-path = '%s'"
+                        .formatted(
+                                Files.writeString(
+                                        folder.resolve("ca.pem"),
+                                        authority.getRootCertificatePEM()),
+                                Files.writeString(
+                                        folder.resolve("node.pem"), node.getCertificatePathPEM()),
+                                Files.writeString(
+                                        folder.resolve("node.key"), node.getPrivateKeyPEM()));
+        try (RepairCluster cluster = new RepairCluster(folder, "https", security)) {
+            cluster.put("key");
+            long oldId = cluster.member("pd3").getID();
+            enableAuthentication(cluster);
+            cluster.stop("pd3");
+            Files.move(cluster.data("pd3"), folder.resolve("lost"));
+
+            assertOutcome(5, "--user", cluster.repair("pd3"));
+            Path password = Files.writeString(folder.resolve("password"), "secret\n");
+            Tool.Result repaired =
+                    cluster.repair("pd3", "--user=root", "--password-file", password);
+            assertOutcome(0, "repaired", repaired);
+            assertFalse(repaired.out().contains("delete"), repaired.out());
+            cluster.assertRejoins("pd3", oldId, false, "key");
+        }
+    }
+
+    private static void enableAuthentication(RepairCluster cluster) {
+        AuthUserAddRequest user =
+                AuthUserAddRequest.newBuilder().setName("root").setPassword("secret").build();
+        cluster.call("pd1", to -> AuthGrpc.newBlockingStub(to).userAdd(user));
+        AuthUserGrantRoleRequest role =
+                AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build();
+        cluster.call("pd1", to -> AuthGrpc.newBlockingStub(to).userGrantRole(role));
+        AuthEnableRequest enable = AuthEnableRequest.getDefaultInstance();
+        cluster.call("pd1", to -> AuthGrpc.newBlockingStub(to).authEnable(enable));
+        AuthenticateRequest login =
+                AuthenticateRequest.newBuilder().setName("root").setPassword("secret").build();
+        String token =
+                cluster.call("pd1", to -> AuthGrpc.newBlockingStub(to).authenticate(login))
+                        .getToken();
+        cluster.headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
+    }
+
+    private static void assertOutcome(int code, String text, Tool.Result result) {
+        String output = result.out() + result.err();
+        assertEquals(code, result.code(), output);
+        assertTrue(output.contains(text), output);
+    }
+
+    /** Flips bits near the start of each file whose path begins with {@code part}. */
+    private static void damage(Path data, String part) throws IOException {
+        for (Map.Entry<String, Bytes> file : files(data).entrySet()) {
+            if (file.getKey().startsWith(part)) {
+                byte[] content = file.getValue().toArray();
+                for (int at = Math.min(100, content.length / 2);
+                        at < Math.min(content.length, 400);
+                        at += 50) {
+                    content[at] ^= 1;
+                }
+                Files.write(data.resolve(file.getKey()), content);
+            }
+        }
+    }
+
+    /** Returns the files of a data directory, without its lock file and set-aside data. */
+    private static Map<String, Bytes> files(Path data) throws IOException {
+        Map<String, Bytes> files = new TreeMap<>();
+        try (Stream<Path> all = Files.walk(data)) {
+            for (Path file : all.filter(Files::isRegularFile).toList()) {
+                String name = data.relativize(file).toString();
+                if (!name.equals("LOCK") && !name.startsWith(RepairState.SET_ASIDE)) {
+                    files.put(name, Bytes.wrap(Files.readAllBytes(file)));
+                }
+            }
+        }
+        return files;
+    }
+}

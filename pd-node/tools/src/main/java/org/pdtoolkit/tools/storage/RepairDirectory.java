@@ -1,0 +1,255 @@
+package org.pdtoolkit.tools.storage;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.pdtoolkit.config.ConfigKey;
+import org.pdtoolkit.config.ConfigSchema;
+import org.pdtoolkit.config.NodeConfig;
+import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.member.StoredGroup;
+import org.pdtoolkit.member.content.ContentSink;
+import org.pdtoolkit.member.disk.StorageChoice;
+import org.pdtoolkit.member.start.ClusterIdentity;
+import org.pdtoolkit.member.start.ColdStart;
+import org.pdtoolkit.member.start.EtcdLayout;
+import org.pdtoolkit.member.start.RepairState;
+import org.pdtoolkit.storage.OrderedStore;
+import org.pdtoolkit.storage.Storage;
+import org.pdtoolkit.storage.StorageException;
+import org.pdtoolkit.storage.support.DataDirectory;
+import org.pdtoolkit.storage.support.DurableFiles;
+import org.pdtoolkit.storage.support.StorageFormat;
+
+/**
+ * The steps of a repair that read or change the data directory.
+ *
+ * <p>The old data moves to a subdirectory, because the directory itself may be a mount point or
+ * have a parent that the node's user cannot write to.
+ */
+final class RepairDirectory {
+    private static final String LOCK = "LOCK";
+
+    /** Entries that are not part of a member's data. */
+    private static final Set<String> KEPT =
+            Set.of(LOCK, "lost+found", RepairState.FILE, RepairState.FILE + DurableFiles.TEMPORARY);
+
+    private final Path path;
+    private final NodeConfig config;
+
+    /**
+     * The result of reading the whole directory.
+     *
+     * @param problem why the data is unusable; empty if it is intact
+     * @param identity empty if it is missing or unreadable
+     * @param members the stored member list, if it is readable
+     */
+    record Condition(
+            Optional<String> problem, Optional<ClusterIdentity> identity, List<Member> members) {
+        boolean wasLearner() {
+            return identity.isPresent()
+                    && members.stream()
+                            .anyMatch(m -> m.id() == identity.get().memberId() && m.learner());
+        }
+
+        static Condition unusable(String problem) {
+            return new Condition(Optional.of(problem), Optional.empty(), List.of());
+        }
+    }
+
+    RepairDirectory(Path path, NodeConfig config) {
+        this.path = path;
+        this.config = config;
+    }
+
+    Path path() {
+        return path;
+    }
+
+    /** Returns the absolute path, without symbolic links if it exists. */
+    static Path resolved(Path path) throws IOException {
+        return Files.exists(path) ? path.toRealPath() : path.toAbsolutePath().normalize();
+    }
+
+    /**
+     * Verifies the data.
+     *
+     * @param force whether an I/O error counts as damage
+     * @throws OfflineException if the path is not a data directory
+     */
+    Condition examine(boolean force, Progress progress) throws IOException {
+        requireOwner();
+        Optional<RepairState> state;
+        try {
+            state = RepairState.read(path);
+        } catch (IOException e) {
+            return Condition.unusable(e.getMessage());
+        }
+        if (state.isPresent() && state.get().phase() == RepairState.Phase.REPLACING) {
+            return Condition.unusable("an earlier repair was interrupted");
+        }
+        if (!Files.exists(path) || (Files.isDirectory(path) && dataEntries().isEmpty())) {
+            return Condition.unusable("the directory holds no data");
+        }
+        try (SourceDirectory source = SourceDirectory.open(path)) {
+            boolean joining = state.flatMap(RepairState::joining).isPresent();
+            return verify(source.storage(), joining, progress);
+        } catch (StorageException.Corrupt e) {
+            return Condition.unusable(withoutAdvice(e));
+        } catch (StorageException.Failed e) {
+            if (!force) {
+                throw new OfflineException(
+                        ExitCode.FAILED,
+                        e.getMessage()
+                                + "\nIf the disk cannot read this data, repeat with --force");
+            }
+            return Condition.unusable(e.getMessage());
+        } catch (OfflineException e) {
+            if (Files.exists(path.resolve(LOCK)) && Files.isDirectory(path.resolve("member"))) {
+                return Condition.unusable("the file FORMAT is missing");
+            }
+            throw e;
+        }
+    }
+
+    private static Condition verify(Storage storage, boolean joining, Progress progress)
+            throws IOException {
+        Optional<ClusterIdentity> identity = Optional.empty();
+        List<Member> members = List.of();
+        Optional<String> problem;
+        try {
+            identity = StoredGroup.identity(storage.log());
+            try (OrderedStore.View view = storage.ordered().view()) {
+                members = StoredGroup.members(view);
+            }
+            Verification verification = new Verification();
+            ContentSource.read(storage, ContentSink.all(verification, progress));
+            verification.finish(storage);
+            problem = verification.problems().stream().findFirst();
+        } catch (StorageException.Corrupt | IllegalArgumentException e) {
+            problem = Optional.of(withoutAdvice(e));
+        }
+        if (problem.isEmpty() && !joining && storage.log().lastIndex() == 0) {
+            problem = Optional.of("the directory holds no data");
+        }
+        return new Condition(problem, identity, members);
+    }
+
+    /** Returns the first sentence of the message. The rest would advise running this command. */
+    private static String withoutAdvice(RuntimeException damage) {
+        return String.valueOf(damage.getMessage()).split("\\. [A-Z]", 2)[0];
+    }
+
+    /** Refuses to run as root for another user, who could not open the new files. */
+    private void requireOwner() throws IOException {
+        if (Files.exists(path) && "root".equals(System.getProperty("user.name"))) {
+            String owner = Files.getOwner(path).getName();
+            if (!owner.equals("root")) {
+                throw new OfflineException(
+                        ExitCode.USAGE,
+                        path
+                                + " belongs to "
+                                + owner
+                                + ", who could not open files created by root. Run the command"
+                                + " with 'sudo -u "
+                                + owner
+                                + "'");
+            }
+        }
+    }
+
+    /** Locks the directory against a starting node and other commands. */
+    DataDirectory lock() throws IOException {
+        DurableFiles.createDirectories(path);
+        return DataDirectory.lock(path);
+    }
+
+    /** Returns the state of an earlier repair, or empty if there is none or it is unreadable. */
+    Optional<RepairState> earlierRepair() {
+        try {
+            return RepairState.read(path);
+        } catch (IOException e) {
+            return Optional.empty(); // A new repair needs nothing from the file.
+        }
+    }
+
+    /** Returns whether no earlier repair has begun to move the data. */
+    boolean isUntouched() {
+        return !Files.exists(path.resolve(RepairState.FILE))
+                || earlierRepair()
+                        .filter(state -> state.phase() == RepairState.Phase.REMOVING)
+                        .isPresent();
+    }
+
+    /** Returns the backend that wrote the directory, or the configured one if that is unknown. */
+    String backend() throws IOException {
+        try {
+            return StorageFormat.of(path).map(StorageFormat::backend).orElse(config.storage());
+        } catch (StorageException.Corrupt e) {
+            return config.storage();
+        }
+    }
+
+    /**
+     * Moves the member's data into a subdirectory. Never overwrites a file.
+     *
+     * @return the subdirectory, or empty if there was no data
+     */
+    Optional<Path> setAside(String name) throws IOException {
+        Path aside = path.resolve(name);
+        for (Path entry : dataEntries()) {
+            DurableFiles.createDirectories(aside);
+            Path target = aside.resolve(entry.getFileName());
+            for (int n = 1; Files.exists(target, LinkOption.NOFOLLOW_LINKS); n++) {
+                target = aside.resolve(entry.getFileName() + "." + n);
+            }
+            DurableFiles.rename(entry, target);
+        }
+        if (!Files.exists(aside)) {
+            return Optional.empty();
+        }
+        DurableFiles.syncDirectory(aside);
+        DurableFiles.syncDirectory(path);
+        return Optional.of(aside);
+    }
+
+    /**
+     * Lists the directory, except earlier set-aside data and files that the configuration names.
+     */
+    private List<Path> dataEntries() throws IOException {
+        List<Path> configured = new ArrayList<>();
+        for (ConfigKey<?> option : ConfigSchema.options()) {
+            if (config.find(option).orElse(null) instanceof Path file) {
+                configured.add(resolved(file));
+                configured.add(file.toAbsolutePath().normalize());
+            }
+        }
+        try (Stream<Path> entries = Files.list(path.toRealPath())) {
+            return entries.filter(entry -> !KEPT.contains(entry.getFileName().toString()))
+                    .filter(e -> !e.getFileName().toString().startsWith(RepairState.SET_ASIDE))
+                    .filter(entry -> configured.stream().noneMatch(f -> f.startsWith(entry)))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    /** Creates an empty storage with the new identity, then allows the node to start. */
+    void prepareJoin(RepairState state, ColdStart.Joining added) throws IOException {
+        StorageChoice choice =
+                state.backend().equals(config.storage())
+                        ? new StorageChoice(config.storage(), config.storageOptions())
+                        : StorageChoice.of(state.backend());
+        try (Storage storage = choice.open(path)) {
+            storage.log()
+                    .initialize(new ClusterIdentity(added.clusterId(), added.self().id()).encode());
+            EtcdLayout.mark(path);
+            state.joiningAs(added).write(path);
+        }
+    }
+}
