@@ -133,7 +133,7 @@ class OutputTest {
         assertEquals(out, Cli.run("version").out());
         assertTrue(
                 out.matches(
-                        "Release Version: [0-9.]+\\S*\nEdition: Community\nKernel Type: Classic\n"
+                        "Release Version: v[0-9.]+\\S*\nEdition: Community\nKernel Type: Classic\n"
                                 + "Git Commit Hash: \\S+\nGit Branch: \\S+\n"
                                 + "UTC Build Time:  \\S+\n"),
                 out);

@@ -2,6 +2,7 @@ package org.pdtoolkit.config;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.apache.commons.configuration2.BaseConfiguration;
 
 /**
@@ -47,7 +48,7 @@ final class ConfigLayer extends BaseConfiguration {
         if (before == null || before.isDefault()) {
             setProperty(
                     option.name(), new Value(blank ? option.defaultText() : value, origin, blank));
-        } else if (!blank && !parsed(option, before.text()).equals(parsed(option, value))) {
+        } else if (!blank && differ(option, before.text(), value)) {
             problems.add(
                     String.format(
                             "%s and %s set the same option to different values%s",
@@ -57,6 +58,16 @@ final class ConfigLayer extends BaseConfiguration {
                                     ? ""
                                     : ": \"" + before.text() + "\", \"" + value + "\""));
         }
+    }
+
+    /** Returns the option's value, if this layer sets it. */
+    Optional<Value> find(ConfigKey<?> option) {
+        return Optional.ofNullable((Value) getProperty(option.name()));
+    }
+
+    /** Returns whether two strings mean different values of an option. */
+    static boolean differ(ConfigKey<?> option, String first, String second) {
+        return !parsed(option, first).equals(parsed(option, second));
     }
 
     /** Records an unimplemented etcd flag, unless this layer already has it. */

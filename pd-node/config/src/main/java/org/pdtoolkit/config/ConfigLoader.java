@@ -14,6 +14,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.pdtoolkit.config.CommandLineReader.Flags;
 import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.support.StorageFormat;
@@ -30,6 +32,8 @@ import org.pdtoolkit.storage.support.StorageFormat;
  */
 public final class ConfigLoader {
     private static final Path KERNEL_HOSTNAME = Path.of("/proc/sys/kernel/hostname");
+
+    private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}]");
 
     private static final Set<ConfigKey<?>> PD_DURATIONS =
             Set.of(ConfigSchema.TICK_INTERVAL, ConfigSchema.ELECTION_INTERVAL);
@@ -97,6 +101,8 @@ public final class ConfigLoader {
         unsupported.addAll(rules.unsupported());
         List<String> warnings = new ArrayList<>(sources.warnings());
         warnings.addAll(rules.warnings());
+        checkAbandonedData(config, warnings);
+
         if (!config.clusterSettings().isEmpty()) {
             checkClusterSettings(config, check, warnings);
         }
@@ -106,7 +112,11 @@ public final class ConfigLoader {
         if (config.find(ConfigSchema.CONFIG_CHECK).orElse(false)) {
             // Print the same success message as pd-server.
             String found =
-                    warnings.isEmpty() ? "config check successful" : String.join("\n", warnings);
+                    warnings.isEmpty()
+                            ? "config check successful"
+                            : warnings.stream()
+                                    .map(ConfigLoader::printable)
+                                    .collect(Collectors.joining("\n"));
             return new LoadResult.Exit(LoadResult.EXIT_OK, found + "\n", "");
         }
         return new LoadResult.Start(config, warnings);
@@ -136,6 +146,31 @@ public final class ConfigLoader {
                 problems.add(file + problem);
             }
         }
+    }
+
+    /** Warns if the member is about to start empty although the unit's directory holds data. */
+    private void checkAbandonedData(NodeConfig config, List<String> warnings) {
+        sources.defaultFromEnvironment(ConfigSchema.DATA_DIR)
+                .filter(
+                        other ->
+                                !other.isEmpty() && !invalidOptions.contains(ConfigSchema.DATA_DIR))
+                .filter(other -> !hasData(config.dataDir()) && hasData(Path.of(other)))
+                .ifPresent(
+                        other ->
+                                warnings.add(
+                                        ("%s is %s, which holds no data, but %s does;"
+                                                        + " remove the setting to use that data")
+                                                .formatted(
+                                                        sources.origin(ConfigSchema.DATA_DIR),
+                                                        config.dataDir(),
+                                                        other)));
+    }
+
+    /** Escapes the control and format characters of a message that quotes the user's input. */
+    private static String printable(String message) {
+        return UNPRINTABLE
+                .matcher(message)
+                .replaceAll(match -> "\\\\u%04x".formatted(match.group().codePointAt(0)));
     }
 
     private static boolean hasData(Path dataDir) {
@@ -246,7 +281,7 @@ public final class ConfigLoader {
         unsupported.forEach(item -> items.add(item + " is not supported yet"));
         StringBuilder text = new StringBuilder("pd-node: not started, ");
         text.append(items.size() == 1 ? "1 problem" : items.size() + " problems").append(":\n");
-        items.forEach(item -> text.append("  ").append(item).append('\n'));
+        items.forEach(item -> text.append("  ").append(printable(item)).append('\n'));
         text.append(
                 usage
                         ? "See 'pd-node --help' for the flags and pd-node.conf(5) for the"

@@ -31,11 +31,23 @@ final class ConfigSources {
     private static final String ETCD_PREFIX = "ETCD_";
 
     /**
+     * Variables that replace a default and so yield to the file. The systemd unit derives them from
+     * its instance name.
+     */
+    private static final Map<String, ConfigKey<?>> DEFAULT_VARIABLES =
+            Map.of(
+                    "PD_NODE_DEFAULT_NAME", ConfigSchema.NAME,
+                    "PD_NODE_DEFAULT_DATA_DIR", ConfigSchema.DATA_DIR);
+
+    /**
      * The {@link ConfigLayer} instances in order of precedence. Read values with {@code
      * getProperty}: the typed getters would expand variable references in the user's values.
      */
     private final CompositeConfiguration layers =
             new CompositeConfiguration(ConfigLayer.defaults());
+
+    private final ConfigLayer flagLayer;
+    private final ConfigLayer defaultVariables = new ConfigLayer();
 
     private final Map<String, Object> clusterSettings = new LinkedHashMap<>();
     private final List<String> problems = new ArrayList<>();
@@ -45,13 +57,21 @@ final class ConfigSources {
     /** Reads all sources. The file's path may come from a flag or from the environment. */
     ConfigSources(Flags flags, Map<String, String> environment) {
         problems.addAll(flags.problems());
-        addLayer(flags.settings());
+        flagLayer = flags.settings();
+        addLayer(flagLayer);
+
         addEnvironment(environment);
         addEtcdEnvironment(environment);
         if (!text(ConfigSchema.CONFIG).isEmpty()) {
             addFile(text(ConfigSchema.CONFIG));
         }
+        addLayer(defaultVariables);
         reportUnimplementedFlags();
+    }
+
+    /** Returns the value that the environment gives as the default of an option. */
+    Optional<String> defaultFromEnvironment(ConfigKey<?> option) {
+        return defaultVariables.find(option).map(ConfigLayer.Value::text);
     }
 
     /**
@@ -150,6 +170,9 @@ final class ConfigSources {
                             ConfigKey<?> option = known.get(variable);
                             if (option != null) {
                                 source.add(option, text, variable);
+                            } else if (DEFAULT_VARIABLES.containsKey(variable)) {
+                                defaultVariables.add(
+                                        DEFAULT_VARIABLES.get(variable), text, variable);
                             } else if (variable.startsWith(ENVIRONMENT_PREFIX)
                                     && !variable.equals(JAVA_OPTIONS)) {
                                 // Warn instead of failing: Kubernetes sets PD_NODE_* variables for
@@ -230,7 +253,9 @@ final class ConfigSources {
         for (ConfigKey<?> option : ConfigSchema.options()) {
             for (String key : option.fileKeys()) {
                 String text = content.remove(key);
-                if (text != null) {
+                // A blank value selects the default, which may come from the environment.
+                if (text != null
+                        && !(text.isBlank() && defaultVariables.find(option).isPresent())) {
                     source.add(option, text, key + " in " + name);
                 }
             }
@@ -239,7 +264,30 @@ final class ConfigSources {
             addEtcdKeys(content, name, source);
         }
         addLayer(source);
+        reportOverriddenKeys(source);
         reportRemainingFileKeys(content, name);
+    }
+
+    /** Warns of each key of the file to which an environment variable gives another value. */
+    private void reportOverriddenKeys(ConfigLayer file) {
+        for (ConfigKey<?> option : ConfigSchema.options()) {
+            Optional<ConfigLayer.Value> written =
+                    file.find(option).filter(value -> !value.isDefault());
+            if (written.isEmpty() || flagLayer.find(option).isPresent()) {
+                continue;
+            }
+            ConfigLayer.Value used = value(option);
+            if (ConfigLayer.differ(option, used.text(), written.get().text())) {
+                String values =
+                        ": using \"%s\", not \"%s\"".formatted(used.text(), written.get().text());
+                warnings.add(
+                        "environment variable "
+                                + used.origin()
+                                + " overrides "
+                                + written.get().origin()
+                                + (option.secret() ? "" : values));
+            }
+        }
     }
 
     /**

@@ -104,6 +104,10 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
                                         + "\" has characters that the current locale cannot"
                                         + " decode; set a UTF-8 locale, such as LC_ALL=C.UTF-8");
                     }
+                    if (text.chars().anyMatch(Character::isISOControl)) {
+                        throw new ConfigValueException(
+                                "expected a name without control characters, got \"" + text + "\"");
+                    }
                     if (!NAME.matcher(text).matches() || text.length() > NAME_LENGTH_MAX) {
                         throw new ConfigValueException(
                                 "expected a name without comma or equals sign, at most 255"

@@ -5,11 +5,21 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Properties;
 import org.pdtoolkit.config.ConfigKey.Group;
+import org.pdtoolkit.wire.Version;
 
 /** Generates the output of {@code --help} and {@code -V} from the {@link ConfigSchema}. */
 final class HelpText {
     private static final int WIDTH = 80;
     private static final int INDENT = 6;
+
+    private static final String COMMANDS =
+            """
+            Commands (see 'pd-node COMMAND --help'):
+              snapshot  Checks a snapshot file, or restores a member from it.
+              storage   Inspects, verifies, repairs or converts a stopped member's data.
+              stores    Runs simulated TiKV stores against a cluster.
+              certs     Creates a CA and TLS certificates for a small cluster.
+            """;
 
     private HelpText() {}
 
@@ -18,7 +28,7 @@ final class HelpText {
      */
     static String help() {
         StringBuilder text = new StringBuilder();
-        text.append("Usage: pd-node [flags]\n\n");
+        text.append("Usage: pd-node [flags]\n       pd-node COMMAND [arguments]\n\n");
         wrap(
                 text,
                 0,
@@ -27,11 +37,7 @@ final class HelpText {
                         + " --config file. Flags override the environment, and the environment"
                         + " overrides the file.");
         text.append('\n');
-        wrap(
-                text,
-                0,
-                "To inspect, verify, copy or convert the data directory of a stopped"
-                        + " node, see 'pd-node storage --help'.");
+        text.append(COMMANDS);
         text.append(
                 "\nExample: a one-member cluster on this machine, with data in ./default.pd1\n");
         text.append("  pd-node --name pd1\n");
@@ -103,7 +109,9 @@ final class HelpText {
     static String version() {
         return "Release Version: "
                 + release()
-                + "\nEdition: pd-toolkit\nJava: "
+                + "\nEdition: pd-toolkit\nPD Version Announced to Clients: "
+                + Version.SERVER
+                + "\nJava: "
                 + Runtime.version()
                 + "\n";
     }

@@ -20,6 +20,17 @@ class HelpTextTest {
     }
 
     @Test
+    void namesTheCommandsOnTheFirstScreen() {
+        List<String> screen = HelpText.help().lines().limit(20).toList();
+
+        for (String command : List.of("snapshot", "storage", "stores", "certs")) {
+            assertTrue(
+                    screen.stream().anyMatch(line -> line.startsWith("  " + command + " ")),
+                    command);
+        }
+    }
+
+    @Test
     void namesEveryFlagWithItsDefault() {
         String flat = HelpText.help().replaceAll("\\s+", " ");
         for (ConfigKey<?> row : ConfigSchema.options()) {

@@ -37,7 +37,7 @@ final class VersionCommand {
                 new View() {
                     @Override
                     public String raw() {
-                        return "Release Version: "
+                        return "Release Version: v"
                                 + tree.get("release_version")
                                 + "\nEdition: "
                                 + tree.get("edition")
