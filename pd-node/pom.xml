@@ -32,6 +32,7 @@
     <module>pd-api</module>
     <module>tools</module>
     <module>server</module>
+    <module>dist</module>
     <module>tests</module>
   </modules>
 

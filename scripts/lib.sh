@@ -1,17 +1,20 @@
 # Functions shared by the scripts. Source this file; do not run it. Needs Bash 4 and coreutils.
 # shellcheck shell=bash disable=SC2034
 
-# The project root. A script may be started through a symbolic link from any directory.
+# The root of the checkout, or PREFIX/lib/pd-toolkit in an installed copy.
+# A script may be started through a symbolic link from any directory.
 root=${BASH_SOURCE[0]}
 [[ $root == /* && $root != */../* && ! -L $root ]] || root="$(readlink -f "$root")"
 root="${root%/scripts/lib.sh}"
-node_dist="$root/pd-node/server/target/dist"
-ctl_dist="$root/pdctl/target/dist"
+if [[ -d $root/pd-node/lib ]]; then
+    installed=true node_dist="$root/pd-node" ctl_dist="$root/pdctl"
+    missing_jars="jars are missing in $root; install pd-toolkit again"
+else
+    installed=false node_dist="$root/pd-node/server/target/dist" ctl_dist="$root/pdctl/target/dist"
+    missing_jars="not built yet; run $root/scripts/build"
+fi
 node_main=org.pdtoolkit.server.Main
 ctl_main=org.pdtoolkit.ctl.Main
-trainer_main=org.pdtoolkit.tools.training.TsoTrainingClient
-# Enough requests for the JVM to record a complete profile of the timestamp path.
-trainer_requests=20000
 
 # Prints the lines to stderr and exits: fail EXIT_CODE LINE...
 fail() {
@@ -21,8 +24,8 @@ fail() {
     exit "$code"
 }
 
-# Sets java to the launcher in JAVA_HOME or PATH, java_major to its major version, and java_build to
-# a string that identifies this JVM: find_java PROGRAM [ARCHIVE].
+# Sets java to the launcher in JAVA_HOME, the packaged runtime or PATH, java_major to its major version,
+# and java_build to a string that identifies this JVM: find_java PROGRAM [ARCHIVE].
 # ARCHIVE.for names the JVM that created the archive. If that JVM is in use, no subprocess is needed
 # to resolve its path.
 find_java() {
@@ -33,8 +36,10 @@ find_java() {
     if [[ -n ${JAVA_HOME:-} ]]; then
         java="$JAVA_HOME/bin/java"
         [[ -x $java ]] || fail 2 "$1: JAVA_HOME is $JAVA_HOME, which has no bin/java"
+    elif [[ -x $root/runtime/bin/java ]]; then
+        java="$root/runtime/bin/java"
     else
-        hash java 2>/dev/null || fail 2 "$1: java not found; install a JDK 17 or newer, or set JAVA_HOME"
+        hash java 2>/dev/null || fail 2 "$1: java not found; install Java 17 or newer, or set JAVA_HOME"
         java=${BASH_CMDS[java]}
     fi
     # Read the version from the release file, which is faster than starting a JVM.
@@ -53,15 +58,11 @@ find_java() {
     ((java_major >= 17)) || fail 2 "$1: $java is Java $java_major; Java 17 or newer is needed"
 }
 
-# The modification time set on all jars. A class-data archive is valid only for jars with the
-# recorded time and size, and cp without -p changes the time.
-jar_time=1577836800
-
 # Sets class_path to the jars of a distribution, always in the same order, because a class-data
 # archive is valid for exactly one class path. The project's jars come first, because a lookup opens
 # every jar before the one that has the class or resource.
 # Where /proc exists, the class path refers to the directory by file descriptor, so the archive
-# stays valid when the distribution is copied or packaged.
+# stays valid when the distribution is moved, or copied with its file times.
 find_class_path() {
     local dist=$1 jar
     local LC_ALL=C
@@ -75,17 +76,17 @@ find_class_path() {
         [[ -e $jar ]] || return 1
         class_path+="${class_path:+:}$folder/${jar##*/}"
     done
-    class_path_jar=$jar
 }
 
-# Succeeds if the jars in class_path have jar_time, and tries to set that time otherwise. A copied
-# jar is newer than the bash binary, so an older jar needs no call of stat.
-ensure_jar_times() {
-    [[ $class_path_jar -ot $BASH ]] ||
-        [[ $(stat -c %Y "$class_path_jar" 2>/dev/null) == "$jar_time" ]] || set_jar_times 2>/dev/null
+# Succeeds if no jar has been replaced since the archive was created: jars_unchanged ARCHIVE.
+# The JVM accepts an archive only for jars with the recorded modification time. scripts/class-data
+# gives the jars and ARCHIVE.for the same time, so Bash can check this without a subprocess.
+jars_unchanged() {
+    local jar
+    for jar in "${1%/*}"/lib/*.jar; do
+        [[ ! $jar -nt $1.for && ! $jar -ot $1.for ]] || return 1
+    done
 }
-
-set_jar_times() { touch -d "@$jar_time" "${class_path_jar%/*}"/*.jar; }
 
 # Sets jvm_flags to the JVM flags of pd-node. PD_NODE_JAVA_OPTS replaces the heap and collector
 # flags and may add others.
@@ -151,7 +152,7 @@ add_common_flags() {
     # archive may skip its default archive too, and then starts more slowly.
     if [[ -r $archive && -r $archive.for ]]; then
         IFS= read -r made_for <"$archive.for" || true
-        if [[ $made_for == "$java_build $class_path" ]] && ensure_jar_times; then
+        if [[ $made_for == "$java_build $class_path" ]] && jars_unchanged "$archive"; then
             jvm_flags+=("-XX:$flag=$archive")
         fi
     fi
@@ -233,125 +234,4 @@ wait_gone() {
         sleep 0.1
     done
     return 1
-}
-
-# Creates the class-data archives of both distributions from the classes that a short training run
-# of a cluster and of pdctl loads: make_archives NODE_DIST CTL_DIST.
-# The archives only speed up startup. Both programs work without them.
-make_archives() {
-    local node=$1 ctl=$2 port attempt pid pids=() leader
-    local work="$node/training"
-    find_java "${0##*/}"
-    rm -rf "$work" "$node"/pd-node.jsa* "$ctl"/pdctl.jsa*
-    mkdir -p "$work"
-    for ((attempt = 0; attempt < 20; attempt++)); do
-        port=$((20000 + RANDOM % 10000))
-        port_is_taken "$port" || port_is_taken $((port + 1)) ||
-            port_is_taken $((port + 2)) || port_is_taken $((port + 3)) || break
-    done
-    find_class_path "$node" && set_jar_times || return 1
-    PD_NODE_JAVA_OPTS='-XX:+UseParallelGC -Xmx256m' find_node_flags "$node"
-    # Only newer JVMs archive method profiles, so older ones need no optimising compiler here.
-    ((java_major >= 24)) || jvm_flags+=(-XX:TieredStopAtLevel=1)
-    start_training_member "$work" "$port" 1
-    if ((java_major >= 24)); then
-        jvm_flags+=(-XX:AOTMode=record "-XX:AOTConfiguration=$work/pd-node.classes")
-    else
-        jvm_flags+=(-Xshare:off "-XX:DumpLoadedClassList=$work/pd-node.classes")
-    fi
-    start_training_member "$work" "$port" 0
-    # Transfer leadership both ways, so the archive has the classes for stepping up and down.
-    for leader in pd0 pd1 pd0; do
-        transfer_training_leader "$port" "$leader" || break
-    done
-    http_status "$port" /metrics
-    if ((java_major >= 24)); then
-        "$java" -XX:TieredStopAtLevel=1 -cp "$class_path" "$trainer_main" "http://127.0.0.1:$port" \
-            "$trainer_requests" >"$work/trainer.log" 2>&1 || true
-    fi
-    if find_class_path "$ctl" && set_jar_times; then
-        find_ctl_flags "$ctl"
-        list_ctl_classes "$work" "http://127.0.0.1:$port"
-    fi
-    kill -TERM "${pids[1]}" 2>/dev/null || true
-    wait_gone "${pids[1]}" 60 || true
-    { kill -KILL "${pids[@]}" || true; wait "${pids[@]}" || true; } 2>/dev/null
-    dump_archive "$work" "$ctl/pdctl.jsa" "${jvm_flags[@]}" &
-    pid=$!
-    # With G1 the dump includes the heap objects of startup, which every collector can load. Use the
-    # node's flags, because the dump needs the same modules as the JVM that loads it.
-    (
-        find_class_path "$node"
-        PD_NODE_JAVA_OPTS='-XX:+UseG1GC -Xmx512m' find_node_flags "$node"
-        dump_archive "$work" "$node/pd-node.jsa" "${jvm_flags[@]}"
-    ) || true
-    wait "$pid" || true
-    # Keep the logs of a failed run, to help diagnose slow startup.
-    if [[ $status == 200 && -s $node/pd-node.jsa && -s $ctl/pdctl.jsa ]]; then
-        rm -rf "$work"
-    else
-        return 1
-    fi
-}
-
-# Starts member 0 or 1 of the training cluster and adds it to pids:
-# start_training_member WORK FIRST_PORT NUMBER.
-start_training_member() {
-    local host=http://127.0.0.1 own=$(($2 + 2 * $3))
-    "$java" "${jvm_flags[@]}" -cp "$class_path" "$node_main" --name "pd$3" --data-dir "$1/data$3" \
-        --client-urls "$host:$own" --peer-urls "$host:$((own + 1))" \
-        --initial-cluster "pd0=$host:$(($2 + 1)),pd1=$host:$(($2 + 3))" >"$1/log$3" 2>&1 &
-    pids+=("$!")
-}
-
-# Makes a member the leader of the training cluster: transfer_training_leader PORT NAME.
-transfer_training_leader() {
-    # The timeout is long because busy machines benefit most from the archive.
-    local deadline=$((SECONDS + 120))
-    until [[ $(http_get "$1" /pd/api/v1/leader) == *"\"$2\""* ]]; do
-        ((SECONDS < deadline)) && kill -0 "${pids[0]}" && kill -0 "${pids[1]}" || return 1
-        http_post "$1" "/pd/api/v1/leader/transfer/$2" ''
-        sleep 0.1
-    done 2>/dev/null
-    # A follower starts to sync regions from a new leader within a second.
-    [[ $2 == pd0 ]] || sleep 1.5
-}
-
-# Creates an archive from the class list in WORK, and records its JVM and class path in ARCHIVE.for:
-# dump_archive WORK ARCHIVE JVM_FLAG...
-dump_archive() {
-    local work=$1 archive=$2 name=${2##*/}
-    shift 2
-    [[ -s $work/${name%.jsa}.classes ]] || return 1
-    local make=(-Xshare:dump "-XX:SharedClassListFile=$work/${name%.jsa}.classes"
-        "-XX:SharedArchiveFile=$work/$name")
-    if ((java_major >= 24)); then
-        make=(-XX:AOTMode=create "-XX:AOTConfiguration=$work/${name%.jsa}.classes"
-            "-XX:AOTCache=$work/$name")
-    fi
-    # A partial archive would crash the next JVM, so move it into place only when it is complete.
-    "$java" "$@" "${make[@]}" -cp "$class_path" >"$work/$name.log" 2>&1 || return 1
-    [[ -s $work/$name ]] || return 1
-    printf '%s %s\n' "$java_build" "$class_path" >"$archive.for" && mv -f "$work/$name" "$archive"
-}
-
-# Records the classes that pdctl loads for the most common commands and for a failing one:
-# list_ctl_classes WORK URL.
-# Most of them are loaded even without a server. gc-state uses gRPC, so the node also loads the
-# classes that it needs for its first client.
-list_ctl_classes() {
-    local record=(-Xshare:off "-XX:DumpLoadedClassList=$1/pdctl.classes")
-    local lines=(member 'member -o json' 'member -o table' 'member leader show' health ping 'tso 1'
-        store region 'config show' 'gc-state all')
-    if ((java_major >= 24)); then
-        # A newer JVM loads the whole AOT cache at every start, so record only the commands that
-        # must be fast.
-        record=(-XX:AOTMode=record "-XX:AOTConfiguration=$1/pdctl.classes")
-    else
-        lines+=('health -o table' 'region --jq .count' version help 'member --help' 'store 1'
-            'member nobody')
-    fi
-    printf '%s\n' "${lines[@]}" |
-        "$java" "${jvm_flags[@]}" "${record[@]}" -cp "$class_path" "$ctl_main" \
-            -u "$2" --timeout 2s --continue-on-error >"$1/ctl.log" 2>&1 || true
 }

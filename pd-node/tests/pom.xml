@@ -177,6 +177,30 @@
 
   <profiles>
     <profile>
+      <!-- Makes Maven build the archive and the .deb before these tests install them. -->
+      <id>packages</id>
+      <activation>
+        <property>
+          <name>!skipTests</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>org.pdtoolkit</groupId>
+          <artifactId>pd-dist</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <id>quick</id>
       <activation>
         <property>

@@ -148,7 +148,7 @@ class SystemdTest {
                 "systemd-analyze is not installed");
         // systemd-analyze checks that the unit's executable exists, so point the unit at this
         // checkout.
-        String unit = Files.readString(UNIT).replace("/opt/pd-toolkit/", ROOT + "/");
+        String unit = Files.readString(UNIT).replace("/usr/bin/pd-", ROOT + "/scripts/pd-");
         Path installed = Files.writeString(directory.resolve("pd-node@pd1.service"), unit);
 
         String file = installed.toString();
