@@ -79,6 +79,8 @@ final class EtcdWiring implements Wiring {
             MetricRegistry metrics, NodeConfig config, NodeRuntime runtime) {
         NodeMetrics.register(metrics, runtime.consensus(), Version.ETCD_SERVER);
         NodeMetrics.registerStore(metrics, runtime.maintenance(), runtime.quotaBytes());
+        NodeMetrics.registerLog(
+                metrics, () -> runtime.lastLogEntry().term(), () -> runtime.lastLogEntry().index());
         PeerTraffic traffic = runtime.peerTraffic();
         NodeMetrics.registerPeers(
                 metrics,

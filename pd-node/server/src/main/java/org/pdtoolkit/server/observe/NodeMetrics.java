@@ -15,7 +15,7 @@ import org.pdtoolkit.placement.PdLeadership;
 public final class NodeMetrics {
     private static final String RAFT_STATE = "pd_server_etcd_state";
     private static final String RAFT_STATE_HELP =
-            "Raft term, committed index and applied index of this member.";
+            "Raft term, committed and applied index, and the last log entry's term and index.";
 
     private NodeMetrics() {}
 
@@ -70,6 +70,16 @@ public final class NodeMetrics {
                         "Server version, in the version label; the value is 1.",
                         Map.of("version", version),
                         () -> 1);
+    }
+
+    /** Registers the position of the last log entry, by which pdctl recover ranks survivors. */
+    public static void registerLog(MetricRegistry metrics, LongSupplier term, LongSupplier index) {
+        metrics.gauge(RAFT_STATE, RAFT_STATE_HELP, Map.of("type", "lastLogTerm"), term::getAsLong)
+                .gauge(
+                        RAFT_STATE,
+                        RAFT_STATE_HELP,
+                        Map.of("type", "lastLogIndex"),
+                        index::getAsLong);
     }
 
     /**

@@ -127,7 +127,7 @@ final class SnapshotRestoreCommand extends ProgressCommand {
                     "Start new timestamps at least this many seconds after the"
                             + " snapshot's last timestamp, even if the system clock is earlier."
                             + " Default: 600.")
-    private long timestampMarginSeconds = 600;
+    private long timestampMarginSeconds = PdRestore.TIMESTAMP_MARGIN_SECONDS;
 
     @Option(
             names = "--skip-hash-check",
