@@ -1,11 +1,14 @@
 package org.pdtoolkit.tools.storage;
 
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.pdtoolkit.config.ConfigLoader;
 import org.pdtoolkit.config.LoadResult;
@@ -107,12 +110,17 @@ final class RepairCommand extends ProgressCommand {
         if (user == null) {
             return Optional.empty();
         }
-        byte[] content =
+        try (BufferedReader lines =
                 passwordFile.equals("-")
-                        ? streams().in().readAllBytes()
-                        : Files.readAllBytes(Path.of(passwordFile));
-        String text = new String(content, StandardCharsets.UTF_8);
-        return Optional.of(new RepairClient.Login(user, text.lines().findFirst().orElse("")));
+                        ? new BufferedReader(
+                                new InputStreamReader(streams().in(), StandardCharsets.UTF_8))
+                        : Files.newBufferedReader(Path.of(passwordFile))) {
+            if (passwordFile.equals("-")) {
+                streams().err().println("reading the password of " + user + " from standard input");
+            }
+            return Optional.of(
+                    new RepairClient.Login(user, Objects.requireNonNullElse(lines.readLine(), "")));
+        }
     }
 
     /**

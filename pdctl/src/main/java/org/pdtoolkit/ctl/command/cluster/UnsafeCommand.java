@@ -11,6 +11,7 @@ import org.pdtoolkit.ctl.cli.Confirmation;
 import org.pdtoolkit.ctl.cli.GlobalOptions;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.RecoveryProgress;
 import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
@@ -52,11 +53,10 @@ public final class UnsafeCommand {
                                         + " command again.")
                         .example(EXAMPLE, "pdctl unsafe remove-failed-stores show")
                         .with(
-                                ApiCommands.node(
+                                CommandNode.command(
                                                 "show",
                                                 "Shows the recovery progress.",
-                                                "get the recovery progress",
-                                                RECOVERY + "/show")
+                                                UnsafeCommand::show)
                                         .example("pdctl unsafe remove-failed-stores show"))
                         .with(
                                 CommandNode.command(
@@ -142,6 +142,11 @@ public final class UnsafeCommand {
                     "for example: " + EXAMPLE + " --" + name + " 300");
         }
         body.put(name, new Json.Num(text));
+    }
+
+    private static void show(Invocation call) {
+        String body = call.client().get("get the recovery progress", RecoveryProgress.PATH).body();
+        call.show(new RecoveryProgress(body + "\n"));
     }
 
     private static void abort(Invocation call) {

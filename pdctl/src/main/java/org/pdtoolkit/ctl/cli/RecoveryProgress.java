@@ -1,0 +1,91 @@
+package org.pdtoolkit.ctl.cli;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.render.Table;
+import org.pdtoolkit.ctl.render.View;
+
+/**
+ * The stages of the latest unsafe recovery. The table counts each store's actions; the JSON lists
+ * them.
+ *
+ * @param raw the response of {@link #PATH}
+ */
+public record RecoveryProgress(String raw) implements View {
+    public static final String PATH = "/pd/api/v1/admin/unsafe/remove-failed-stores/show";
+
+    public enum State {
+        NONE,
+        RUNNING,
+        FINISHED,
+        FAILED
+    }
+
+    private List<?> stages() {
+        return tree() instanceof List<?> stages ? stages : List.of();
+    }
+
+    public State state() {
+        if (stages().isEmpty() || find("no on-going recovery").isPresent()) {
+            return State.NONE;
+        }
+        if (find("unsafe recovery failed").isPresent()) {
+            return State.FAILED;
+        }
+        return find("unsafe recovery finished").isPresent() ? State.FINISHED : State.RUNNING;
+    }
+
+    /** Returns the reason for a failure, or else the description of the last stage. */
+    public String latest() {
+        List<?> stages = stages();
+        return find("unsafe recovery failed")
+                .orElse(stages.isEmpty() ? "" : Json.text(stages.get(stages.size() - 1), "info"));
+    }
+
+    /** Ignores case, which differs between versions of PD. */
+    private Optional<String> find(String prefix) {
+        return stages().stream()
+                .map(stage -> Json.text(stage, "info"))
+                .filter(info -> info.toLowerCase(Locale.ROOT).startsWith(prefix))
+                .findFirst();
+    }
+
+    @Override
+    public Object tree() {
+        return Json.parse(raw);
+    }
+
+    @Override
+    public boolean defaultsToTable() {
+        return true;
+    }
+
+    @Override
+    public Table table() {
+        List<List<String>> rows = new ArrayList<>();
+        for (Object stage : stages()) {
+            List<String> details = new ArrayList<>();
+            if (Json.field(stage, "actions") instanceof Map<?, ?> stores) {
+                stores.forEach(
+                        (store, actions) -> {
+                            int count = actions instanceof List<?> list ? list.size() : 0;
+                            details.add(
+                                    store + ": " + count + (count == 1 ? " action" : " actions"));
+                        });
+            }
+            Json.list(stage, "details").forEach(detail -> details.add(String.valueOf(detail)));
+            String time =
+                    Json.text(stage, "time").replaceFirst(".* (\\d\\d:\\d\\d:\\d\\d).*", "$1");
+            String info =
+                    Json.text(stage, "info")
+                            .replaceFirst("^Unsafe recovery (?:enters (.*) stage$)?", "$1");
+            rows.add(List.of(time, info, details.isEmpty() ? "" : details.get(0)));
+            details.stream().skip(1).forEach(detail -> rows.add(List.of("", "", detail)));
+        }
+        return new Table(List.of("TIME", "STAGE", "DETAILS"), rows);
+    }
+}
