@@ -57,7 +57,15 @@ class SchemaTest {
                 .on("POST /pd/api/v1/operators", 500, "\"region 7 is hot\"");
         Map<String, String> lines = new LinkedHashMap<>();
         // The mock reports a new leader at the second poll, which makes events print a change.
-        for (String own : List.of("events", "doctor", "ping", "region map", "version", "context")) {
+        for (String own :
+                List.of(
+                        "events",
+                        "doctor",
+                        "recover",
+                        "ping",
+                        "region map",
+                        "version",
+                        "context")) {
             lines.put(own, own);
         }
         lines.put("key", "key t45_r7");

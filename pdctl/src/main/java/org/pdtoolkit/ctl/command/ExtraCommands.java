@@ -10,6 +10,7 @@ import org.pdtoolkit.ctl.command.live.TopCommand;
 import org.pdtoolkit.ctl.command.live.WaitCommand;
 import org.pdtoolkit.ctl.command.live.WatchCommand;
 import org.pdtoolkit.ctl.command.member.MemberNamesCommand;
+import org.pdtoolkit.ctl.command.recover.RecoverCommand;
 import org.pdtoolkit.ctl.command.region.KeyCommand;
 import org.pdtoolkit.ctl.command.schedule.ExplainCommand;
 import org.pdtoolkit.ctl.command.snapshot.SnapshotCommand;
@@ -22,6 +23,7 @@ final class ExtraCommands {
                     "events",
                     "audit",
                     "doctor",
+                    "recover",
                     "context",
                     "explain",
                     "key",
@@ -48,6 +50,7 @@ final class ExtraCommands {
             case "timing" -> TimingCommand.node();
             case "context" -> ContextCommand.node();
             case "doctor" -> DoctorCommand.node();
+            case "recover" -> RecoverCommand.node();
             case "top" -> TopCommand.node();
             case "key" -> KeyCommand.node();
             case "explain" -> ExplainCommand.node();

@@ -35,7 +35,7 @@ final class HelpTopics {
         groups.put(
                 "overview",
                 List.of("top", "events", "audit", "doctor", "health", "explain", "hot"));
-        groups.put("members", List.of("member", "ping", "cluster", "log", "snapshot"));
+        groups.put("members", List.of("member", "ping", "cluster", "log", "snapshot", "recover"));
         groups.put("data", List.of("store", "region", "label", "keyspace", "key"));
         groups.put("balance", List.of("scheduler", "operator", "config"));
         groups.put("time", List.of("tso", "min-resolved-ts", "service-gc-safepoint", "gc-state"));
