@@ -12,6 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -64,17 +65,59 @@ class RuleFilesTest {
         pd.on("POST " + CONFIG + "rules/batch", 200, "\"ok\"");
         Path file = directory.resolve("in.json");
         Files.writeString(
-                file, "[{\"id\":\"a\",\"count\":2},{\"id\":\"b\"},{\"id\":\"c\",\"count\":-1}]");
+                file,
+"""
+[{"group_id": "g", "id": "a", "Role": "voter", "Count": 2}, {"group_id": "g", "id": "b"}]
+""");
 
         Cli cli = run("save --in", file);
 
         assertEquals("Success!\n", cli.out(), cli.err());
         assertEquals(
+                "POST /pd/api/v1/config/rules/batch [{\"group_id\":\"g\",\"id\":\"a\","
+                        + "\"role\":\"voter\",\"count\":2,\"action\":\"add\"},"
+                        + "{\"group_id\":\"g\",\"id\":\"b\",\"action\":\"del\"}]",
+                pd.requests().get(1));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+"""
+save | {"group_id": "g", "id": "a", "Count": 4, "end_key": "AB"} \
+    | change rule g/a: count 3 -> 4
+save | [{"group_id": "h", "id": "c", "delete_by_id_prefix": true}] | delete rule h/cd
+rule-bundle set | {"group_id": "g", "rules": [{"id": "b", "count": 1}]} \
+    | delete rule g/a;add rule g/b: {"count":1}
+rule-bundle save --partial | [{"group_id": "i", "group_index": 2}] \
+    | add rule group i: {"index":2}
+rule-bundle save | [{"group_id": "h", "rules": [{"id": "cd", "count": 1}]}] \
+    | delete rule g/a
+""")
+    void showsWhatItAddsChangesAndDeletes(String command, String text, String changes)
+            throws IOException {
+        pd.on(
+                "GET " + CONFIG + "placement-rule",
+                200,
+"""
+[{"group_id": "g", "group_index": 0, "rules": [{"group_id": "g", "id": "a",
+   "start_key": "", "end_key": "ab", "is_witness": false, "count": 3, "version": 7}]},
+ {"group_id": "h", "rules": [{"id": "cd", "count": 1}]}]
+""");
+        for (String path :
                 List.of(
-                        "POST /pd/api/v1/config/rules/batch"
-                                + " [{\"id\":\"a\",\"count\":2,\"action\":\"add\"},"
-                                + "{\"id\":\"b\",\"action\":\"del\"}]"),
-                pd.requests());
+                        "rules/batch",
+                        "placement-rule/g",
+                        "placement-rule",
+                        "placement-rule?partial=true")) {
+            pd.on("POST " + CONFIG + path, 200, "\"ok\"");
+        }
+        Path file = Files.writeString(directory.resolve("in.json"), text);
+
+        Cli cli = run(command + " --in", file);
+
+        assertEquals("note: rule changes:\n  " + changes.replace(";", "\n  ") + "\n", cli.err());
     }
 
     @ParameterizedTest
@@ -82,7 +125,9 @@ class RuleFilesTest {
     void aFileMayBeSavedAsWindowsDoes(String charset) throws IOException {
         pd.on("POST " + CONFIG + "rules/batch", 200, "\"ok\"");
         Path file = directory.resolve("in.json");
-        Files.write(file, "\uFEFF[{\"count\":1}]\r\n".getBytes(Charset.forName(charset)));
+        Files.write(
+                file,
+                "\uFEFF[{\"group_id\":\"g\",\"id\":\"a\"}]\r\n".getBytes(Charset.forName(charset)));
 
         Cli cli = run("save --in", file);
 
@@ -99,32 +144,25 @@ class RuleFilesTest {
         Cli cli = run("rule-bundle set --in", file);
 
         assertEquals("\"Done.\"\n\n", cli.out(), cli.err());
-        assertEquals("POST /pd/api/v1/config/placement-rule/a%2Fb " + text, pd.requests().get(0));
+        assertEquals("POST /pd/api/v1/config/placement-rule/a%2Fb " + text, pd.requests().get(1));
     }
 
     @ParameterizedTest
-    @CsvSource(
+    @CsvFileSource(
+            resources = "/tables/rule-file-errors.csv",
             delimiter = '|',
-            useHeadersInDisplayName = true,
-            textBlock =
-                    """
-                    LINE                 | FILE        | SAYS
-                    save --in            | {not json   | is not valid JSON: Unexpected character
-                    save --in            | {}          | does not contain a JSON list of rules
-                    save --in            | [1]         | an entry that is not a rule: 1
-                    save --in            | [{"count":"x"}] | an entry that is not a rule
-                    rule-bundle set --in | [1]         | it has no group_id
-                    rule-bundle save --in | nothing    | is not valid JSON
-                    """)
-    void aWrongFileIsRefusedBeforeAnythingIsSent(String line, String text, String says)
+            quoteCharacter = '`',
+            useHeadersInDisplayName = true)
+    void aWrongFileIsRefusedBeforeAnythingIsSent(String line, String text, String says, String hint)
             throws IOException {
         Path file = directory.resolve("in.json");
-        Files.writeString(file, text);
+        Files.writeString(file, text.replace("~", "\r\n"));
 
-        Cli cli = run(line, file);
+        Cli cli = run(line + " --in", file);
 
         assertEquals(2, cli.exit(), cli.err());
-        assertTrue(cli.err().contains(file + " ") && cli.err().contains(says), cli.err());
+        assertTrue(cli.err().contains(file.toString()) && cli.err().contains(says), cli.err());
+        assertTrue(cli.err().contains(hint), cli.err());
         assertEquals(List.of(), pd.requests());
     }
 

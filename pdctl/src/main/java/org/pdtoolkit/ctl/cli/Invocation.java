@@ -88,10 +88,20 @@ public final class Invocation {
         prediction = effects;
     }
 
+    private List<Effect> predicted() {
+        try {
+            return prediction.get();
+        } catch (CtlException e) {
+            if (PdClient.isMissingRoute(e)) {
+                return List.of();
+            }
+            throw e;
+        }
+    }
+
     private void showDryRun(Request request) {
         Object report = client.validate(request);
-        DryRunView view =
-                new DryRunView(request, report, report == null ? prediction.get() : List.of());
+        DryRunView view = new DryRunView(request, report, report == null ? predicted() : List.of());
         show(view);
         view.unchecked().forEach(what -> note("not checked: " + what));
     }

@@ -1,13 +1,13 @@
 package org.pdtoolkit.ctl.cli;
 
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Json;
 
 /** Reads and writes the files that commands take as {@code --in} and {@code --out}. */
 public final class UserFiles {
@@ -23,17 +23,12 @@ public final class UserFiles {
                 : name;
     }
 
-    /** Reads a file and checks that it contains valid JSON. */
-    public static String json(String name) {
+    /** Reads a text file; see {@link BomText}. */
+    static String read(String name) {
         try {
-            String text = BomText.read(Path.of(name));
-            Json.parse(text);
-            return text;
-        } catch (CtlException e) {
-            String why = e.getMessage();
-            throw CtlException.usage(
-                    name + " is not valid JSON: " + why.substring(why.indexOf(':') + 1).strip(),
-                    "the matching 'load' command writes a file in the expected format");
+            return BomText.read(Path.of(name));
+        } catch (CharacterCodingException e) {
+            throw CtlException.usage(name + " is not valid UTF-8", "save the file as UTF-8");
         } catch (NoSuchFileException e) {
             throw CtlException.usage("no such file: " + name, "specify the input file with --in");
         } catch (IOException | InvalidPathException e) {

@@ -29,7 +29,12 @@ public final class WriteResults {
 
     /** Prints the response body unchanged, as pd-ctl does for a few commands. */
     public static void showRaw(Invocation call, Response answer) {
-        call.show(withMessage(answer.message(), answer.body() + "\n"));
+        call.show(raw(answer));
+    }
+
+    /** Returns the result that {@link #showRaw} prints. */
+    public static View raw(Response answer) {
+        return withMessage(answer.message(), answer.body() + "\n");
     }
 
     /**

@@ -12,16 +12,16 @@ final class ListCommandHints {
      * objects. The first matching entry wins.
      */
     private static final String[][] BY_WORD = {
+        {"config item", "config show all"},
+        {"label key", "store"},
         {"meta-service", "meta-service-group list"},
         {"keyspace", "keyspace list"},
         {"affinity", "config affinity show"},
         {"maintenance", "maintenance show"},
         {"task", "maintenance show"},
         {"rule", "config placement-rules show"},
-        {"schedule.", "config show all"},
-        {"schedule", "scheduler show"},
+        {"scheduler", "scheduler show"},
         {"operator", "operator show"},
-        {"config item", "config show all"},
         {"region", "region"},
         {"store", "store"},
     };

@@ -142,7 +142,7 @@ public final class PdClient {
         try {
             answer = call(new Request(write.what(), "GET", DRY_RUN, Json.compact(described)));
         } catch (CtlException e) {
-            if (e.getMessage().contains("404 page not found")) {
+            if (isMissingRoute(e)) {
                 return null;
             }
             throw e;
@@ -239,6 +239,11 @@ public final class PdClient {
             }
         }
         return null;
+    }
+
+    /** Returns whether a request failed because the server does not have the endpoint. */
+    public static boolean isMissingRoute(CtlException failure) {
+        return failure.getMessage().contains("404 page not found");
     }
 
     /** Returns the number of successful writes so far. */

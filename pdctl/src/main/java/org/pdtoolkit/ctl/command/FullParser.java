@@ -28,7 +28,8 @@ final class FullParser {
      *
      * @throws CtlException if it is invalid
      */
-    static ParsedCommand parse(String[] words) {
+    static ParsedCommand parse(String[] typed) {
+        String[] words = PdCtlSyntax.normalized(typed);
         CommandLine parser = new CommandLine(CommandTree.forWords(words));
         parser.setExpandAtFiles(false);
         parser.setInterpolateVariables(false);

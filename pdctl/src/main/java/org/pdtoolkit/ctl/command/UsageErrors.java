@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.pdtoolkit.ctl.cli.Action;
 import org.pdtoolkit.ctl.cli.ClosestMatch;
 import org.pdtoolkit.ctl.client.CtlException;
 import picocli.CommandLine;
@@ -17,6 +19,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Converts picocli's parse errors into usage errors with hints. */
 final class UsageErrors {
+    /** The words that users try in order to show something. */
+    private static final List<String> READ_VERBS = List.of("show", "list", "get", "ls");
+
     private UsageErrors() {}
 
     static CtlException explain(ParameterException e) {
@@ -72,14 +77,13 @@ final class UsageErrors {
                     "unexpected '" + word + "'; expected " + HelpPage.synopsis(spec),
                     example(spec, "'pdctl " + path + " --help' shows the usage"));
         }
-        String nearest = ClosestMatch.to(word, children.keySet());
+        String meant = meant(spec, word);
         String hint =
-                nearest.isEmpty()
-                        ? elsewhere(word, path)
-                        : "did you mean '"
-                                + ("pdctl " + path + " ").replace("  ", " ")
-                                + nearest
-                                + "'?";
+                meant.isEmpty()
+                        ? "'pdctl help"
+                                + (path.isEmpty() ? "" : " " + path)
+                                + "' lists the commands"
+                        : "did you mean 'pdctl " + meant + "'?";
         if (path.isEmpty()) {
             // Point the user to 'pdctl help' instead of listing all top-level commands, which would
             // fill the screen.
@@ -91,21 +95,31 @@ final class UsageErrors {
     }
 
     /**
-     * Returns a hint for an unknown subcommand, suggesting a command of that name elsewhere in the
-     * tree.
+     * Returns the command that an unknown subcommand may stand for, or an empty string. Looks only
+     * below the command typed so far, because a command of the same name elsewhere acts on other
+     * objects.
      */
-    private static String elsewhere(String word, String path) {
-        List<String> paths = new ArrayList<>();
-        collect(CommandTree.all(), paths);
-        // Search the subcommands of the command typed so far first, and then the whole tree.
-        for (String begin : path.isEmpty() ? List.of("") : List.of(path + " ", "")) {
-            for (String candidate : paths) {
-                if (candidate.startsWith(begin) && candidate.endsWith(" " + word)) {
-                    return "did you mean 'pdctl " + candidate + "'?";
-                }
-            }
+    private static String meant(CommandSpec spec, String word) {
+        String prefix = path(spec).isEmpty() ? "" : path(spec) + " ";
+        Set<String> children = spec.subcommands().keySet();
+        // For a word that asks to read, never suggest a command that writes, such as "set" for
+        // "get".
+        String nearest =
+                READ_VERBS.contains(word)
+                        ? READ_VERBS.stream().filter(children::contains).findFirst().orElse("")
+                        : ClosestMatch.to(word, children);
+        if (!nearest.isEmpty()) {
+            return prefix + nearest;
         }
-        return "'pdctl help" + (path.isEmpty() ? "" : " " + path) + "' lists the commands";
+        List<String> paths = new ArrayList<>();
+        collect(spec, paths);
+        return paths.stream()
+                .filter(path -> path.endsWith(" " + word))
+                .findFirst()
+                .orElse(
+                        READ_VERBS.contains(word) && spec.userObject() instanceof Action
+                                ? path(spec)
+                                : "");
     }
 
     private static void collect(CommandSpec spec, List<String> paths) {

@@ -40,7 +40,7 @@ public final class Keys {
 
     private static byte[] hex(String text) {
         try {
-            return HexFormat.of().parseHex(text);
+            return HexFormat.of().parseHex(text.startsWith("0x") ? text.substring(2) : text);
         } catch (IllegalArgumentException e) {
             throw CtlException.usage(
                     "'" + text + "' is not a valid hexadecimal key",
@@ -51,8 +51,8 @@ public final class Keys {
     }
 
     /**
-     * Decodes the escapes of TiKV's logs, such as {@code \377} for a byte and {@code \n} for a
-     * newline.
+     * Decodes the escapes of TiKV's and TiDB's logs, such as {@code \377} or {@code \xff} for a
+     * byte and {@code \n} for a newline.
      */
     private static byte[] escaped(String text) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -70,13 +70,26 @@ public final class Keys {
                 i += OCTAL_DIGITS - 1;
                 continue;
             }
-            int plain = "ntr\\\"'".indexOf(next);
+            if (next == 'x'
+                    && i + 2 < typed.length
+                    && HexFormat.isHexDigit(typed[i + 1])
+                    && HexFormat.isHexDigit(typed[i + 2])) {
+                bytes.write(
+                        HexFormat.fromHexDigit(typed[i + 1]) << 4
+                                | HexFormat.fromHexDigit(typed[i + 2]));
+                i += 2;
+                continue;
+            }
+            int plain = "abfnrtv\\\"'".indexOf(next);
             if (next == 0 || plain < 0) {
                 throw CtlException.usage(
-                        "'" + text + "' contains an invalid escape sequence",
+                        "'"
+                                + text
+                                + "' contains an invalid escape sequence; expected \\NNN in octal,"
+                                + " \\xNN in hex, or a C escape such as \\n",
                         "for example: pdctl region key --format encode 't\\200\\000\\377'");
             }
-            bytes.write("\n\t\r\\\"'".charAt(plain));
+            bytes.write("\007\b\f\n\r\t\013\\\"'".charAt(plain));
         }
         return bytes.toByteArray();
     }

@@ -16,8 +16,8 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import net.thisptr.jackson.jq.BuiltinFunctionLoader;
 import net.thisptr.jackson.jq.JsonQuery;
 import net.thisptr.jackson.jq.Scope;
 import net.thisptr.jackson.jq.Version;
@@ -31,7 +31,7 @@ final class Jq {
     private static final Version VERSION = Versions.JQ_1_7;
     private static final int LONG_DIGITS_MAX = 18;
 
-    private final Scope functions = Scope.newEmptyScope();
+    private final Scope functions;
     private final JsonQuery query;
 
     /**
@@ -40,13 +40,19 @@ final class Jq {
      * @throws CtlException if it is invalid
      */
     Jq(String expression) {
-        BuiltinFunctionLoader.getInstance().loadFunctions(VERSION, functions);
+        functions = JqBuiltins.load(VERSION, text -> System.err.println(SafeText.lines(text)));
+        String plain = JqSyntax.rewrite(expression);
         try {
-            query = JsonQuery.compile(expression, VERSION);
+            query = JsonQuery.compile(plain, VERSION);
         } catch (JsonProcessingException e) {
-            throw wrong(expression, firstLine(e));
+            // The parser's own message, in the cause, names the token that it did not expect.
+            String why = String.valueOf((e.getCause() == null ? e : e.getCause()).getMessage());
+            throw wrong(
+                    expression,
+                    "syntax error: "
+                            + why.lines().findFirst().orElse("").replaceFirst("\\.\\s*$", ""));
         }
-        String unknown = JqNames.unknown(expression, functions);
+        String unknown = JqNames.unknown(plain, functions);
         if (!unknown.isEmpty()) {
             throw wrong(expression, "undefined function or variable " + unknown);
         }
@@ -63,6 +69,8 @@ final class Jq {
         List<Object> results = new ArrayList<>();
         try {
             query.apply(Scope.newChildScope(functions), node(tree), r -> results.add(tree(r)));
+        } catch (JqBuiltins.Halt e) {
+            return results;
         } catch (JsonProcessingException e) {
             throw new CtlException(
                     ExitCode.FAILED,
@@ -118,7 +126,7 @@ final class Jq {
             return list;
         }
         if (node.isNumber()) {
-            return new Json.Num(plain(node));
+            return Double.isNaN(node.doubleValue()) ? null : new Json.Num(plain(node));
         }
         if (node.isBoolean()) {
             return node.booleanValue();
@@ -126,13 +134,21 @@ final class Jq {
         return node.isNull() ? null : node.asText();
     }
 
-    /** Formats a number, omitting the fraction of a whole number as jq does: 4 / 2 is 2. */
+    /** Formats a number as jq does: 4 / 2 is 2, and only extreme values have an exponent. */
     private static String plain(JsonNode node) {
-        if (node.isDouble() || node.isFloat()) {
-            double value = node.doubleValue();
-            boolean whole = value == Math.rint(value) && Math.abs(value) < 1e15;
-            return whole ? Long.toString((long) value) : node.asText();
+        if (!node.isDouble() && !node.isFloat()) {
+            return node.asText();
         }
-        return node.asText();
+        double finite = Math.max(-Double.MAX_VALUE, Math.min(Double.MAX_VALUE, node.doubleValue()));
+        BigDecimal number = BigDecimal.valueOf(finite).stripTrailingZeros();
+        int exponent = number.precision() - number.scale() - 1;
+        if (exponent >= -4 && -number.scale() <= 15) {
+            return number.toPlainString();
+        }
+        return String.format(
+                Locale.ROOT,
+                "%se%+03d",
+                number.movePointLeft(exponent).stripTrailingZeros().toPlainString(),
+                exponent);
     }
 }

@@ -21,12 +21,11 @@ final class JqNames {
     private static final String NAME = "[A-Za-z_]\\w*";
 
     /** Matches a comment, a number, a field, a name with an optional sigil, or one character. */
-    private static final Pattern TOKEN =
+    static final Pattern TOKEN =
             Pattern.compile("#.*|\\d+\\.?\\d*(?:[eE][-+]?\\d+)?|\\.?(?:[$@]\\s*)?" + NAME + "|\\S");
 
     /** Matches the text of a string up to the closing quote or the next interpolation. */
-    private static final Pattern STRING_PART =
-            Pattern.compile("(?:[^\"\\\\]++|\\\\[^(])*+(\"|\\\\\\()");
+    static final Pattern STRING_PART = Pattern.compile("(?:[^\"\\\\]++|\\\\[^(])*+(\"|\\\\\\()");
 
     private static final Set<String> KEYWORDS =
             Set.of(
@@ -99,6 +98,7 @@ final class JqNames {
             names.previous = token;
         }
         names.used.removeAll(names.defined);
+        names.used.remove("$ENV");
         return names.used.stream().findFirst().orElse("");
     }
 

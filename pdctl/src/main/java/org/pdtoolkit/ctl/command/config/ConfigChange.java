@@ -1,17 +1,22 @@
 package org.pdtoolkit.ctl.command.config;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.Arguments;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
+import org.pdtoolkit.ctl.cli.Effect;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Values;
 import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.command.config.SettingValues.Setting;
 
 /** {@code config set} and {@code config delete}. */
 final class ConfigChange {
@@ -53,12 +58,62 @@ final class ConfigChange {
     private static void setItem(Invocation call) {
         Arguments.require(call, "pdctl config set leader-schedule-limit 8", "KEY", "VALUE");
         String key = call.argument(0);
-        Object value = Values.numberOrText(call.argument(1));
+        String text = call.argument(1);
+        Object value = SettingValues.parse(key, text);
         if (key.equals(REPLICAS) && value instanceof Json.Num wanted) {
             warnIfFewerReplicas(call, wanted);
         }
-        call.client().post(CHANGE, ApiCommands.CONFIG, Json.compact(Map.of(key, value)));
+        try {
+            post(call, key, value);
+        } catch (CtlException e) {
+            boolean unknown = e.getMessage().matches(".*config (item|prefix) .* not found.*");
+            if (!unknown && !SettingValues.isUndecodable(e)) {
+                throw e;
+            }
+            List<Setting> settings = settings(call, ApiCommands.CONFIG);
+            if (unknown) {
+                throw withSuggestion(e, settings, key);
+            }
+            Setting setting = SettingValues.find(settings, key).orElseThrow(() -> e);
+            if (!(setting.value() instanceof Boolean)
+                    || !(value.equals("true") || value.equals("false"))) {
+                throw SettingValues.wrongType(setting, text, e);
+            }
+            // Most switches are strings in PD's JSON, but this one is a boolean.
+            post(call, key, value.equals("true"));
+        }
         call.success(Map.of("key", key, "value", value));
+    }
+
+    private static void post(Invocation call, String key, Object value) {
+        call.predict(
+                () ->
+                        SettingValues.find(settings(call, ApiCommands.CONFIG), key)
+                                .map(now -> new Effect(now.path(), now.value(), value))
+                                .stream()
+                                .toList());
+        call.client().post(CHANGE, ApiCommands.CONFIG, Json.compact(Map.of(key, value)));
+    }
+
+    /** Returns the current settings under a path, or none if the server lacks that endpoint. */
+    private static List<Setting> settings(Invocation call, String path) {
+        try {
+            return SettingValues.flatten(
+                    "", Json.parse(call.client().get("get the configuration", path).body()));
+        } catch (CtlException e) {
+            if (PdClient.isMissingRoute(e)) {
+                return List.of();
+            }
+            throw e;
+        }
+    }
+
+    private static CtlException withSuggestion(CtlException e, List<Setting> settings, String key) {
+        String meant = SettingValues.closest(settings, key);
+        return meant.isEmpty() || meant.equals(key)
+                ? new CtlException(
+                        e.exit(), e.getMessage(), "'pdctl config show all' lists the settings")
+                : new CtlException(e.exit(), e.getMessage(), "did you mean '" + meant + "'?");
     }
 
     private static void warnIfFewerReplicas(Invocation call, Json.Num wanted) {
@@ -135,7 +190,23 @@ final class ConfigChange {
                 key.endsWith("-replicas")
                         ? Values.number(words.get(2), "number of replicas", example)
                         : words.get(2);
-        WriteResults.post(call, CHANGE, path, Map.of(words.get(0), Map.of(key, value)));
+        // PD ignores an unknown name here and reports success.
+        List<Setting> settings = settings(call, path);
+        String name = words.get(0) + "." + key;
+        Setting setting = SettingValues.find(settings, name).orElse(null);
+        if (setting == null && !settings.isEmpty()) {
+            throw new CtlException(
+                    ExitCode.FAILED,
+                    "unknown setting " + name,
+                    "'pdctl config show replication-mode' lists the settings");
+        }
+        try {
+            WriteResults.post(call, CHANGE, path, Map.of(words.get(0), Map.of(key, value)));
+        } catch (CtlException e) {
+            throw setting != null && SettingValues.isUndecodable(e)
+                    ? SettingValues.wrongType(setting, words.get(2), e)
+                    : e;
+        }
     }
 
     private static CommandNode middleware() {
@@ -159,12 +230,20 @@ final class ConfigChange {
         List<String> words = call.arguments();
         String service = words.get(0);
         if (words.size() == 3) {
-            Map<String, String> body = Map.of(service + "." + words.get(1), words.get(2));
+            Map<String, String> body =
+                    Map.of(
+                            service + "." + words.get(1),
+                            String.valueOf(
+                                    Values.parseBoolean(
+                                            words.get(2),
+                                            "pdctl config set service-middleware"
+                                                    + " audit enable-audit true")));
             WriteResults.post(call, CHANGE, MIDDLEWARE, body);
             return;
         }
         String example = "pdctl config set service-middleware rate-limit GetRegions qps 100";
-        if (!LIMITS.contains(words.get(2)) || !SERVICES.subList(1, 3).contains(service)) {
+        String type = words.get(2).toLowerCase(Locale.ROOT);
+        if (!LIMITS.contains(type) || !SERVICES.subList(1, 3).contains(service)) {
             throw CtlException.usage(
                     "'"
                             + String.join(" ", words)
@@ -174,7 +253,7 @@ final class ConfigChange {
         }
         Map<String, Object> body = new TreeMap<>();
         body.put("label", words.get(1));
-        body.put(words.get(2), Values.number(words.get(3), "limit", example));
+        body.put(type, Values.number(words.get(3), "limit", example));
         if (service.equals("rate-limit")) {
             body.put("type", "label");
         }

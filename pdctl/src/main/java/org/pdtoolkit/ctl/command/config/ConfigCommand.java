@@ -80,7 +80,11 @@ public final class ConfigCommand {
     }
 
     static Request request(Invocation call, String page) {
-        Request request = new Request(GET, "GET", ApiCommands.CONFIG + page, null);
+        return routed(call, new Request(GET, "GET", ApiCommands.CONFIG + page, null));
+    }
+
+    /** Adds the header for {@code --from_pd}, if that flag is given. */
+    static Request routed(Invocation call, Request request) {
         return call.flag(FROM_PD)
                 ? request.withHeader("X-Forbidden-Forward-To-Microservice", "true")
                 : request;

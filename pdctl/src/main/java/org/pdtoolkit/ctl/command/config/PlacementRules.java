@@ -1,8 +1,5 @@
 package org.pdtoolkit.ctl.command.config;
 
-import java.math.BigDecimal;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.ctl.cli.ApiCommands;
@@ -13,6 +10,7 @@ import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.UserFiles;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.render.View;
 
 /** {@code config placement-rules}: manages the placement rules. */
 final class PlacementRules {
@@ -65,8 +63,10 @@ final class PlacementRules {
                                                 PlacementRules::save))
                                 .option("--in", "FILE", "the file to read, default rules.json")
                                 .about(
-                                        "A rule with a count of 0 is deleted. Rules that"
-                                                + " are not in the file are kept.")
+                                        "The file holds a rule or a list of rules. A rule"
+                                                + " with a count"
+                                                + " of 0 is deleted. Rules that are not in the"
+                                                + " file are kept.")
                                 .example("pdctl config placement-rules save --in rules.json"))
                 .with(RuleGroups.groups())
                 .with(RuleGroups.bundles());
@@ -132,42 +132,12 @@ final class PlacementRules {
     }
 
     private static void save(Invocation call) {
-        String file = fileOr(call, "--in", "rules.json");
-        if (!(Json.parse(UserFiles.json(file)) instanceof List<?> rules)) {
-            throw CtlException.usage(
-                    file + " does not contain a JSON list of rules",
-                    "'pdctl config placement-rules load --out FILE' writes a valid file");
-        }
-        List<Object> changes = new ArrayList<>();
-        List<String> deleted = new ArrayList<>();
-        for (Object rule : rules) {
-            int count = count(file, rule);
-            if (count >= 0 && rule instanceof Map<?, ?> fields) {
-                Map<Object, Object> change = new LinkedHashMap<>(fields);
-                change.put("action", count == 0 ? "del" : "add");
-                changes.add(change);
-                if (count == 0) {
-                    deleted.add(Json.text(rule, "group_id") + "/" + Json.text(rule, "id"));
-                }
-            }
-        }
-        RuleDeletionPrompt.ask(call, deleted);
+        List<Map<String, Object>> rules = new RuleFile(fileOr(call, "--in", "rules.json")).rules();
+        RuleChanges changes = new RuleChanges(call);
+        rules.forEach(changes::apply);
+        changes.confirmDeletions();
         call.client()
-                .post("save the rules", ApiCommands.CONFIG + "/rules/batch", Json.compact(changes));
-        call.success(Map.of("rules", changes.size()));
-    }
-
-    /**
-     * Returns the signum (-1, 0 or 1) of the rule's replica {@code count} field, or 0 if the field
-     * is missing.
-     */
-    private static int count(String file, Object rule) {
-        Object count = Json.field(rule, "count");
-        if (!(rule instanceof Map) || count != null && !(count instanceof Json.Num)) {
-            throw CtlException.usage(
-                    file + " has an entry that is not a rule: " + Json.compact(rule),
-                    "'pdctl config placement-rules load --out FILE' writes a valid file");
-        }
-        return count == null ? 0 : new BigDecimal(count.toString()).signum();
+                .post("save the rules", ApiCommands.CONFIG + "/rules/batch", Json.compact(rules));
+        changes.show(View.success(Map.of("rules", rules.size())));
     }
 }

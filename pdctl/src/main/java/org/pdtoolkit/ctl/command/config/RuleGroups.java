@@ -2,7 +2,12 @@ package org.pdtoolkit.ctl.command.config;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
+import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
@@ -13,6 +18,8 @@ import org.pdtoolkit.ctl.cli.Values;
 import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.Request;
+import org.pdtoolkit.ctl.client.Response;
 
 /**
  * The {@code rule-group} and {@code rule-bundle} commands. A bundle is a rule group together with
@@ -28,8 +35,11 @@ final class RuleGroups {
     static CommandNode groups() {
         return CommandNode.group("rule-group", "Shows and configures rule groups.")
                 .with(
-                        CommandNode.command(
-                                        "show", "Shows one rule group, or all.", RuleGroups::show)
+                        ConfigCommand.fromPd(
+                                        CommandNode.command(
+                                                "show",
+                                                "Shows one rule group, or all.",
+                                                RuleGroups::show))
                                 .optional(
                                         "GROUP",
                                         "the group id; default: all groups",
@@ -57,7 +67,11 @@ final class RuleGroups {
                 words.isEmpty()
                         ? "/rule_groups"
                         : "/rule_group/" + ApiCommands.segment(words.get(0));
-        ApiCommands.show(call, GET, ApiCommands.CONFIG + page);
+        ApiCommands.show(call, read(call, ApiCommands.CONFIG + page));
+    }
+
+    private static Response read(Invocation call, String path) {
+        return call.client().call(ConfigCommand.routed(call, new Request(GET, "GET", path, null)));
     }
 
     private static void set(Invocation call) {
@@ -82,17 +96,31 @@ final class RuleGroups {
         String path = BUNDLES + "/" + ApiCommands.segment(call.argument(0));
         String query = call.flag("--regexp") ? "?regexp" : "";
         String what = call.flag("--regexp") ? "every group that matches " : "the group ";
-        Confirmation.ask(
-                call,
-                what + call.argument(0) + " will be deleted with all its rules",
-                call.argument(0));
-        WriteResults.showRaw(call, call.client().delete("delete the rule group", path + query));
+        RuleChanges changes = new RuleChanges(call);
+        changes.deleteGroups(
+                call.flag("--regexp") ? matcher(call.argument(0)) : call.argument(0)::equals);
+        changes.confirm(
+                what + call.argument(0) + " will be deleted with all its rules", call.argument(0));
+        changes.show(WriteResults.raw(call.client().delete("delete the rule group", path + query)));
+    }
+
+    /** Predicts the groups that PD's regular expression matches. PD reports an invalid one. */
+    private static Predicate<String> matcher(String regexp) {
+        try {
+            return Pattern.compile(regexp).asPredicate();
+        } catch (PatternSyntaxException e) {
+            return group -> false;
+        }
     }
 
     static CommandNode bundles() {
         return CommandNode.group("rule-bundle", "Shows and replaces rule groups with their rules.")
                 .with(
-                        CommandNode.command("get", "Shows a group with its rules.", RuleGroups::get)
+                        ConfigCommand.fromPd(
+                                        CommandNode.command(
+                                                "get",
+                                                "Shows a group with its rules.",
+                                                RuleGroups::get))
                                 .argument("GROUP", "the group id", CompletionSource.RULE_GROUPS)
                                 .option(
                                         "--out",
@@ -106,12 +134,19 @@ final class RuleGroups {
                                                 "Uploads one group from a file,"
                                                         + " replacing its rules.",
                                                 RuleGroups::setBundle))
+                                .optional(
+                                        "GROUP",
+                                        "the group_id that the file must have",
+                                        CompletionSource.RULE_GROUPS)
                                 .option("--in", "FILE", "the file to read, default group.json")
                                 .example(RULES + "rule-bundle set --in group.json"))
                 .with(delete("rule-bundle"))
                 .with(
-                        CommandNode.command(
-                                        "load", "Downloads all groups to a file.", RuleGroups::load)
+                        ConfigCommand.fromPd(
+                                        CommandNode.command(
+                                                "load",
+                                                "Downloads all groups to a file.",
+                                                RuleGroups::load))
                                 .option(
                                         "--out",
                                         "FILE",
@@ -130,11 +165,7 @@ final class RuleGroups {
 
     private static void get(Invocation call) {
         String path = BUNDLES + "/" + ApiCommands.segment(call.argument(0));
-        if (call.option("--out") == null) {
-            ApiCommands.show(call, GET, path);
-        } else {
-            write(call, UserFiles.expandHome(call, call.option("--out")), path);
-        }
+        write(call, PlacementRules.fileOr(call, "--out", ""), path);
     }
 
     private static void load(Invocation call) {
@@ -142,30 +173,44 @@ final class RuleGroups {
     }
 
     private static void write(Invocation call, String file, String path) {
-        UserFiles.write(call, "rule group", file, call.client().get(GET, path).body());
+        if (file.isEmpty()) {
+            ApiCommands.show(call, read(call, path));
+            return;
+        }
+        UserFiles.write(call, "rule group", file, read(call, path).body());
     }
 
     private static void setBundle(Invocation call) {
-        String file = PlacementRules.fileOr(call, "--in", "group.json");
-        String text = UserFiles.json(file);
-        Object bundle = Json.parse(text);
+        String name = PlacementRules.fileOr(call, "--in", "group.json");
+        RuleFile file = new RuleFile(name);
+        Map<String, Object> bundle = file.bundle();
         String group = Json.text(bundle, "group_id");
-        if (group.isEmpty()) {
+        if (!call.arguments().isEmpty() && !call.argument(0).equals(group)) {
             throw CtlException.usage(
-                    file + " is not a rule bundle: it has no group_id",
-                    "'" + RULES + "rule-bundle get GROUP --out FILE' writes a valid file");
+                    name + " holds the group '" + group + "', not '" + call.argument(0) + "'",
+                    "specify the file with --in; its group_id selects the group");
         }
+        RuleChanges changes = new RuleChanges(call);
+        changes.deleteGroups(group::equals);
+        changes.addBundle(bundle);
+        changes.confirmDeletions();
         String path = BUNDLES + "/" + ApiCommands.segment(group);
-        RuleDeletionPrompt.ask(call, List.of(bundle), true);
-        WriteResults.showRaw(call, call.client().post("save the rule bundle", path, text));
+        changes.show(
+                WriteResults.raw(call.client().post("save the rule bundle", path, file.text())));
     }
 
     private static void save(Invocation call) {
-        String text = UserFiles.json(PlacementRules.fileOr(call, "--in", "rules.json"));
+        RuleFile file = new RuleFile(PlacementRules.fileOr(call, "--in", "rules.json"));
+        List<Map<String, Object>> bundles = file.bundles();
         boolean partial = call.flag("--partial");
+        Set<Object> named =
+                bundles.stream().map(bundle -> bundle.get("group_id")).collect(Collectors.toSet());
+        RuleChanges changes = new RuleChanges(call);
+        changes.deleteGroups(group -> !partial || named.contains(group));
+        bundles.forEach(changes::addBundle);
+        changes.confirmDeletions();
         String path = BUNDLES + (partial ? "?partial=true" : "");
-        RuleDeletionPrompt.ask(
-                call, Json.parse(text) instanceof List<?> groups ? groups : List.of(), partial);
-        WriteResults.showRaw(call, call.client().post("save the rule bundles", path, text));
+        changes.show(
+                WriteResults.raw(call.client().post("save the rule bundles", path, file.text())));
     }
 }

@@ -34,7 +34,7 @@ public final class KeyCommand {
     private static void run(Invocation call) {
         String text = call.argument(0);
         String format = call.option("--format");
-        boolean hex = text.length() % 2 == 0 && text.matches("[0-9a-fA-F]+");
+        boolean hex = text.length() % 2 == 0 && text.matches("(0x)?[0-9a-fA-F]+");
         byte[] key = Keys.parse(text, format == null && !hex ? "table" : format);
         call.show(new Forms(key));
     }

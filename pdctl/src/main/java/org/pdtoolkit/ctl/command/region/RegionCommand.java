@@ -146,7 +146,8 @@ public final class RegionCommand {
                                         RegionCommand::byKeys)))
                 .argument("START", "the start key")
                 .optional("END", "the end key (exclusive)", List.of())
-                .optional("LIMIT", "maximum number of regions, default 16", List.of())
+                .optional("LIMIT", "maximum number of regions, default 16; -1 for all", List.of())
+                .dashedArguments()
                 .example("pdctl region keys --format raw a k 10");
     }
 
@@ -161,13 +162,18 @@ public final class RegionCommand {
         }
         path.append("key=").append(Keys.urlEncode(Keys.parse(words.get(0), format)));
         if (words.size() > 2) {
-            path.append("&limit=").append(limit(words.get(2)));
+            path.append("&limit=").append(signedLimit(words.get(2)));
         }
         regions(call, path.toString());
     }
 
+    /** Parses a limit of a key range scan, where a negative number means no limit. */
+    static String signedLimit(String text) {
+        return text.matches("-\\d{1,9}") ? text : limit(text);
+    }
+
     static String limit(String text) {
-        if (!text.matches("\\d{1,9}")) {
+        if (!text.matches("\\d{1,18}")) {
             throw CtlException.usage(
                     "'" + text + "' is not a valid limit; expected a non-negative integer",
                     "for example: pdctl region topsize 10");

@@ -34,7 +34,8 @@ final class RegionsOfKeyspace {
         int id = KeyspaceKeys.id(call.argument(0), EXAMPLE);
         List<String> words = call.arguments().subList(1, call.arguments().size());
         if (words.size() < 2) {
-            String query = words.isEmpty() ? "" : "?limit=" + RegionCommand.limit(words.get(0));
+            String query =
+                    words.isEmpty() ? "" : "?limit=" + RegionCommand.signedLimit(words.get(0));
             RegionCommand.regions(call, RegionCommand.REGIONS + "/keyspace/id/" + id + query);
             return;
         }
@@ -54,7 +55,9 @@ final class RegionsOfKeyspace {
                         + segment(keys.start())
                         + "&end_key="
                         + segment(keys.end())
-                        + (words.size() > 2 ? "&limit=" + RegionCommand.limit(words.get(2)) : "");
+                        + (words.size() > 2
+                                ? "&limit=" + RegionCommand.signedLimit(words.get(2))
+                                : "");
         RegionCommand.regions(call, path);
     }
 

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
@@ -236,12 +237,19 @@ public final class OperatorCommand {
         return CommandNode.command("split-region", "Splits a region.", OperatorCommand::splitRegion)
                 .argument("REGION", "the region id")
                 .option("--policy", "POLICY", "scan (default), approximate or usekey")
-                .option("--keys", "KEY", "the split key in hex, for --policy usekey")
+                .option("--keys", "KEY", "the split key in hex; implies --policy usekey")
                 .example("pdctl operator add split-region 2 --policy approximate");
     }
 
     private static void splitRegion(Invocation call) {
-        String policy = call.option("--policy") == null ? "scan" : call.option("--policy");
+        boolean keyed = call.option("--keys") != null && !call.option("--keys").isEmpty();
+        String policy =
+                Objects.requireNonNullElse(call.option("--policy"), keyed ? "usekey" : "scan");
+        if (keyed && !policy.equals("usekey")) {
+            throw CtlException.usage(
+                    "--policy " + policy + " would ignore --keys",
+                    "omit --policy to split at the key");
+        }
         if (!POLICIES.contains(policy)) {
             throw CtlException.usage(
                     "'" + policy + "' is not a valid policy; expected scan, approximate or usekey",
@@ -251,7 +259,7 @@ public final class OperatorCommand {
         body.put("name", "split-region");
         body.put("region_id", id(call.argument(0), "region_id"));
         body.put("policy", policy);
-        if (call.option("--keys") != null) {
+        if (keyed) {
             body.put("keys", List.of(call.option("--keys")));
         }
         add(call, body);

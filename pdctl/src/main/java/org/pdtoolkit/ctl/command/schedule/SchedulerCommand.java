@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.ClosestMatch;
 import org.pdtoolkit.ctl.cli.CommandNode;
@@ -28,6 +29,7 @@ public final class SchedulerCommand {
     private static final String CONFIG = "/pd/api/v1/scheduler-config/";
     private static final String EVICT = "evict-leader-scheduler";
     private static final String GRANT = "grant-leader-scheduler";
+    private static final String GRANT_HOT = "grant-hot-region-scheduler";
     private static final String SHUFFLE_REGION = "shuffle-region-scheduler";
 
     private static final String HOT_REGION = "balance-hot-region-scheduler";
@@ -114,8 +116,15 @@ public final class SchedulerCommand {
 
     private static void show(Invocation call) {
         String query = "";
-        if (call.option("--status") != null) {
-            query = "?status=" + ApiCommands.segment(call.option("--status"));
+        String status = call.option("--status");
+        if (status != null && !status.isEmpty()) {
+            if (!status.equals("paused") && !status.equals("disabled")) {
+                // PD would list every scheduler, as if all of them had this status.
+                throw CtlException.usage(
+                        "'" + status + "' is not a valid status; expected paused or disabled",
+                        "for example: pdctl scheduler show --status paused");
+            }
+            query = "?status=" + status;
             query += call.flag("--timestamp") ? "&timestamp=true" : "";
         }
         plain(call, SCHEDULERS + query);
@@ -154,7 +163,7 @@ public final class SchedulerCommand {
                                 .example("pdctl scheduler add shuffle-hot-region-scheduler 2"))
                 .with(
                         CommandNode.command(
-                                        "grant-hot-region-scheduler",
+                                        GRANT_HOT,
                                         "Keeps hot regions on the given stores.",
                                         SchedulerCommand::addGrantHot)
                                 .argument(
@@ -205,7 +214,7 @@ public final class SchedulerCommand {
 
     private static void addGrantHot(Invocation call) {
         Map<String, Object> body = new TreeMap<>();
-        body.put("name", "grant-hot-region-scheduler");
+        body.put("name", GRANT_HOT);
         body.put("store-leader-id", call.argument(0));
         body.put("store-id", call.argument(1));
         create(call, body);
@@ -237,7 +246,7 @@ public final class SchedulerCommand {
     }
 
     private static Json.Num seconds(String text, String what) {
-        if (!text.matches("[1-9]\\d{0,8}")) {
+        if (!text.matches("[1-9]\\d{0,17}")) {
             throw CtlException.usage(
                     "'" + text + "' is not a valid " + what + "; expected a positive integer",
                     "for example: pdctl scheduler pause balance-leader-scheduler 600");
@@ -262,7 +271,9 @@ public final class SchedulerCommand {
                 .about(
                         "evict-leader-scheduler and grant-leader-scheduler also accept"
                                 + " add-store ID and delete-store ID. shuffle-region-scheduler"
-                                + " accepts show-roles and set-roles ROLE,ROLE.")
+                                + " accepts show-roles and set-roles ROLE,ROLE."
+                                + " grant-hot-region-scheduler"
+                                + " takes set LEADER PEER,PEER.")
                 .example(
                         "pdctl scheduler config balance-leader-scheduler",
                         "pdctl scheduler config balance-leader-scheduler set batch 8");
@@ -291,7 +302,12 @@ public final class SchedulerCommand {
         switch (action) {
             case "set" -> {
                 Map<String, Object> body = new TreeMap<>();
-                body.put(words.get(1), value(words.get(1), words.get(2)));
+                if (name.equals(GRANT_HOT)) {
+                    body.put("store-leader-id", words.get(1));
+                    body.put("store-id", words.get(2));
+                } else {
+                    body.put(words.get(1), value(words.get(1), words.get(2)));
+                }
                 WriteResults.post(call, "change the scheduler settings", path + "/config", body);
             }
             case "add-store" -> {
@@ -307,7 +323,10 @@ public final class SchedulerCommand {
                 removeStore(call, name, store);
             }
             case "set-roles" -> {
-                List<String> roles = List.of(words.get(1).toLowerCase(Locale.ROOT).split(",", -1));
+                List<String> roles =
+                        Stream.of(words.get(1).toLowerCase(Locale.ROOT).split(",", -1))
+                                .filter(role -> !role.isEmpty())
+                                .toList();
                 call.client().post("set the roles", path + "/roles", Json.compact(roles));
                 call.success(Map.of("roles", roles));
             }
@@ -356,13 +375,17 @@ public final class SchedulerCommand {
     }
 
     /**
-     * Converts a scheduler setting to JSON as pd-ctl does. The value of a {@code *-priorities} key
-     * becomes a list; any other value becomes a boolean, a number or a string.
+     * Converts a scheduler setting to JSON. The value of a {@code *-priorities} key becomes a list;
+     * any other value becomes a boolean, a number or a string. Unlike in pd-ctl, 0 and 1 are
+     * booleans only for a switch.
      */
     private static Object value(String key, String text) {
         if (key.endsWith("-priorities")) {
             return new ArrayList<>(List.of(text.split(",", -1)));
         }
-        return Values.booleanOrOther(text);
+        boolean numeric =
+                (text.equals("0") || text.equals("1"))
+                        && !key.matches("(enable|disable|strict)-.*|disabled?");
+        return numeric ? new Json.Num(text) : Values.booleanOrOther(text);
     }
 }

@@ -19,12 +19,12 @@ public final class DeprecatedStoresCommand {
                                         "store",
                                         call -> ApiCommands.show(call, "get the stores", STORES))
                                 .with(
-                                        old("limit", "store limit", StoreCommand::limits)
+                                        old("limit", "store limit", StoreLimits::run)
                                                 .varargs("TYPE", "add-peer or remove-peer")))
                 .with(
                         CommandNode.group("set", "Deprecated; use 'store limit all'.")
                                 .with(
-                                        old("limit", "store limit all", StoreCommand::limitAll)
+                                        old("limit", "store limit all", StoreLimits::setAll)
                                                 .varargs("RATE [TYPE]", "as in 'store limit'")))
                 .with(
                         Confirmation.flag(

@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.store;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -12,24 +11,25 @@ import org.pdtoolkit.ctl.cli.Arguments;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Confirmation;
-import org.pdtoolkit.ctl.cli.HotspotTables;
+import org.pdtoolkit.ctl.cli.Effect;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.TabularResponse;
+import org.pdtoolkit.ctl.cli.Values;
 import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.View;
 
-/** {@code store}: lists and deletes stores, and sets their labels, weights and limits. */
+/** {@code store}: lists and deletes stores, and sets their labels and weights. */
 public final class StoreCommand {
-    private static final String STORES = "/pd/api/v1/stores";
-    private static final String STORE = "/pd/api/v1/store/";
+    static final String STORES = "/pd/api/v1/stores";
+    static final String STORE = "/pd/api/v1/store/";
     private static final List<String> STATES = List.of("Up", "Offline", "Tombstone");
     private static final List<String> CHECKED =
             List.of("up", "offline", "tombstone", "disconnected", "down");
-    private static final List<String> LIMITS = List.of("add-peer", "remove-peer");
+
     private static final String EXAMPLE = "pdctl store 1";
 
     private StoreCommand() {}
@@ -56,7 +56,7 @@ public final class StoreCommand {
                 .with(cancelDelete())
                 .with(label())
                 .with(weight())
-                .with(limit())
+                .with(StoreLimits.node())
                 .with(
                         Confirmation.flag(
                                         CommandNode.command(
@@ -78,8 +78,8 @@ public final class StoreCommand {
     }
 
     private static String states(Invocation call) {
-        String given = call.option("--state");
-        if (given == null) {
+        String given = String.join(",", call.options("--state"));
+        if (given.isEmpty()) {
             return "";
         }
         StringBuilder query = new StringBuilder();
@@ -102,7 +102,7 @@ public final class StoreCommand {
                         + word.substring(1).toLowerCase(Locale.ROOT);
     }
 
-    private static String id(String text) {
+    static String id(String text) {
         return Ids.decimal(text, "store id", EXAMPLE);
     }
 
@@ -156,6 +156,14 @@ public final class StoreCommand {
                 call,
                 "store " + id + " will be drained and removed from the cluster",
                 call.argument(0));
+        call.predict(
+                () ->
+                        List.of(
+                                new Effect(
+                                        "state of store " + id,
+                                        Json.field(
+                                                Json.field(store(call, id), "store"), "state_name"),
+                                        "Offline")));
         call.client().delete("delete store " + id, STORE + id);
         call.success(Map.of("store_id", id));
     }
@@ -213,12 +221,15 @@ public final class StoreCommand {
     private static void cancelById(Invocation call) {
         Arguments.require(call, "pdctl store cancel-delete 4", "ID");
         String id = id(call.argument(0));
-        Object tree = Json.parse(call.client().get("get store " + id, STORE + id).body());
-        String now = Json.text(Json.field(tree, "store"), "state_name");
+        String now = Json.text(Json.field(store(call, id), "store"), "state_name");
         if (!now.equals("Offline")) {
             throw notOffline(id, now);
         }
         cancel(call, id);
+    }
+
+    private static Object store(Invocation call, String id) {
+        return Json.parse(call.client().get("get store " + id, STORE + id).body());
     }
 
     private static void cancelByAddress(Invocation call) {
@@ -264,13 +275,13 @@ public final class StoreCommand {
      * Parses labels given as {@code key=value} or, as in older scripts, as alternating keys and
      * values.
      */
-    private static Map<String, String> labels(List<String> words) {
+    static Map<String, String> labels(List<String> words) {
         Map<String, String> labels = new TreeMap<>();
         boolean pairs = !words.isEmpty() && words.stream().allMatch(word -> word.contains("="));
         if (pairs) {
             for (String word : words) {
                 int at = word.indexOf('=');
-                labels.put(word.substring(0, at), word.substring(at + 1));
+                labels.put(word.substring(0, at).strip(), word.substring(at + 1).strip());
             }
             return labels;
         }
@@ -298,90 +309,19 @@ public final class StoreCommand {
 
     private static void setWeight(Invocation call) {
         Map<String, Object> body = new LinkedHashMap<>();
-        body.put("leader", number(call.argument(1), 0, "weight", "pdctl store weight 1 2 1"));
-        body.put("region", number(call.argument(2), 0, "weight", "pdctl store weight 1 2 1"));
+        body.put("leader", weight(call.argument(1)));
+        body.put("region", weight(call.argument(2)));
         WriteResults.post(call, "set the weight", STORE + id(call.argument(0)) + "/weight", body);
     }
 
-    private static Json.Num number(String text, double above, String what, String example) {
-        try {
-            double value = Double.parseDouble(text);
-            if (value >= above && value < Double.POSITIVE_INFINITY) {
-                String whole = Long.toString((long) value);
-                return new Json.Num(value == (long) value ? whole : Double.toString(value));
-            }
-        } catch (NumberFormatException e) {
-            // Fall through to the usage error below, which quotes the user's input.
+    private static Json.Num weight(String text) {
+        if (Values.numberOrText(text) instanceof Json.Num number
+                && !number.text().startsWith("-")) {
+            return number;
         }
         throw CtlException.usage(
-                "'"
-                        + text
-                        + "' is not a valid "
-                        + what
-                        + "; expected a number of at least "
-                        + above,
-                "for example: " + example);
-    }
-
-    private static CommandNode limit() {
-        return CommandNode.command(
-                        "limit",
-                        "Shows or sets store limits, in peers per minute.",
-                        StoreCommand::limits)
-                .varargs(
-                        "[ID|all] [KEY VALUE...] [RATE] [TYPE]",
-                        "without arguments, shows the limits")
-                .about(
-                        "TYPE is add-peer or remove-peer; by default both are set. KEY"
-                                + " VALUE pairs after 'all' select the stores that have any of"
-                                + " these labels.")
-                .example("pdctl store limit", "pdctl store limit 1 30", "pdctl store limit all 20");
-    }
-
-    static void limits(Invocation call) {
-        limits(call, new ArrayList<>(call.arguments()));
-    }
-
-    /** Runs {@code store limit all} with the command's arguments. */
-    static void limitAll(Invocation call) {
-        List<String> words = new ArrayList<>(List.of("all"));
-        words.addAll(call.arguments());
-        limits(call, words);
-    }
-
-    private static void limits(Invocation call, List<String> words) {
-        String type = words.isEmpty() ? "" : words.get(words.size() - 1);
-        if (LIMITS.contains(type)) {
-            words.remove(words.size() - 1);
-        } else {
-            type = "";
-        }
-        if (words.isEmpty()) {
-            String query = type.isEmpty() ? "" : "?type=" + type;
-            String path = STORES + "/limit" + query;
-            ApiCommands.show(call, "get the store limits", path, HotspotTables::fromStoreToMetric);
-            return;
-        }
-        String example = "pdctl store limit 1 30";
-        if (words.size() < 2) {
-            throw CtlException.usage("RATE is missing", "for example: " + example);
-        }
-        Map<String, Object> body = new TreeMap<>();
-        body.put("rate", number(words.remove(words.size() - 1), 0.001, "rate", example));
-        if (!type.isEmpty()) {
-            body.put("type", type);
-        }
-        String whom = words.remove(0);
-        if (!words.isEmpty()) {
-            if (!whom.equals("all")) {
-                throw CtlException.usage(
-                        "labels are only allowed after 'all'",
-                        "for example: pdctl store limit all zone z1 30");
-            }
-            body.put("labels", labels(words));
-        }
-        String path = whom.equals("all") ? STORES + "/limit" : STORE + id(whom) + "/limit";
-        WriteResults.post(call, "set the store limit", path, body);
+                "'" + text + "' is not a valid weight; expected a number, 0 or more",
+                "for example: pdctl store weight 1 2 1");
     }
 
     static void removeTombstones(Invocation call) {

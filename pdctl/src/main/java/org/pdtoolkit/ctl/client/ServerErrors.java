@@ -1,0 +1,113 @@
+package org.pdtoolkit.ctl.client;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Interprets the text of PD's error responses. */
+final class ServerErrors {
+    private static final Pattern CODE = Pattern.compile("\\[PD:\\w+:(Err\\w+)]");
+
+    /**
+     * Matches the errors for a missing object. The HTTP status is not enough, because PD returns
+     * 400 or 500 for many of them.
+     */
+    private static final Pattern MISSING =
+            Pattern.compile(
+                    "^\\[PD:\\w+:(Err\\w*Not(Found|Exist)|ErrInvalidStoreID)]|etcdserver:"
+                            + " member not found"
+                            + "|^the label key \\S+ does not exist");
+
+    /** Matches the errors whose cause is in the server rather than in the request. */
+    private static final Pattern INTERNAL =
+            Pattern.compile(
+                    "(?i)^$|^null$|panic|runtime error|internal (server"
+                            + " )?error|exception|\\[PD:(etcd|leveldb|os|io|grpc):");
+
+    private static final Pattern WRONG_TYPE =
+            Pattern.compile(
+                    "json: cannot unmarshal (.+?) into Go struct field"
+                            + " (?:\\w*\\.)?(\\S+) of type (\\S+)");
+    private static final Pattern NOT_A_NUMBER =
+            Pattern.compile("strconv\\.\\w+: parsing (.+): invalid syntax");
+    private static final Pattern BAD_LABEL =
+            Pattern.compile("(.*) does not match format \"?\\^(\\[\\$]\\?)?\\[.*");
+
+    private ServerErrors() {}
+
+    static boolean isNotFound(String said) {
+        return MISSING.matcher(said).find();
+    }
+
+    /**
+     * Returns the message without Go's jargon and without repeated parts. PD's error code moves to
+     * the end, where it can still be searched for.
+     */
+    static String readable(String said) {
+        Matcher code = CODE.matcher(said);
+        String suffix = code.lookingAt() ? " (" + code.group(1) + ")" : "";
+        String text = withoutRepetition(code.replaceAll(""));
+        Matcher type = WRONG_TYPE.matcher(text);
+        Matcher number = NOT_A_NUMBER.matcher(text);
+        Matcher label = BAD_LABEL.matcher(text);
+        if (type.matches()) {
+            text =
+                    type.group(2)
+                            + " must be "
+                            + goType(type.group(3))
+                            + ", but got "
+                            + type.group(1);
+        } else if (number.matches()) {
+            text = number.group(1) + " is not a number";
+        } else if (label.matches()) {
+            text =
+                    "invalid label "
+                            + (label.group(2) == null ? "value '" : "key '")
+                            + label.group(1)
+                            + "': expected letters, digits and - _ . / without blanks"
+                            + (label.group(2) == null
+                                    ? ""
+                                    : ", starting and ending with a letter or digit");
+        }
+        return text + suffix;
+    }
+
+    /** Turns "A: A" into "A". PD repeats the cause of an error that it wraps. */
+    private static String withoutRepetition(String text) {
+        int half = (text.length() - 2) / 2;
+        String first = text.substring(0, Math.max(0, half));
+        return half > 0 && text.equals(first + ": " + first) ? first : text;
+    }
+
+    private static String goType(String type) {
+        return switch (type.replaceAll("\\d+$", "")) {
+            case "uint" -> "a whole number, 0 or more";
+            case "int" -> "a whole number";
+            case "float" -> "a number";
+            case "bool" -> "true or false";
+            case "string" -> "a string";
+            default -> type.startsWith("[]") ? "a list" : "of type " + type;
+        };
+    }
+
+    /** Returns the hint for a rejected request, or an empty string if the message says it all. */
+    static String hint(int status, String said) {
+        if (status >= 500 && INTERNAL.matcher(said).find()) {
+            return "see the log of the PD member that returned the error";
+        }
+        if (said.contains("ErrStoresNotEnough")) {
+            return "add a store first, or lower max-replicas";
+        }
+        if (said.contains("current store limit version")) {
+            return "these limits apply only after 'pdctl config set store-limit-version v1'";
+        }
+        if (said.contains("placement rules feature is disabled")) {
+            return "'pdctl config placement-rules enable' enables them";
+        }
+        boolean aboutExistence =
+                status == 404
+                        || status == 410
+                        || isNotFound(said)
+                        || said.matches("(?i).*(not found|exist).*");
+        return aboutExistence ? ListCommandHints.hint(said) : "";
+    }
+}

@@ -1,0 +1,200 @@
+package org.pdtoolkit.ctl.command.config;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.pdtoolkit.ctl.cli.Confirmation;
+import org.pdtoolkit.ctl.cli.Effect;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.render.Table;
+import org.pdtoolkit.ctl.render.View;
+
+/**
+ * The rules and rule groups that a command adds, changes and deletes. Edits a copy of the current
+ * rules as PD will, and compares the two. The changes go to standard error, because standard output
+ * must match pd-ctl's.
+ */
+final class RuleChanges {
+    private static final Set<String> NOT_COMPARED =
+            Set.of(
+                    "group_id",
+                    "id",
+                    "version",
+                    "create_timestamp",
+                    "action",
+                    "delete_by_id_prefix");
+
+    /** The values that PD treats like an absent field. */
+    private static final Set<Object> DEFAULTS = Set.of("", false, new Json.Num("0"), List.of());
+
+    /** A rule, or the settings of a group if {@code rule} is null. */
+    private record Key(String group, String rule) {
+        String name() {
+            return rule == null ? "rule group " + group : "rule " + group + "/" + rule;
+        }
+    }
+
+    private final Invocation call;
+    private final Map<Key, Object> before;
+    private final Map<Key, Object> after = new LinkedHashMap<>();
+    private boolean known = true;
+    private boolean printed;
+
+    /** Reads the current rules. */
+    RuleChanges(Invocation call) {
+        this.call = call;
+        try {
+            if (Json.parse(call.client().get(RuleGroups.GET, RuleGroups.BUNDLES).body())
+                    instanceof List<?> bundles) {
+                bundles.forEach(this::addBundle);
+            }
+        } catch (CtlException e) {
+            if (!PdClient.isMissingRoute(e)) {
+                throw e;
+            }
+            known = false;
+        }
+        before = new LinkedHashMap<>(after);
+        call.predict(this::effects);
+    }
+
+    /** Applies one entry of a batch; see {@link RuleFile#rules}. */
+    void apply(Map<String, Object> rule) {
+        Key key = new Key(Json.text(rule, "group_id"), Json.text(rule, "id"));
+        if (rule.get("action").equals("add")) {
+            after.put(key, comparable(rule));
+        } else if (Boolean.TRUE.equals(rule.get("delete_by_id_prefix"))) {
+            after.keySet()
+                    .removeIf(
+                            one ->
+                                    one.group().equals(key.group())
+                                            && one.rule() != null
+                                            && one.rule().startsWith(key.rule()));
+        } else {
+            after.remove(key);
+        }
+    }
+
+    /** Deletes the matching groups with their rules. */
+    void deleteGroups(Predicate<String> matches) {
+        after.keySet().removeIf(key -> matches.test(key.group()));
+    }
+
+    /** Adds a group with its rules. */
+    void addBundle(Object bundle) {
+        String group = Json.text(bundle, "group_id");
+        Map<String, Object> settings = new LinkedHashMap<>();
+        settings.put("index", Json.field(bundle, "group_index"));
+        settings.put("override", Json.field(bundle, "group_override"));
+        Object set = comparable(settings);
+        if (!set.equals(Map.of())) {
+            after.put(new Key(group, null), set);
+        }
+        for (Object rule : Json.list(bundle, "rules")) {
+            after.put(new Key(group, Json.text(rule, "id")), comparable(rule));
+        }
+    }
+
+    private static Object comparable(Object tree) {
+        if (tree instanceof List<?> list) {
+            return list.stream().map(RuleChanges::comparable).toList();
+        }
+        if (!(tree instanceof Map<?, ?> map)) {
+            return tree;
+        }
+        Map<Object, Object> fields = new LinkedHashMap<>();
+        map.forEach(
+                (name, value) -> {
+                    if (value != null
+                            && !DEFAULTS.contains(value)
+                            && !NOT_COMPARED.contains(name.toString())) {
+                        boolean hex = name.equals("start_key") || name.equals("end_key");
+                        fields.put(
+                                name,
+                                hex
+                                        ? value.toString().toLowerCase(Locale.ROOT)
+                                        : comparable(value));
+                    }
+                });
+        return fields;
+    }
+
+    /** Returns the changes, deletions first. */
+    private List<Effect> effects() {
+        List<Effect> effects = new ArrayList<>();
+        before.forEach(
+                (key, old) -> {
+                    if (!after.containsKey(key)) {
+                        effects.add(new Effect(key.name(), old, null));
+                    }
+                });
+        after.forEach(
+                (key, next) -> {
+                    if (known && !next.equals(before.get(key))) {
+                        effects.add(new Effect(key.name(), before.get(key), next));
+                    }
+                });
+        return effects;
+    }
+
+    /** Shows the changes and asks for confirmation, if they delete a rule. */
+    void confirmDeletions() {
+        long deleted =
+                before.keySet().stream()
+                        .filter(key -> key.rule() != null && !after.containsKey(key))
+                        .count();
+        if (deleted > 0) {
+            confirm(deleted + (deleted == 1 ? " rule" : " rules") + " will be deleted", "delete");
+        }
+    }
+
+    /** Shows the changes and asks for confirmation; see {@link Confirmation#ask}. */
+    void confirm(String warning, String expected) {
+        if (Confirmation.isRequired(call)) {
+            print();
+        }
+        Confirmation.ask(call, warning, expected);
+    }
+
+    private void print() {
+        if (known && !printed) {
+            List<String> lines = Effect.lines(effects());
+            call.note(
+                    lines.isEmpty()
+                            ? "no rule changes"
+                            : "rule changes:\n  " + String.join("\n  ", lines));
+        }
+        printed = true;
+    }
+
+    /** Prints the result of the write, and the changes. */
+    void show(View result) {
+        print();
+        call.show(
+                new View() {
+                    @Override
+                    public String raw() {
+                        return result.raw();
+                    }
+
+                    @Override
+                    public Object tree() {
+                        Map<Object, Object> tree = new LinkedHashMap<>((Map<?, ?>) result.tree());
+                        tree.put("changes", Effect.tree(effects()));
+                        return tree;
+                    }
+
+                    @Override
+                    public Table table() {
+                        return result.table();
+                    }
+                });
+    }
+}

@@ -1,0 +1,145 @@
+package org.pdtoolkit.ctl.command.config;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.pdtoolkit.ctl.cli.ClosestMatch;
+import org.pdtoolkit.ctl.cli.Values;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Json;
+
+/**
+ * Converts the values of {@code config set}, and says what a rejected value must look like. The
+ * type of a setting is taken from its current value, so this works with every version of PD.
+ */
+final class SettingValues {
+    /** The settings with a fixed set of values. PD stores any string in some of them. */
+    private static final Map<String, List<String>> CHOICES =
+            Map.of(
+                    "region-score-formula-version", List.of("v1", "v2"),
+                    "store-limit-version", List.of("v1", "v2"),
+                    "leader-schedule-policy", List.of("count", "size"),
+                    "key-type", List.of("table", "raw", "txn"));
+
+    private static final Set<String> IN_MIB =
+            Set.of(
+                    "max-merge-region-size",
+                    "max-movable-hot-peer-size",
+                    "max-affinity-merge-region-size");
+
+    /** Matches the errors of Go's decoders, which do not say what is expected. */
+    private static final Pattern UNDECODABLE =
+            Pattern.compile("unmarshal|, but got |invalid syntax|\\btime: |invalid duration");
+
+    private static final String DURATION = "(\\d+(\\.\\d+)?(ns|µs|us|ms|s|m|h))+";
+
+    private SettingValues() {}
+
+    /** A setting and its current value. */
+    record Setting(String path, Object value) {}
+
+    private static String name(String key) {
+        return key.substring(key.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
+    }
+
+    /**
+     * Returns the JSON value to send.
+     *
+     * @throws CtlException if the setting has a fixed set of values and this is not one of them
+     */
+    static Object parse(String key, String text) {
+        String name = name(key);
+        String word = text.strip().toLowerCase(Locale.ROOT);
+        List<String> choices = CHOICES.get(name);
+        if (choices != null && !word.isEmpty() && !choices.contains(word)) {
+            String meant = ClosestMatch.to(word, choices);
+            throw new CtlException(
+                    ExitCode.FAILED,
+                    "invalid value '"
+                            + text
+                            + "' for "
+                            + key
+                            + ": expected "
+                            + String.join(" or ", choices),
+                    "for example: pdctl config set "
+                            + name
+                            + " "
+                            + (meant.isEmpty() ? choices.get(0) : meant));
+        }
+        if (choices != null || word.equals("true") || word.equals("false")) {
+            return word;
+        }
+        return name.equals("location-labels")
+                ? text.strip().replaceAll("\\s*,\\s*", ",")
+                : Values.numberOrText(text);
+    }
+
+    /** Returns whether PD rejected a request because a value has the wrong type or syntax. */
+    static boolean isUndecodable(CtlException e) {
+        return e.exit() == ExitCode.FAILED && UNDECODABLE.matcher(e.getMessage()).find();
+    }
+
+    /** Returns all settings of a configuration, by dotted path and in PD's order. */
+    static List<Setting> flatten(String prefix, Object config) {
+        List<Setting> settings = new ArrayList<>();
+        if (config instanceof Map<?, ?> section) {
+            section.forEach(
+                    (name, value) -> {
+                        settings.add(new Setting(prefix + name, value));
+                        settings.addAll(flatten(prefix + name + ".", value));
+                    });
+        }
+        return settings;
+    }
+
+    /** Returns the setting that PD selects for a key, which may omit the section. */
+    static Optional<Setting> find(List<Setting> settings, String key) {
+        return settings.stream()
+                .filter(
+                        one ->
+                                key.contains(".")
+                                        ? one.path().equalsIgnoreCase(key)
+                                        : name(one.path()).equals(key))
+                .findFirst();
+    }
+
+    /** Returns the name of the setting that is closest to an unknown key, or an empty string. */
+    static String closest(List<Setting> settings, String key) {
+        return ClosestMatch.to(name(key), settings.stream().map(one -> name(one.path())).toList());
+    }
+
+    /** Returns the error for a value that PD could not decode. */
+    static CtlException wrongType(Setting setting, String text, CtlException cause) {
+        Object now = setting.value();
+        String expected;
+        if (now instanceof Boolean || "true".equals(now) || "false".equals(now)) {
+            expected = "true or false";
+        } else if (now instanceof Json.Num) {
+            boolean whole = cause.getMessage().matches(".*(type u?int|a whole number).*");
+            expected =
+                    IN_MIB.contains(name(setting.path()))
+                            ? "a whole number of MiB, without a unit"
+                            : whole && text.startsWith("-")
+                                    ? "a whole number, 0 or more"
+                                    : whole ? "a whole number" : "a number";
+        } else if (now instanceof String old) {
+            expected =
+                    old.matches(DURATION)
+                            ? "a duration with a unit (ms, s, m or h), such as 30m"
+                            : "a string that is not a number";
+        } else {
+            expected = "a JSON list or object, which only the HTTP API can set";
+        }
+        return new CtlException(
+                cause.exit(),
+                "invalid value '" + text + "' for " + setting.path() + ": expected " + expected,
+                "the current value is "
+                        + (now instanceof String old && !old.isEmpty() ? old : Json.compact(now)),
+                cause);
+    }
+}
