@@ -33,7 +33,9 @@ final class ElectionsCommand {
                 .about(
                         "Each election shows three durations: time without a Raft"
                                 + " leader, time to claim the PD leadership, and time to prepare"
-                                + " for serving. Any member can report the history. pd-node keeps"
+                                + " for serving. The cause 'stopped' is a clean shutdown of the"
+                                + " previous leader, and 'gone' a crash or a lost connection. Any"
+                                + " member can report the history. pd-node keeps"
                                 + " the last 50 elections; pd-server keeps none.")
                 .example("pdctl member history", "pdctl member history -o table");
     }

@@ -74,9 +74,7 @@ public final class LogCommand {
     }
 
     private static boolean isLevel(String level) {
-        return LEVELS.contains(level.toLowerCase(Locale.ROOT))
-                || level.equalsIgnoreCase("warning")
-                || level.equalsIgnoreCase("panic");
+        return LEVELS.contains(level.toLowerCase(Locale.ROOT)) || level.equalsIgnoreCase("warning");
     }
 
     /**
