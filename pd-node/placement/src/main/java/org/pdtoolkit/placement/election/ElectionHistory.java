@@ -15,6 +15,7 @@ import org.pdtoolkit.placement.PdLeadership.Election;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementEvent;
 import org.pdtoolkit.placement.PlacementException;
+import org.pdtoolkit.placement.StepDownReason;
 import org.pdtoolkit.placement.TimeSource;
 import org.pdtoolkit.placement.keys.KeyPath;
 
@@ -34,6 +35,7 @@ public final class ElectionHistory implements EventSink {
     private static final long NANOS_PER_MILLI = 1_000_000L;
     static final char SEPARATOR = '\t';
     private static final int FIELDS = 8;
+    private static final String STOPPED = "stopped";
 
     private final OwnerThreadKv kv;
     private final Consensus consensus;
@@ -71,11 +73,28 @@ public final class ElectionHistory implements EventSink {
             onLeaderLost(stale.memberId(), "gone");
         } else if (event instanceof PlacementEvent.SteppedDown ended) {
             onLeaderLost(consensus.memberId(), ended.reason().text());
+            if (ended.reason() == StepDownReason.STOPPING) {
+                announceStop();
+            }
         } else if (event instanceof PlacementEvent.CampaignWon) {
             wonNanos = time.monotonicNanos();
         } else if (event instanceof PlacementEvent.LeaderElected elected) {
             record(elected);
         }
+    }
+
+    /**
+     * Stores a note for the next leader, which otherwise cannot distinguish a shutdown from a
+     * crash. The write precedes the Raft leader transfer of the shutdown; if it is lost, the cause
+     * is "gone".
+     */
+    private void announceStop() {
+        Bytes note = Bytes.utf8(STOPPED + SEPARATOR + name(consensus.memberId()));
+        kv.txn(
+                List.of(),
+                List.of(Op.Put.of(keys.leaderTransfer(), note)),
+                List.of(),
+                (result, error) -> {});
     }
 
     /**
@@ -129,7 +148,7 @@ public final class ElectionHistory implements EventSink {
 
     /**
      * Appends an election record. If leadership was transferred to this member, the stored transfer
-     * reason becomes the record's cause.
+     * reason becomes the record's cause, and so does the previous leader's note of a shutdown.
      */
     private void write(long revision, Election record, List<KeyValue> found) {
         List<Op> writes = new ArrayList<>();
@@ -140,6 +159,9 @@ public final class ElectionHistory implements EventSink {
             String[] order = found.get(found.size() - 1).value().toUtf8().split("\t", 2);
             if (order[0].equals(Long.toUnsignedString(consensus.memberId()))) {
                 told = record.withCause("handed over: " + order[order.length - 1]);
+            } else if (order[0].equals(STOPPED)
+                    && order[order.length - 1].equals(record.previous())) {
+                told = record.withCause(STOPPED);
             }
             writes.add(Op.Delete.of(keys.leaderTransfer()));
         }

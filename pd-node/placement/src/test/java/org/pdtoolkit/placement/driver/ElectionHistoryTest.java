@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.Op;
@@ -61,6 +62,19 @@ class ElectionHistoryTest {
         cluster.await(moved::isDone);
         cluster.await(() -> cluster.node(2).serving());
         assertEquals("handed over: transfer requested", history(3).get(0).cause());
+    }
+
+    @Test
+    void aShutdownIsNotReportedAsACrash() {
+        cluster.run(World.SECOND);
+        CompletableFuture<Void> stopped = cluster.node(1).driver().stop();
+        cluster.await(stopped::isDone);
+        cluster.run(20 * World.MILLI);
+        cluster.raft.automatic = true;
+        cluster.node(1).crash();
+        cluster.await(() -> cluster.servingNode().isPresent());
+        Election next = history((int) cluster.servingNode().orElseThrow().id).get(0);
+        assertEquals(List.of("pd1", "stopped"), List.of(next.previous(), next.cause()));
     }
 
     @Test
