@@ -129,17 +129,17 @@ final class RestoreTransformer implements ContentSink {
 
     @Override
     public void snapshot(long index, long term) {
-        // Nothing to do: a file saved by etcdctl contains no Raft snapshot.
+        // Nothing to do: a snapshot file contains no Raft snapshot.
     }
 
     @Override
     public void snapshotBytes(byte[] piece, int length) {
-        // Nothing to do: a file saved by etcdctl contains no Raft snapshot.
+        // Nothing to do: a snapshot file contains no Raft snapshot.
     }
 
     @Override
     public void region(long id, Bytes value) {
-        // Nothing to do: a file saved by etcdctl contains no region metadata.
+        // Nothing to do: a snapshot file contains no region metadata.
     }
 
     @Override

@@ -43,7 +43,7 @@ record SnapshotFile(Path path, long bytes) {
         if (!Files.isRegularFile(path)) {
             throw new OfflineException(
                     ExitCode.USAGE,
-                    path + ": no such file. Give a file saved by 'etcdctl snapshot save'");
+                    path + ": no such file. Give a file saved by 'pdctl snapshot save'");
         }
         long size = Files.size(path);
         requireMagic(path);
@@ -91,7 +91,7 @@ record SnapshotFile(Path path, long bytes) {
                 path
                         + ": not a snapshot: it does not begin with \""
                         + new String(ContentFormat.MAGIC, StandardCharsets.US_ASCII)
-                        + "\". Give a file that 'etcdctl snapshot save' saved from pd-node");
+                        + "\". Give a file that 'pdctl snapshot save' saved from pd-node");
     }
 
     private void requireDigest() throws IOException {

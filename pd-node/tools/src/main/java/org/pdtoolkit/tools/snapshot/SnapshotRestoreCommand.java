@@ -21,6 +21,7 @@ import org.pdtoolkit.tools.storage.ExitCode;
 import org.pdtoolkit.tools.storage.NewDirectory;
 import org.pdtoolkit.tools.storage.Progress;
 import org.pdtoolkit.tools.storage.ProgressCommand;
+import org.pdtoolkit.units.ByteSize;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -47,7 +48,7 @@ import picocli.CommandLine.Parameters;
                     + " --advertise-peer-urls http://10.0.0.1:2380"
         })
 final class SnapshotRestoreCommand extends ProgressCommand {
-    @Parameters(paramLabel = "FILE", description = "File saved by 'etcdctl snapshot save'.")
+    @Parameters(paramLabel = "FILE", description = "File saved by 'pdctl snapshot save'.")
     private Path file;
 
     @Option(
@@ -158,27 +159,42 @@ final class SnapshotRestoreCommand extends ProgressCommand {
                         return encoder.sha256();
                     });
         }
+        printResult(group, snapshot);
+        return ExitCode.OK.number();
+    }
+
+    private void printResult(BootstrapState group, SnapshotFile snapshot) {
         streams()
                 .out()
                 .println(
-                        directory
-                                + ": restored: "
-                                + progress.counts()
-                                + ", member "
+                        "restored "
+                                + file
+                                + " ("
+                                + ByteSize.formatRounded(snapshot.bytes())
+                                + ") into "
+                                + directory
+                                + " for member "
+                                + name
+                                + " (id "
                                 + Long.toHexString(group.identity().memberId())
-                                + " of cluster "
+                                + ") of the new Raft cluster "
                                 + Long.toHexString(group.identity().clusterId()));
         streams()
                 .out()
                 .println(
-                        "next: restore the other members, then start each: pd-node --name "
-                                + name
-                                + " --data-dir "
-                                + directory
+                        "new ids skip "
+                                + idMargin
+                                + ", and new timestamps start at least "
+                                + timestampMarginSeconds
+                                + " s after the snapshot's; the stores will report their"
+                                + " regions again");
+        streams()
+                .out()
+                .println(
+                        "next: restore every other member from the same file, check that"
+                                + " all print this cluster id, and start them; this one needs"
                                 + " --storage "
-                                + backend
-                                + " with the same --initial-cluster and token");
-        return ExitCode.OK.number();
+                                + backend);
     }
 
     private void requireRange(String flag, long value, long max) {

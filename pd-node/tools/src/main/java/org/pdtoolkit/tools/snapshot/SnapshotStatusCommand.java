@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
                         + " of keys and size.",
         footer = "Example: pd-node snapshot status backup.db --format json")
 final class SnapshotStatusCommand extends OfflineCommand {
-    @Parameters(paramLabel = "FILE", description = "File saved by 'etcdctl snapshot save'.")
+    @Parameters(paramLabel = "FILE", description = "File saved by 'pdctl snapshot save'.")
     private Path file;
 
     @Mixin private FormatOption format;

@@ -1,5 +1,5 @@
 /**
- * Implements {@code pd-node snapshot}, which inspects a file saved by {@code etcdctl snapshot save}
+ * Implements {@code pd-node snapshot}, which inspects a file saved by {@code pdctl snapshot save}
  * and restores the members of a new cluster from it.
  *
  * <p>Start with {@link org.pdtoolkit.tools.snapshot.SnapshotRestoreCommand}. Snapshot data is

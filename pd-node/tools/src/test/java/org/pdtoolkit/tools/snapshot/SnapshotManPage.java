@@ -22,7 +22,7 @@ public final class SnapshotManPage extends CommandManPage {
                         SnapshotCommand.of(STREAMS));
         line(".SH DESCRIPTION");
         text(
-                "A snapshot is the file that \\fBetcdctl snapshot save\\fR saves from a"
+                "A snapshot is the file that \\fBpdctl snapshot save\\fR saves from a"
                         + " running node. It contains all keys with their history, and the leases,"
                         + " users, roles and alarms, at one point in time. The node continues to"
                         + " serve requests while the snapshot is saved.",
@@ -58,7 +58,7 @@ public final class SnapshotManPage extends CommandManPage {
                         + " \\fBpd-node-storage\\fR(8). It has an empty log header, the key"
                         + " history and the replicated records, and no Raft snapshot. Zeros pad"
                         + " the content to a multiple of 512 bytes, followed by the SHA\\-256 of"
-                        + " all preceding bytes (32 bytes). etcdctl checks only the size; restore"
+                        + " all preceding bytes (32 bytes). pdctl checks this digest; restore"
                         + " verifies everything. etcd's own snapshots (bbolt databases) are"
                         + " detected and rejected.");
         environmentAndExit();
