@@ -1,0 +1,159 @@
+package org.pdtoolkit.tests.guides;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.tests.process.PdEndpoints;
+import org.pdtoolkit.wire.pdpb.AllocIDRequest;
+import org.pdtoolkit.wire.pdpb.PDGrpc;
+import org.pdtoolkit.wire.pdpb.RequestHeader;
+
+/** Backs up a cluster, uses more ids and splits regions, loses all members, and restores. */
+@Tag("slow")
+class BackupAndRestoreTest {
+    /** More than one batch of the id allocator, so that the snapshot's limit is outdated. */
+    private static final int IDS = 2_500;
+
+    @Test
+    void noIdOrTimestampRepeatsAndNoRangeIsMissing(@TempDir Path directory) throws IOException {
+        try (GuideHost host = new GuideHost(directory)) {
+            host.startCluster("election-interval = \"3s\"", "lease = 20");
+            host.startStores("--stores=3", "--regions=8");
+            Guide guide = host.guide("backup-and-restore.md");
+            assertTrue(guide.run("Save a snapshot").contains("checksum verified"));
+            assertTrue(guide.run("Back up every hour").contains(".snapshot"));
+            assertFailedWriteLeavesTheOldFile(host);
+            assertRetention(host);
+
+            long lastId = allocateIds(host, IDS);
+            split(host);
+            Set<Long> before = regionAndPeerIds(host);
+            int regions = regions(host);
+            assertTrue(before.stream().anyMatch(id -> id > lastId), before::toString);
+            long lastTimestamp = timestamp(host);
+
+            host.run("systemctl kill pd-node@pd1 pd-node@pd2");
+            assertQuorumIsRequired(host);
+            host.run("systemctl kill pd-node@pd3; rm -r /var/lib/pd-node/pd[12]");
+            for (int step = 0; step < 4; step++) {
+                guide.run("Restore", step);
+            }
+
+            assertTrue(timestamp(host) > lastTimestamp);
+            long firstId = allocateIds(host, 1);
+            assertTrue(before.stream().allMatch(id -> id < firstId), firstId + " and " + before);
+            awaitRegions(host, regions);
+            split(host);
+            Set<Long> added = regionAndPeerIds(host);
+            added.removeAll(before);
+            assertTrue(
+                    added.size() >= 4 && added.stream().allMatch(id -> id > firstId),
+                    added::toString);
+            assertEquals("[]", guide.run("Restore", 4).strip().replace("null", "[]"));
+            guide.assertAllRan();
+        }
+    }
+
+    /** A file size limit fails the write as a full disk does. */
+    private static void assertFailedWriteLeavesTheOldFile(GuideHost host) throws IOException {
+        GuideHost.Result result =
+                host.attempt(
+                        "cp pd.snapshot good; (ulimit -f 1; exec pdctl snapshot save"
+                                + " pd.snapshot) 2>&1 | cat");
+        assertEquals(1, result.exitCode(), result.output());
+        assertTrue(result.output().contains("the file was not changed"), result.output());
+        assertEquals(-1, Files.mismatch(host.path("good"), host.path("pd.snapshot")));
+        assertFalse(host.run("ls -A").contains(".part"));
+    }
+
+    /** Keeps the new file although another sorts later, and deletes no file with another name. */
+    private static void assertRetention(GuideHost host) {
+        host.run(
+                "mkdir 'a b' && cd 'a b' && touch"
+                        + " pd-{2001,2002,2999}0101T000000Z.snapshot pd-mine.snapshot && touch -d"
+                        + " yesterday .pdctl-1.part && cd .. && pd-backup --keep 2 'a b'");
+        List<String> left = host.run("LC_ALL=C ls -A 'a b'").lines().toList();
+        assertEquals(
+                List.of("pd-29990101T000000Z.snapshot", "pd-mine.snapshot"),
+                left.subList(1, left.size()));
+        assertTrue(host.run("pd-node snapshot status 'a b'/" + left.get(0)).contains("HASH"));
+    }
+
+    private static void assertQuorumIsRequired(GuideHost host) {
+        host.await(
+                "pdctl snapshot save stale --timeout 2s --dry-run && code=0 || code=$?;"
+                        + " test $code = 6");
+        String backups = host.run("ls -A 'a b'");
+        assertEquals(6, host.attempt("pd-backup --keep 1 'a b' -- --timeout 2s").exitCode());
+        assertEquals(backups, host.run("ls -A 'a b'"));
+        String output =
+                host.run(
+                        "pdctl snapshot save stale --timeout 2s --allow-stale &&"
+                                + " pd-node snapshot status stale");
+        assertTrue(output.contains("may lack writes"), output);
+    }
+
+    private static long timestamp(GuideHost host) {
+        return Long.parseLong(host.await("pdctl tso now 2>/dev/null").strip());
+    }
+
+    private static long allocateIds(GuideHost host, int count) {
+        try (PdEndpoints endpoints = new PdEndpoints(host.clientUrls())) {
+            endpoints.awaitQuietly(
+                    "a leader", GuideHost.PATIENCE, () -> endpoints.leaderUrl().isPresent());
+            RequestHeader header =
+                    RequestHeader.newBuilder().setClusterId(endpoints.clusterId()).build();
+            long id =
+                    PDGrpc.newBlockingStub(endpoints.channel(endpoints.leaderUrl().orElseThrow()))
+                            .withDeadlineAfter(1, TimeUnit.MINUTES)
+                            .allocID(
+                                    AllocIDRequest.newBuilder()
+                                            .setHeader(header)
+                                            .setCount(count)
+                                            .build())
+                            .getId();
+            assertTrue(id >= count, "AllocID returned " + id);
+            return id;
+        }
+    }
+
+    private static void split(GuideHost host) {
+        int before = regions(host);
+        host.await(
+                "pdctl operator add split-region $(pdctl region --jq '.regions[1].id')"
+                        + " --policy approximate");
+        awaitRegions(host, before + 1);
+    }
+
+    private static int regions(GuideHost host) {
+        return Integer.parseInt(host.await("pdctl region --jq .count 2>/dev/null").strip());
+    }
+
+    private static void awaitRegions(GuideHost host, int count) {
+        host.await(
+                "test $(pdctl region --jq '[.regions[] | select(.leader.id > 0)] | length') -ge "
+                        + count);
+    }
+
+    private static Set<Long> regionAndPeerIds(GuideHost host) {
+        List<Long> ids =
+                host.await("pdctl region --jq '.regions[] | .id, .peers[].id' 2>/dev/null")
+                        .lines()
+                        .map(Long::valueOf)
+                        .toList();
+        Set<Long> distinct = new TreeSet<>(ids);
+        assertEquals(ids.size(), distinct.size(), () -> "an id is used twice: " + ids);
+        return distinct;
+    }
+}
