@@ -1,12 +1,14 @@
 package org.pdtoolkit.ctl.client;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
  * The connection settings for a cluster.
  *
- * @param endpoints the client URLs, tried in order
+ * @param endpoints the client URLs, tried in order; those without a scheme use https if a CA or a
+ *     certificate is given
  * @param cacert the PEM file of trusted CAs; empty for the JDK's trust store
  * @param cert the PEM file of the client certificate; empty for none
  * @param key the PEM file of the client key; empty for none
@@ -21,7 +23,11 @@ public record Connection(
         Duration timeout,
         Credentials credentials) {
     public Connection {
-        endpoints = List.copyOf(endpoints);
+        List<Endpoint> resolved = new ArrayList<>();
+        for (Endpoint endpoint : endpoints) {
+            resolved.add(endpoint.withTls(!cacert.isEmpty() || !cert.isEmpty()));
+        }
+        endpoints = List.copyOf(resolved);
     }
 
     /** Creates the settings for a connection without an etcd user. */

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
@@ -49,7 +50,7 @@ final class Dialer {
     Socket open(Endpoint endpoint, long deadline, String... protocols) throws NotSentException {
         // Load the TLS files first, so that a bad file is reported even if the port is closed.
         SSLSocketFactory factory = endpoint.secure() ? tls() : null;
-        Socket socket = new Socket();
+        Socket socket = factory == null ? new Socket() : new AlertSocket();
         Cancellation.current().watch(socket);
         try {
             socket.connect(
@@ -62,11 +63,22 @@ final class Dialer {
             return secure(factory, socket, endpoint, protocols);
         } catch (IOException e) {
             close(socket);
-            throw new NotSentException(e);
+            TlsDiagnosis diagnosis = TlsDiagnosis.of(e, endpoint, connection);
+            throw new NotSentException(diagnosis == null ? e : diagnosis);
         } catch (RuntimeException e) {
             close(socket);
             throw e;
         }
+    }
+
+    /**
+     * Returns the exception to throw for a failure on a socket from {@link #open}. Under TLS 1.3, a
+     * client learns only at its first read that its certificate was rejected. The server has then
+     * not read the request.
+     */
+    IOException explain(Endpoint endpoint, SSLException failure) {
+        TlsDiagnosis diagnosis = TlsDiagnosis.of(failure, endpoint, connection);
+        return diagnosis == null ? failure : new NotSentException(diagnosis);
     }
 
     private synchronized SSLSocketFactory tls() {

@@ -7,15 +7,18 @@ import java.util.List;
  * The client URL of one PD member.
  *
  * @param base scheme, host, port and optional path prefix, without a trailing slash
+ * @param schemeGiven whether the user wrote {@code http://} or {@code https://}; ignored by {@link
+ *     #equals}
  */
-public record Endpoint(String base) {
+public record Endpoint(String base, boolean schemeGiven) {
     private static final String EXPECTED =
             "expected a comma-separated list of host:port, http://host:port,"
                     + " https://host:port or pd://host:port";
 
     /**
      * Parses the comma-separated addresses of {@code -u}. An address without a scheme, or with
-     * pd-ctl's scheme {@code pd://} or {@code tikv://}, uses http.
+     * pd-ctl's scheme {@code pd://} or {@code tikv://}, uses http unless {@link #withTls} is
+     * called.
      *
      * @throws CtlException with {@link ExitCode#USAGE} if an address is invalid
      */
@@ -34,6 +37,7 @@ public record Endpoint(String base) {
         if (mark < 0 && rest.startsWith("//")) {
             rest = rest.substring(2);
         }
+        boolean given = mark >= 0 && scheme.startsWith("http");
         if (scheme.equals("pd") || scheme.equals("tikv")) {
             scheme = "http";
         }
@@ -51,7 +55,7 @@ public record Endpoint(String base) {
                 throw bad(text, "invalid character '" + c + "'");
             }
         }
-        return new Endpoint(scheme + "://" + rest);
+        return new Endpoint(scheme + "://" + rest, given);
     }
 
     private static void checkAuthority(String text, String authority) {
@@ -79,6 +83,24 @@ public record Endpoint(String base) {
         return CtlException.usage(
                 "'" + text + "' is not a valid PD address: " + why + "; " + EXPECTED,
                 "for example: pdctl -u http://127.0.0.1:2379 member");
+    }
+
+    /** Returns this endpoint with https or http, unless the user chose the scheme. */
+    Endpoint withTls(boolean tls) {
+        if (schemeGiven || tls == secure()) {
+            return this;
+        }
+        return new Endpoint((tls ? "https" : "http") + base.substring(base.indexOf(':')), false);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Endpoint endpoint && base.equals(endpoint.base);
+    }
+
+    @Override
+    public int hashCode() {
+        return base.hashCode();
     }
 
     boolean secure() {

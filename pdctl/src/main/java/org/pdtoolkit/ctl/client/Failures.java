@@ -84,7 +84,9 @@ final class Failures {
         String text = reason(cause);
         String why = text;
         String hint = "check that the server uses TLS, then check --cacert, --cert and --key";
-        if (cause instanceof SocketTimeoutException) {
+        if (cause instanceof TlsDiagnosis diagnosis) {
+            hint = diagnosis.hint();
+        } else if (cause instanceof SocketTimeoutException) {
             why = "timed out";
         } else if (text.contains("PKIX path") || text.contains("trustAnchors")) {
             why = "the server certificate is not signed by a trusted CA";
@@ -182,7 +184,7 @@ final class Failures {
 
     private static String hintOf(ExitCode exit, int status, String said) {
         if (isPlainToTls(said)) {
-            return "the server requires TLS: use https:// and pass --cacert";
+            return "the server requires TLS: use https:// instead of http://, and pass --cacert";
         }
         if (isMissingEndpoint(said)) {
             return "check that this is a PD client URL, not a peer URL";

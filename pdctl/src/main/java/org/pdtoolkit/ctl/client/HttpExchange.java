@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.net.Socket;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import javax.net.ssl.SSLException;
 
 /**
  * A minimal HTTP/1.1 client. The JDK's clients load too slowly: {@code HttpURLConnection} doubles
@@ -45,6 +46,8 @@ final class HttpExchange {
                 return new Response(endpoint, status, "");
             }
             return new Response(endpoint, status, text(answer));
+        } catch (SSLException e) {
+            throw dial.explain(endpoint, e);
         }
     }
 

@@ -12,12 +12,14 @@ import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
  * Builds an {@code SSLContext} from the PEM files of {@code --cacert}, {@code --cert} and {@code
@@ -71,7 +73,9 @@ final class TlsFiles {
         TrustManagerFactory factory =
                 TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         factory.init(store);
-        return factory.getTrustManagers();
+        return new TrustManager[] {
+            new ServerTrust((X509ExtendedTrustManager) factory.getTrustManagers()[0])
+        };
     }
 
     private static KeyManager[] keys(Path certFile, Path keyFile)
@@ -112,11 +116,11 @@ final class TlsFiles {
         return signature.verify(signed);
     }
 
-    private static List<Certificate> certificates(String option, Path file) {
+    static List<X509Certificate> certificates(String option, Path file) {
         try {
             List<Certificate> certificates = new PemText(read(option, file)).certificates();
             if (!certificates.isEmpty()) {
-                return certificates;
+                return certificates.stream().map(X509Certificate.class::cast).toList();
             }
         } catch (CertificateException | IllegalArgumentException e) {
             // Fall through to the error below, which says that the file has no certificate.
