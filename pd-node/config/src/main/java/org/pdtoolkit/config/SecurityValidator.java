@@ -87,6 +87,9 @@ final class SecurityValidator {
                 TlsKeys.ROWS.stream().filter(given::contains).forEach(this::warnWithoutTls);
             }
             ports();
+            if (broken.isEmpty() && errors.isEmpty()) {
+                CertificateValidator.check(config, errors, warnings);
+            }
         }
     }
 

@@ -1,13 +1,16 @@
 package org.pdtoolkit.config;
 
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.pdtoolkit.kv.group.MemberUrl;
 import org.pdtoolkit.net.tls.CipherSuites;
 import org.pdtoolkit.net.tls.CommonName;
+import org.pdtoolkit.net.tls.OwnCertificate;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.net.tls.TlsRules;
 
@@ -40,6 +43,39 @@ public final class TlsSettings {
                         peerNames(config),
                         TlsKeys.PEER_CERT_ALLOWED_HOSTNAME,
                         TlsKeys.PEER_CRL_FILE));
+    }
+
+    /**
+     * Returns the certificate of the client port. Members of a PD cluster call each other there.
+     */
+    static Optional<OwnCertificate> clientCertificate(NodeConfig config) {
+        return clientPort(config)
+                .map(
+                        files ->
+                                new OwnCertificate(
+                                        files,
+                                        secureHosts(config.advertiseClientUrls()),
+                                        !config.etcdOnly()));
+    }
+
+    /** Returns the certificate of the peer port. */
+    public static Optional<OwnCertificate> peerCertificate(NodeConfig config) {
+        return peers(config)
+                .map(
+                        files ->
+                                new OwnCertificate(
+                                        files, secureHosts(config.advertisePeerUrls()), true));
+    }
+
+    /**
+     * Returns the hosts of the https URLs. A wildcard address is not a host that others connect to.
+     */
+    private static List<String> secureHosts(List<URI> urls) {
+        return urls.stream()
+                .filter(url -> url.getScheme().equals("https"))
+                .map(url -> MemberUrl.of(url.toString()).host().replaceAll("[\\[\\]]", ""))
+                .filter(host -> !host.matches("[0:.]+"))
+                .toList();
     }
 
     /** Returns the allowed common names of member certificates; an empty list allows any name. */

@@ -10,6 +10,7 @@ import io.netty.handler.timeout.ReadTimeoutHandler;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLException;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.raft.Message;
@@ -36,6 +37,7 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
     private final Executor snapshotExecutor;
     private final LogLimiter limiter;
     private final PeerTransport.Timeouts timeouts;
+    private final PeerTransport.PeerTls tls;
     private final Consumer<Hello> strangers;
     private Hello hello;
 
@@ -58,6 +60,7 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
             Executor snapshotExecutor,
             LogLimiter limiter,
             PeerTransport.Timeouts timeouts,
+            PeerTransport.PeerTls tls,
             Consumer<Hello> strangers) {
         super(false);
         this.strangers = strangers;
@@ -66,6 +69,7 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
         this.snapshotExecutor = snapshotExecutor;
         this.limiter = limiter;
         this.timeouts = timeouts;
+        this.tls = tls;
     }
 
     @Override
@@ -249,7 +253,14 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
                 cause instanceof DecoderException && cause.getCause() != null
                         ? cause.getCause()
                         : cause;
-        if (limiter.allow("accept-" + root.getClass().getSimpleName())) {
+        if (root instanceof SSLException && hello == null) {
+            if (limiter.allow("accept-" + root.getClass().getSimpleName())) {
+                LOG.warn(
+                        "TLS handshake with a peer failed: remote={} cause=\"{}\"",
+                        context.channel().remoteAddress(),
+                        tls.explanation().apply(root));
+            }
+        } else if (limiter.allow("accept-" + root.getClass().getSimpleName())) {
             LOG.warn(
                     "peer connection closed: remote={} cause=\"{}\"",
                     context.channel().remoteAddress(),

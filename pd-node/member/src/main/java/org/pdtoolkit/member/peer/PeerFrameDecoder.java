@@ -16,10 +16,16 @@ final class PeerFrameDecoder extends ByteToMessageDecoder {
     static final class InvalidPrefaceException extends DecoderException {
         private static final long serialVersionUID = 1L;
 
-        InvalidPrefaceException() {
-            super("the connection does not start with the peer protocol's preface");
+        InvalidPrefaceException(boolean tls) {
+            super(
+                    tls
+                            ? "the other side uses TLS, but this member's peer-urls use http://"
+                            : "the connection does not start with the peer protocol's preface");
         }
     }
+
+    /** The first byte of a TLS handshake record. */
+    private static final byte TLS_HANDSHAKE = 0x16;
 
     private boolean prefaceSeen;
 
@@ -94,7 +100,7 @@ final class PeerFrameDecoder extends ByteToMessageDecoder {
                     http.takeOver(context);
                     return false;
                 }
-                throw new InvalidPrefaceException();
+                throw new InvalidPrefaceException(in.getByte(in.readerIndex()) == TLS_HANDSHAKE);
             }
         }
         if (have < PeerFrame.PREFACE.length) {

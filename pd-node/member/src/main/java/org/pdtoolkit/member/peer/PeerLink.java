@@ -10,7 +10,8 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.handler.ssl.SslContext;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.ArrayList;
@@ -18,6 +19,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.kv.group.MemberUrl;
@@ -94,12 +97,12 @@ final class PeerLink {
         this.limiter = limiter;
         this.loop = dialler.group().next();
         this.bootstrap = dialler.bootstrap(loop);
-        this.ssl = dialler.ssl();
+        this.tls = dialler.tls();
         this.silenceMillis = dialler.silenceMillis();
         this.traffic = dialler.traffic();
     }
 
-    private final SslContext ssl;
+    private final PeerTransport.PeerTls tls;
     private final PeerTraffic traffic;
 
     /**
@@ -110,7 +113,7 @@ final class PeerLink {
     record Dialler(
             EventLoopGroup group,
             Bootstrap template,
-            SslContext ssl,
+            PeerTransport.PeerTls tls,
             int silenceMillis,
             PeerTraffic traffic) {
         Bootstrap bootstrap(EventLoop loop) {
@@ -205,16 +208,51 @@ final class PeerLink {
     }
 
     private void onDialled(URI url, boolean success, Throwable cause) {
-        if (success || closed || stream != PeerFrame.Stream.CONTROL) {
-            return;
+        if (!success) {
+            logUnreachable(url, cause.getMessage());
         }
-        // Log each distinct error once until the peer is connected.
-        if (dialFailures.size() < DIAL_FAILURES_MAX && dialFailures.add(cause.getMessage())) {
+    }
+
+    /** Logs each distinct error once until the peer is connected. */
+    private void logUnreachable(URI url, String cause) {
+        if (!closed
+                && stream == PeerFrame.Stream.CONTROL
+                && dialFailures.size() < DIAL_FAILURES_MAX
+                && dialFailures.add(cause)) {
             LOG.info(
                     "peer not reachable yet: peer={} url={} cause=\"{}\"",
                     handler.nameOf(peer),
                     url,
-                    cause.getMessage());
+                    cause);
+        }
+    }
+
+    /** Logs a connection that ended before the peer's first frame, if TLS may be the reason. */
+    private void logUnanswered(URI url, Channel channel, Throwable cause) {
+        Supplier<String> reason;
+        if (url.getScheme().equals("https") != (tls != null)) {
+            reason =
+                    () ->
+                            "the peer's URL and this member's peer-urls must both use"
+                                    + " http:// or both https://";
+        } else if (cause instanceof SSLException) {
+            reason = () -> tls.explanation().apply(cause);
+        } else {
+            SslHandler ssl = channel.pipeline().get(SslHandler.class);
+            boolean secured = ssl != null && ssl.handshakeFuture().isSuccess();
+            logUnreachable(
+                    url,
+                    secured
+                            ? failure
+                            : failure + "; check that it listens with " + url.getScheme() + "://");
+            return;
+        }
+        if (!closed && stream == PeerFrame.Stream.CONTROL && limiter.allow("tls-" + peer)) {
+            LOG.warn(
+                    "TLS handshake with a peer failed: peer={} url={} cause=\"{}\"",
+                    handler.nameOf(peer),
+                    url,
+                    reason.get());
         }
     }
 
@@ -274,10 +312,12 @@ final class PeerLink {
         @Override
         protected void initChannel(Channel channel) {
             KeepAlive keepAlive = new KeepAlive(silenceMillis);
-            if (ssl != null) {
+            if (tls != null) {
                 MemberUrl place = MemberUrl.of(url.toString());
                 channel.pipeline()
-                        .addLast(ssl.newHandler(channel.alloc(), place.host(), place.port()));
+                        .addLast(
+                                tls.client()
+                                        .newHandler(channel.alloc(), place.host(), place.port()));
             }
             channel.pipeline()
                     .addFirst(traffic, keepAlive)
@@ -289,6 +329,8 @@ final class PeerLink {
     private final class Caller extends SimpleChannelInboundHandler<PeerFrame> {
         private final URI url;
         private final KeepAlive keepAlive;
+        private boolean answered;
+        private Throwable error;
 
         Caller(URI url, KeepAlive keepAlive) {
             super(false);
@@ -314,6 +356,7 @@ final class PeerLink {
 
         @Override
         protected void channelRead0(ChannelHandlerContext context, PeerFrame frame) {
+            answered = true;
             try {
                 switch (frame.type()) {
                     case WELCOME -> welcome(context, frame.payload());
@@ -347,7 +390,18 @@ final class PeerLink {
         }
 
         @Override
+        public void channelInactive(ChannelHandlerContext context) {
+            if (!answered) {
+                logUnanswered(url, context.channel(), error);
+            }
+            context.fireChannelInactive();
+        }
+
+        @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            if (error == null) {
+                error = cause instanceof DecoderException ? cause.getCause() : cause;
+            }
             failure = cause.getMessage() == null ? cause.toString() : cause.getMessage();
             context.close();
         }

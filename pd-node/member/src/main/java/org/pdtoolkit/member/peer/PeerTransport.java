@@ -33,6 +33,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import javax.net.ssl.SSLSocketFactory;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
@@ -59,8 +60,17 @@ public final class PeerTransport implements PeerNetwork {
      * @param server the context for incoming connections, which requires a client certificate
      * @param client the context for outgoing Netty connections
      * @param sockets the factory for outgoing blocking connections
+     * @param explanation describes a failed handshake for the log; may read the certificate files
      */
-    public record PeerTls(SslContext server, SslContext client, SSLSocketFactory sockets) {}
+    public record PeerTls(
+            SslContext server,
+            SslContext client,
+            SSLSocketFactory sockets,
+            Function<Throwable, String> explanation) {
+        public PeerTls(SslContext server, SslContext client, SSLSocketFactory sockets) {
+            this(server, client, sockets, Throwable::getMessage);
+        }
+    }
 
     /**
      * Timeouts of peer connections.
@@ -146,12 +156,7 @@ public final class PeerTransport implements PeerNetwork {
                                 ChannelOption.WRITE_BUFFER_WATER_MARK,
                                 new WriteBufferWaterMark(8 << 20, 16 << 20));
         this.dialler =
-                new PeerLink.Dialler(
-                        group,
-                        template,
-                        tls == null ? null : tls.client(),
-                        timeouts.silenceMillis(),
-                        traffic);
+                new PeerLink.Dialler(group, template, tls, timeouts.silenceMillis(), traffic);
     }
 
     @Override
@@ -204,6 +209,7 @@ public final class PeerTransport implements PeerNetwork {
                                     snapshotReceivers,
                                     limiter,
                                     timeouts,
+                                    tls,
                                     PeerTransport.this::onUnknownPeer));
         }
     }

@@ -116,6 +116,7 @@ public final class ClientPort implements AutoCloseable {
         ConnectionSetup setup =
                 new ConnectionSetup(
                         context,
+                        new HandshakeLog(tls),
                         limits,
                         content.http(),
                         content.traffic(),

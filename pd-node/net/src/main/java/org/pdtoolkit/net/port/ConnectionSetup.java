@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
  */
 record ConnectionSetup(
         Optional<SslContext> tls,
+        HandshakeLog handshakes,
         PortLimits limits,
         HttpHandler http,
         ServedProtocols traffic,

@@ -51,6 +51,15 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
                                     + " listen-client-http-urls.\n",
                             StandardCharsets.US_ASCII));
 
+    private static final ByteBuf TLS_ON_PLAIN =
+            Unpooled.unreleasableBuffer(
+                    Unpooled.copiedBuffer(
+                            "HTTP/1.0 400 Bad Request\r\n\r\nThis address does not use TLS.\n",
+                            StandardCharsets.US_ASCII));
+
+    /** The first byte of a TLS handshake record. */
+    private static final byte TLS_HANDSHAKE = 0x16;
+
     private final ConnectionSetup setup;
     private final Consumer<ChannelHandlerContext> startGrpc;
     private Future<?> deadline;
@@ -83,12 +92,18 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
                                 () -> ctx.close(),
                                 setup.limits().handshake().toMillis(),
                                 TimeUnit.MILLISECONDS);
-        setup.tls().ifPresent(tls -> ctx.pipeline().addFirst(new TlsGate(tls)));
+        setup.tls().ifPresent(tls -> ctx.pipeline().addFirst(new TlsGate(tls, setup.handshakes())));
         ctx.channel().config().setAutoRead(true);
     }
 
     @Override
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
+        if (setup.tls().isEmpty() && in.getByte(in.readerIndex()) == TLS_HANDSHAKE) {
+            setup.handshakes().onWrongScheme(ctx.channel().remoteAddress());
+            ctx.writeAndFlush(TLS_ON_PLAIN.duplicate()).addListener(ChannelFutureListener.CLOSE);
+            in.skipBytes(in.readableBytes());
+            return;
+        }
         if (setup.traffic() == ServedProtocols.HTTP) {
             startHttp(ctx);
             return;
@@ -132,18 +147,23 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        setup.handshakes().onFailure(ctx.channel().remoteAddress(), cause);
         // After a failed handshake or a connection reset, no error can be sent to the client.
         ctx.close();
     }
 
     /** Starts TLS, or sends an error to a client that uses plain HTTP. */
     private static final class TlsGate extends OptionalSslHandler {
-        TlsGate(SslContext tls) {
+        private final HandshakeLog log;
+
+        TlsGate(SslContext tls, HandshakeLog log) {
             super(tls);
+            this.log = log;
         }
 
         @Override
         protected ChannelHandler newNonSslHandler(ChannelHandlerContext ctx) {
+            log.onWrongScheme(ctx.channel().remoteAddress());
             return new PlainClientRefusal();
         }
     }

@@ -20,7 +20,7 @@ public final class CertificateChecks {
     private static final String ANY_USAGE = "2.5.29.37.0";
 
     /** An extended key usage. */
-    public enum Usage {
+    enum Usage {
         SERVER("serverAuth", "1.3.6.1.5.5.7.3.1", "accept"),
         CLIENT("clientAuth", "1.3.6.1.5.5.7.3.2", "open");
 
@@ -38,7 +38,7 @@ public final class CertificateChecks {
     private CertificateChecks() {}
 
     /** Checks that every certificate of the chain is valid at {@code now}. */
-    public static Optional<String> validity(List<X509Certificate> chain, Instant now) {
+    static Optional<String> validity(List<X509Certificate> chain, Instant now) {
         for (X509Certificate one : chain) {
             String who = one.equals(chain.get(0)) ? "" : "has an issuer, " + name(one) + ", that ";
             Instant from = one.getNotBefore().toInstant();
@@ -54,7 +54,7 @@ public final class CertificateChecks {
     }
 
     /** Checks the extended key usage. A certificate without the extension allows every usage. */
-    public static Optional<String> usage(X509Certificate leaf, Usage usage) {
+    static Optional<String> usage(X509Certificate leaf, Usage usage) {
         try {
             List<String> allowed = leaf.getExtendedKeyUsage();
             if (allowed == null || allowed.contains(usage.id) || allowed.contains(ANY_USAGE)) {
@@ -72,7 +72,7 @@ public final class CertificateChecks {
     }
 
     /** Checks that a subject alternative name matches {@code host}. */
-    public static Optional<String> host(X509Certificate leaf, String host) {
+    static Optional<String> host(X509Certificate leaf, String host) {
         List<String> hosts = hosts(leaf);
         if (hosts.isEmpty()) {
             return Optional.of("has no subject alternative name (SAN) and needs one for " + host);
@@ -88,8 +88,7 @@ public final class CertificateChecks {
     }
 
     /** Checks that the chain leads to one of the CAs. */
-    public static Optional<String> issuer(
-            List<X509Certificate> chain, List<X509Certificate> authorities) {
+    static Optional<String> issuer(List<X509Certificate> chain, List<X509Certificate> authorities) {
         if (verifiedChain(chain, authorities).stream().anyMatch(authorities::contains)) {
             return Optional.empty();
         }
@@ -107,7 +106,7 @@ public final class CertificateChecks {
      * Returns the certificates that a verifier would use, leaf first, up to a CA if there is one.
      * Of several CA certificates with the same key, as after a renewal, it takes the latest.
      */
-    public static List<X509Certificate> verifiedChain(
+    static List<X509Certificate> verifiedChain(
             List<X509Certificate> chain, List<X509Certificate> authorities) {
 
         List<X509Certificate> path = new ArrayList<>(List.of(chain.get(0)));
@@ -122,6 +121,14 @@ public final class CertificateChecks {
             path.add(parent.get());
         }
         return path;
+    }
+
+    /** Returns the earliest expiry in the {@link #verifiedChain}. */
+    static Instant expiry(List<X509Certificate> chain, List<X509Certificate> authorities) {
+        return verifiedChain(chain, authorities).stream()
+                .map(one -> one.getNotAfter().toInstant())
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
     }
 
     private static Optional<X509Certificate> signer(

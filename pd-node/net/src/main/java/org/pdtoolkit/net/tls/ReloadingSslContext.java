@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -76,6 +77,7 @@ final class ReloadingSslContext {
     private String lastError = "";
     private volatile long lastCheckNanos;
     private volatile SSLContext context;
+    private volatile Instant expiry = Instant.MAX;
 
     /**
      * Loads the files.
@@ -123,6 +125,12 @@ final class ReloadingSslContext {
         return context;
     }
 
+    /** Returns when the certificate in use, or one of its issuers, expires. */
+    Instant expiry() {
+        current();
+        return expiry;
+    }
+
     private void poll() {
         try {
             List<byte[]> now = files.readIfChanged().orElse(contents);
@@ -145,20 +153,23 @@ final class ReloadingSslContext {
     private SSLContext build(List<byte[]> contents) {
         List<byte[]> rest = new ArrayList<>(contents);
         KeyManager[] keys = null;
+        List<X509Certificate> chain = List.of();
+        List<X509Certificate> trusted = List.of();
         if (sources.certificate().isPresent()) {
+            PemFile certificates = pem(sources.certificate(), rest.remove(0));
             keys =
                     new KeyManager[] {
-                        SingleKeyManager.of(
-                                pem(sources.certificate(), rest.remove(0)),
-                                pem(sources.key(), rest.remove(0)))
+                        SingleKeyManager.of(certificates, pem(sources.key(), rest.remove(0)))
                     };
+            chain = certificates.certificates();
         }
         try {
             TrustManager[] trust = null;
             if (sources.trustsAnybody()) {
                 trust = InsecureTrustManagerFactory.INSTANCE.getTrustManagers();
             } else if (sources.authority().isPresent()) {
-                KeyStore authorities = authorities(pem(sources.authority(), rest.remove(0)));
+                trusted = pem(sources.authority(), rest.remove(0)).certificates();
+                KeyStore authorities = authorities(trusted);
                 trust =
                         RuleCheckingTrustManager.of(
                                 trustManagers(authorities),
@@ -170,6 +181,7 @@ final class ReloadingSslContext {
             }
             SSLContext made = SSLContext.getInstance("TLS");
             made.init(keys, trust, null);
+            expiry = chain.isEmpty() ? Instant.MAX : CertificateChecks.expiry(chain, trusted);
             return made;
         } catch (GeneralSecurityException e) {
             throw new TlsFileException(sources.files() + " cannot be used: " + e.getMessage(), e);
@@ -180,7 +192,8 @@ final class ReloadingSslContext {
         return PemFile.of(file.orElseThrow().toString(), content);
     }
 
-    private static KeyStore authorities(PemFile authorities) throws GeneralSecurityException {
+    private static KeyStore authorities(List<X509Certificate> authorities)
+            throws GeneralSecurityException {
         KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
         try {
             store.load(null, null);
@@ -188,7 +201,7 @@ final class ReloadingSslContext {
             throw new IllegalStateException("cannot create an empty key store", e);
         }
         int count = 0;
-        for (X509Certificate one : authorities.certificates()) {
+        for (X509Certificate one : authorities) {
             store.setCertificateEntry("authority-" + count++, one);
         }
         return store;

@@ -4,12 +4,16 @@ import java.math.BigInteger;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.pdtoolkit.net.tls.CertificateChecks.Usage;
 
 /**
  * A trust manager that adds the checks of {@link TlsRules} to the JDK's certificate validation.
@@ -55,7 +59,8 @@ final class RuleCheckingTrustManager extends X509ExtendedTrustManager {
                     "certificate common name \""
                             + name
                             + "\" is not allowed; expected one of "
-                            + rules.names());
+                            + rules.names()
+                            + " (cert-allowed-cn)");
         }
         if (!rules.hosts().isEmpty()) {
             for (String host : rules.hosts()) {
@@ -88,11 +93,16 @@ final class RuleCheckingTrustManager extends X509ExtendedTrustManager {
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
-        if (hasUnderscore(engine.getPeerHost())) {
-            java.checkServerTrusted(chain, authType);
-            requireName(chain[0], engine.getPeerHost());
-        } else {
-            java.checkServerTrusted(chain, authType, engine);
+        String host = engine.getPeerHost();
+        try {
+            if (hasUnderscore(host)) {
+                java.checkServerTrusted(chain, authType);
+                requireName(chain[0], host);
+            } else {
+                java.checkServerTrusted(chain, authType, engine);
+            }
+        } catch (CertificateException e) {
+            throw explained(e, chain, Usage.SERVER, host);
         }
         requireAllowed(chain[0]);
     }
@@ -104,13 +114,44 @@ final class RuleCheckingTrustManager extends X509ExtendedTrustManager {
                 socket instanceof SSLSocket secure && secure.getHandshakeSession() != null
                         ? secure.getHandshakeSession().getPeerHost()
                         : null;
-        if (hasUnderscore(host)) {
-            java.checkServerTrusted(chain, authType);
-            requireName(chain[0], host);
-        } else {
-            java.checkServerTrusted(chain, authType, socket);
+        try {
+            if (hasUnderscore(host)) {
+                java.checkServerTrusted(chain, authType);
+                requireName(chain[0], host);
+            } else {
+                java.checkServerTrusted(chain, authType, socket);
+            }
+        } catch (CertificateException e) {
+            throw explained(e, chain, Usage.SERVER, host);
         }
         requireAllowed(chain[0]);
+    }
+
+    /**
+     * Wraps a rejection in an exception that names the certificate and what is wrong with it.
+     *
+     * @param host the host that the certificate must be valid for, or {@code null}
+     */
+    private CertificateException explained(
+            CertificateException rejection, X509Certificate[] chain, Usage usage, String host) {
+        List<X509Certificate> all = List.of(chain);
+        List<X509Certificate> authorities = List.of(getAcceptedIssuers());
+        return CertificateChecks.issuer(all, authorities)
+                .or(
+                        () ->
+                                CertificateChecks.validity(
+                                        CertificateChecks.verifiedChain(all, authorities),
+                                        Instant.now()))
+                .or(() -> CertificateChecks.usage(chain[0], usage))
+                .or(() -> host == null ? Optional.empty() : CertificateChecks.host(chain[0], host))
+                .map(
+                        problem ->
+                                "the certificate of "
+                                        + CertificateChecks.name(chain[0])
+                                        + " "
+                                        + problem)
+                .map(message -> new CertificateException(message, rejection))
+                .orElse(rejection);
     }
 
     private static boolean hasUnderscore(String host) {
@@ -131,7 +172,11 @@ final class RuleCheckingTrustManager extends X509ExtendedTrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
-        java.checkClientTrusted(chain, authType, engine);
+        try {
+            java.checkClientTrusted(chain, authType, engine);
+        } catch (CertificateException e) {
+            throw explained(e, chain, Usage.CLIENT, null);
+        }
         requireClient(chain);
     }
 

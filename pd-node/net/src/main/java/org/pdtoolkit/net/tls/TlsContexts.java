@@ -12,6 +12,7 @@ import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -47,6 +48,11 @@ public final class TlsContexts {
      */
     public static SslContext clientPort(TlsFiles files, String... protocols) {
         return server(files, alpn(protocols));
+    }
+
+    /** Returns a supplier of the time at which the certificate in use, or an issuer, expires. */
+    public static Supplier<Instant> expiry(TlsFiles files) {
+        return follow(files)::expiry;
     }
 
     /** Returns the server context for the peer port. */

@@ -1,0 +1,67 @@
+package org.pdtoolkit.net.port;
+
+import java.net.SocketAddress;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.net.tls.OwnCertificate;
+import org.pdtoolkit.net.tls.TlsFiles;
+
+/**
+ * Logs why TLS handshakes on a client port fail: each cause once a minute, and a limited number of
+ * causes, because anyone who reaches the port can trigger them. Thread-safe.
+ */
+final class HandshakeLog {
+    private static final Logger LOG = LogManager.getLogger(HandshakeLog.class);
+    private static final long INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final int CAUSES_MAX = 20;
+
+    private final Optional<OwnCertificate> certificate;
+    private final Set<String> logged = new HashSet<>();
+    private long sinceNanos = System.nanoTime();
+
+    HandshakeLog(Optional<TlsFiles> files) {
+        certificate = files.map(own -> new OwnCertificate(own, List.of(), false));
+    }
+
+    /** Logs a failure of TLS, and ignores other failures such as a connection reset. */
+    void onFailure(SocketAddress remote, Throwable failure) {
+        Throwable cause = failure instanceof SSLException ? failure : failure.getCause();
+        if (cause instanceof SSLException && certificate.isPresent()) {
+            log(remote, String.valueOf(cause.getMessage()), () -> certificate.get().explain(cause));
+        }
+    }
+
+    /** Logs a client that uses TLS on a plaintext port, or the reverse. */
+    void onWrongScheme(SocketAddress remote) {
+        String cause =
+                certificate.isPresent()
+                        ? OwnCertificate.PLAINTEXT
+                        : "the client uses TLS, but this member's client-urls use http://";
+        log(remote, cause, () -> cause);
+    }
+
+    private void log(SocketAddress remote, String key, Supplier<String> cause) {
+        if (isNew(key)) {
+            LOG.warn(
+                    "TLS handshake with a client failed: remote={} cause=\"{}\"",
+                    remote,
+                    cause.get());
+        }
+    }
+
+    private synchronized boolean isNew(String key) {
+        long now = System.nanoTime();
+        if (now - sinceNanos >= INTERVAL_NANOS) {
+            sinceNanos = now;
+            logged.clear();
+        }
+        return logged.size() < CAUSES_MAX && logged.add(key);
+    }
+}
