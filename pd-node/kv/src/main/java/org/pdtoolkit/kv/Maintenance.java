@@ -38,6 +38,8 @@ public interface Maintenance {
      * @param puts number of put operations
      * @param deletes number of delete operations, however many keys they deleted
      * @param leases number of active leases
+     * @param leasesGranted number of leases granted
+     * @param leasesRevoked number of leases revoked or expired
      * @param watches number of open watches
      * @param slowWatches number of open watches that are not synced
      * @param pendingProposals this member's proposals that are not yet applied
@@ -51,6 +53,8 @@ public interface Maintenance {
             long puts,
             long deletes,
             long leases,
+            long leasesGranted,
+            long leasesRevoked,
             long watches,
             long slowWatches,
             long pendingProposals,

@@ -3,11 +3,15 @@ package org.pdtoolkit.server;
 import io.grpc.BindableService;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.pdtoolkit.cluster.resource.ResourceGroups;
 import org.pdtoolkit.cluster.settings.ControllerSettings;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.pdapi.grpc.resource.ResourceManagerService;
 import org.pdtoolkit.pdapi.http.resource.ResourceEndpoints;
+import org.pdtoolkit.pdapi.metrics.ResourceGroupMetrics;
+import org.pdtoolkit.placement.PlacementException;
+import org.pdtoolkit.wire.ApiException;
 
 /** Wires up resource groups and their token buckets. */
 final class ResourceGroupWiring implements Wiring {
@@ -29,6 +33,16 @@ final class ResourceGroupWiring implements Wiring {
                         SystemClock.INSTANCE::wallMillis,
                         cluster.unreadableKeys());
         placement.driver().addLeaderService(groups);
+        ResourceGroupMetrics.register(node.metrics(), groups, this::keyspaceName);
+    }
+
+    private Optional<String> keyspaceName(long id) {
+        try {
+            return cluster.keyspaces().get(id).map(keyspace -> keyspace.getName());
+        } catch (ApiException | PlacementException e) {
+            // The record is unreadable, or this member has just lost the leadership.
+            return Optional.empty();
+        }
     }
 
     @Override

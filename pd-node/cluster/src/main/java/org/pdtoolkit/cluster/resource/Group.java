@@ -1,6 +1,5 @@
 package org.pdtoolkit.cluster.resource;
 
-import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.wire.ApiException;
@@ -28,6 +27,7 @@ final class Group {
 
     private final GroupTokens tokens;
     private final Consumption.Builder consumption;
+    private final ConsumptionMeter meter = new ConsumptionMeter();
 
     /** The group's settings, without token balance and statistics. */
     private ResourceGroup settings;
@@ -264,23 +264,28 @@ final class Group {
         tokens.share(share);
     }
 
-    synchronized void addConsumption(Consumption more) {
-        for (FieldDescriptor field : more.getAllFields().keySet()) {
-            consumption.setField(field, sum(consumption.getField(field), more.getField(field)));
-            dirty = true;
-        }
+    synchronized void addConsumption(
+            GroupReport.Workload workload, Consumption more, long nowMillis) {
+        TokenAmounts.add(consumption, more);
+        dirty |= !more.getAllFields().isEmpty();
+        meter.add(workload, more, nowMillis);
     }
 
-    /**
-     * Returns the sum of a consumption counter and a reported amount. Ignores NaN, infinite and
-     * negative amounts, and does not overflow.
-     */
-    private static Object sum(Object total, Object more) {
-        if (total instanceof Double amount) {
-            return TokenAmounts.quantity(amount + TokenAmounts.quantity((Double) more));
-        }
-        long sum = (Long) total + Math.max(0, (Long) more);
-        return sum < 0 ? Long.MAX_VALUE : sum;
+    /** Returns when consumption was last reported, or 0. */
+    synchronized long usedMillis() {
+        return meter.lastMillis();
+    }
+
+    synchronized GroupReport report(GroupId id, double cpuCost, long nowMillis) {
+        return new GroupReport(
+                id,
+                message(false),
+                tokens.demand(),
+                tokens.override().fillRate(),
+                (double) tokens.override().burst(),
+                meter.readPeak(nowMillis),
+                meter.writePeak(nowMillis),
+                meter.totals(cpuCost, nowMillis));
     }
 
     synchronized void restore(SavedState state) {

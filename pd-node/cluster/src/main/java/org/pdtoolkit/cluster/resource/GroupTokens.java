@@ -86,6 +86,10 @@ final class GroupTokens {
         share = newShare == null ? NO_SHARE : newShare;
     }
 
+    ServiceShares.Share override() {
+        return share;
+    }
+
     boolean shared() {
         return share != NO_SHARE;
     }

@@ -1,6 +1,7 @@
 package org.pdtoolkit.cluster.resource;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,8 +14,11 @@ import java.util.function.LongSupplier;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.record.ConfigDocument;
+import org.pdtoolkit.cluster.record.ControllerRows;
 import org.pdtoolkit.cluster.record.SerialQueue;
 import org.pdtoolkit.cluster.record.UnreadableKeys;
+import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.ReplicatedKv;
@@ -24,6 +28,7 @@ import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.election.LeaderService;
 import org.pdtoolkit.placement.election.LeaderTerm;
 import org.pdtoolkit.placement.election.LeaderWriter;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.DataErrors;
 import org.pdtoolkit.wire.JsonTree;
@@ -357,6 +362,46 @@ public final class ResourceGroups implements LeaderService {
                     }
                 });
         ServiceShares.of(rate, wishes).forEach((id, share) -> groups.get(id).share(share));
+    }
+
+    /**
+     * Returns the state of the {@code max} most recently used groups, or nothing if this member is
+     * not PD leader. Reads the controller settings from the local store.
+     */
+    public List<GroupReport> reports(int max) {
+        TermState now = held;
+        if (now == null) {
+            return List.of();
+        }
+        KeyValue stored = new StoreSnapshot(kv::range, 0).get(KeyPath.RESOURCE_CONTROLLER);
+        ConfigDocument controller =
+                stored == null
+                        ? ConfigDocument.EMPTY
+                        : ConfigDocument.ofSection("controller", stored.value());
+        double cpuCost = controller.get(ControllerRows.READ_CPU_MS_COST);
+        record Used(GroupId id, Group group, long millis) {}
+        return now.groups().entrySet().stream()
+                .map(one -> new Used(one.getKey(), one.getValue(), one.getValue().usedMillis()))
+                .sorted(Comparator.comparingLong(Used::millis).reversed())
+                .limit(max)
+                .map(used -> used.group().report(used.id(), cpuCost, nowMillis()))
+                .toList();
+    }
+
+    /** Returns up to {@code max} service limits by keyspace id, if this member is PD leader. */
+    public Map<Long, Double> serviceLimits(int max) {
+        TermState now = held;
+        Map<Long, Double> rates = new TreeMap<>();
+        if (now != null) {
+            now.limits()
+                    .forEach(
+                            (keyspace, limit) -> {
+                                if (limit.rate() > 0 && rates.size() < max) {
+                                    rates.put(keyspace, limit.rate());
+                                }
+                            });
+        }
+        return rates;
     }
 
     long nowMillis() {

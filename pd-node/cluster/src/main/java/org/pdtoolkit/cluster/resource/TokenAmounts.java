@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import java.util.Map;
 import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.DataErrors;
+import org.pdtoolkit.wire.resource_manager.Consumption;
 import org.pdtoolkit.wire.resource_manager.TokenBucket;
 
 /**
@@ -26,6 +27,23 @@ final class TokenAmounts {
     /** Clamps a value to between 0 and {@link #MAX}. NaN and infinities become 0. */
     static double quantity(double value) {
         return Math.max(0, balance(value));
+    }
+
+    /**
+     * Adds reported consumption. Ignores NaN, infinite and negative amounts, and does not overflow.
+     */
+    static void add(Consumption.Builder total, Consumption more) {
+        more.getAllFields()
+                .forEach(
+                        (field, value) -> total.setField(field, sum(total.getField(field), value)));
+    }
+
+    private static Object sum(Object total, Object more) {
+        if (total instanceof Double amount) {
+            return quantity(amount + quantity((Double) more));
+        }
+        long sum = (Long) total + Math.max(0, (Long) more);
+        return sum < 0 ? Long.MAX_VALUE : sum;
     }
 
     /** Like {@link #quantity}, but allows negative values, which represent a bucket's debt. */

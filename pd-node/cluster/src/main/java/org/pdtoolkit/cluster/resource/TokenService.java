@@ -58,12 +58,24 @@ public final class TokenService {
             if (item.getIsBackground() && item.getIsTiflash()) {
                 throw new ApiException(DataErrors.BACKGROUND_TIFLASH);
             }
-            group.addConsumption(item.getConsumptionSinceLastRequest());
+            if (item.hasConsumptionSinceLastRequest()) {
+                group.addConsumption(
+                        workload(item), item.getConsumptionSinceLastRequest(), groups.nowMillis());
+            }
             if (!item.getIsBackground()) {
                 response.addResponses(granted(id, group, item, request));
             }
         }
         return response.build();
+    }
+
+    private static GroupReport.Workload workload(TokenBucketRequest item) {
+        if (item.getIsTiflash()) {
+            return GroupReport.Workload.TIFLASH;
+        }
+        return item.getIsBackground()
+                ? GroupReport.Workload.BACKGROUND
+                : GroupReport.Workload.FOREGROUND;
     }
 
     private static GroupId id(TokenBucketRequest item) {

@@ -61,6 +61,8 @@ public final class KvMachine {
     private volatile long puts;
 
     private volatile long deletes;
+    private volatile long leasesGranted;
+    private volatile long leasesRevoked;
 
     /** The uncommitted changes of one command. */
     private static final class Staging implements AutoCloseable {
@@ -233,12 +235,16 @@ public final class KvMachine {
         }
         if (staging.granted != null) {
             leases.grant(staging.granted.id(), staging.granted.ttl());
+            long granted = leasesGranted + 1;
+            leasesGranted = granted;
         }
         for (LeaseMove move : staging.txn.leaseMoves()) {
             leases.move(move.key(), move.from(), move.to());
         }
         if (staging.revoked != null) {
             leases.revoke(staging.revoked.id());
+            long revoked = leasesRevoked + 1;
+            leasesRevoked = revoked;
         }
         if (staging.authAfter != null) {
             auth.publish(staging.authAfter);
@@ -324,6 +330,16 @@ public final class KvMachine {
     /** Returns the size of the in-memory key index. */
     public IndexSize indexSize() {
         return mvcc.size();
+    }
+
+    /** Returns the number of leases granted since the state machine was loaded. */
+    public long leasesGranted() {
+        return leasesGranted;
+    }
+
+    /** Returns the number of leases revoked or expired since the state machine was loaded. */
+    public long leasesRevoked() {
+        return leasesRevoked;
     }
 
     /** Returns the number of puts since the state machine was loaded. */

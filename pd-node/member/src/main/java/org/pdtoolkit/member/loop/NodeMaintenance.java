@@ -51,6 +51,8 @@ public final class NodeMaintenance implements Maintenance {
                 machine.puts(),
                 machine.deletes(),
                 machine.leases().count(),
+                machine.leasesGranted(),
+                machine.leasesRevoked(),
                 machine.watches().open(),
                 machine.watches().slow(),
                 apply.pendingProposals(),

@@ -25,6 +25,11 @@ public final class Histograms {
         return histograms.computeIfAbsent(Labels.text(labels, values), text -> empty.get());
     }
 
+    /** Removes the histogram for these label values, if there is one. */
+    public void remove(String... values) {
+        histograms.remove(Labels.text(labels, values));
+    }
+
     void scrape(String name, StringBuilder out) {
         histograms.forEach((text, histogram) -> histogram.scrape(name, text, out));
     }

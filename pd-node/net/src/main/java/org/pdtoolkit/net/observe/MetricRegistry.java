@@ -1,9 +1,12 @@
 package org.pdtoolkit.net.observe;
 
 import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 
@@ -44,6 +47,25 @@ public final class MetricRegistry {
     }
 
     private final Map<String, Family> families = new ConcurrentSkipListMap<>();
+
+    private final List<Runnable> samplers = new CopyOnWriteArrayList<>();
+
+    /** A metric family as it appears in the TYPE and HELP lines of a scrape. */
+    public record Description(String name, String type, String help) {}
+
+    /** Registers a task that runs before each scrape, to sample the state for several families. */
+    public void beforeScrape(Runnable sampler) {
+        samplers.add(sampler);
+    }
+
+    /** Returns all families by name, including those that have no samples yet. */
+    public List<Description> describe() {
+        List<Description> all = new ArrayList<>();
+        families.forEach(
+                (name, family) ->
+                        all.add(new Description(name, type(name, family.type()), family.help())));
+        return all;
+    }
 
     /** Registers a gauge. */
     public MetricRegistry gauge(String name, String help, DoubleSupplier value) {
@@ -145,6 +167,7 @@ public final class MetricRegistry {
 
     /** Returns all metrics in the Prometheus text format, version 0.0.4. */
     public String scrape() {
+        samplers.forEach(Runnable::run);
         StringBuilder out = new StringBuilder(8192);
         families.forEach(
                 (name, family) -> {

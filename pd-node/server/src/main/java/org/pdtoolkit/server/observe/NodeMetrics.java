@@ -29,6 +29,10 @@ public final class NodeMetrics {
                         "etcd_server_is_leader",
                         "1 if this member is the Raft leader, 0 otherwise.",
                         () -> one(consensus.leaderId() == consensus.memberId()))
+                .gauge(
+                        "etcd_server_is_learner",
+                        "1 if this member is a learner, 0 otherwise.",
+                        () -> one(isLearner(consensus)))
                 .counter(
                         "etcd_server_leader_changes_seen_total",
                         "The number of leader changes seen.",
@@ -163,10 +167,15 @@ public final class NodeMetrics {
                         "etcd_debugging_mvcc_slow_watcher_total",
                         "Number of watches that lag behind the current revision.",
                         () -> store.counts().slowWatches())
-                .gauge(
-                        "pd_lease_leases",
-                        "Number of active leases.",
-                        () -> store.counts().leases());
+                .gauge("pd_lease_leases", "Number of active leases.", () -> store.counts().leases())
+                .counter(
+                        "etcd_debugging_lease_granted_total",
+                        "Number of leases granted.",
+                        () -> store.counts().leasesGranted())
+                .counter(
+                        "etcd_debugging_lease_revoked_total",
+                        "Number of leases revoked or expired.",
+                        () -> store.counts().leasesRevoked());
     }
 
     /** Registers the disk latency histograms, under etcd's names. */
@@ -206,6 +215,11 @@ public final class NodeMetrics {
                         "etcd_network_peer_round_trip_time_seconds",
                         "Round-trip time of heartbeats to other members.",
                         roundTrips);
+    }
+
+    private static boolean isLearner(Consensus consensus) {
+        return consensus.members().stream()
+                .anyMatch(member -> member.id() == consensus.memberId() && member.learner());
     }
 
     private static double members(Consensus consensus) {
