@@ -1,6 +1,7 @@
 package org.pdtoolkit.ctl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -10,28 +11,52 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.ctl.client.Json;
 
 /**
- * Injects faults into a healthy mock cluster and checks that {@code doctor} reports those faults
- * and nothing else.
+ * Injects faults into a healthy mock of an original PD, and checks that {@code doctor} reports
+ * those faults and nothing else. The module pd-tests tries doctor and its advice on real processes.
  */
 class DoctorTest {
-    private static final String API = "GET /pd/api/v1/";
-    private static final String HEALTHY = "[{\"name\":\"pd1\",\"health\":true}]";
-    private static final String NONE = "{\"count\":0,\"regions\":null}";
+    private static final String NONE = "{'count':0,'regions':null}";
+    private static final String METRICS =
+            "etcd_server_has_leader 1\npd_cluster_id{type=\"idalloc\"} 1000\n";
+    private static final String FSYNC = "etcd_disk_wal_fsync_duration_seconds";
 
     private final PdServer pd = PdServer.start();
 
-    @BeforeEach
-    void serveWhatNeverChanges() {
-        pd.on(API + "ping", 200, "").on(API + "config/replicate", 200, "{\"max-replicas\":3}");
+    /** The responses by path, in JSON with single quotes. A number in front is the status. */
+    private final Map<String, String> responses = new HashMap<>();
+
+    DoctorTest() {
+        members();
+        stores("Up", "Up", "Up", "Up");
+        responses.put("/metrics", METRICS);
+        responses.put("/health?serializable=true", "{'health':'true'}");
+        responses.put("config", "{}");
+        responses.put("config/schedule", "{'low-space-ratio':0.8}");
+        responses.put("config/replicate", "{'max-replicas':3}");
+        responses.put("schedulers", "['balance-leader-scheduler','balance-region-scheduler']");
+        responses.put("schedulers?status=paused&timestamp=true", "null");
+        responses.put("stores/limit", "{}");
+        responses.put("operators", "[]");
+        responses.put("regions/range-holes", "null");
+        for (String list :
+                List.of(
+                        "check/miss-peer",
+                        "check/down-peer",
+                        "check/pending-peer",
+                        "version?limit=64",
+                        "confver?limit=64")) {
+            responses.put("regions/" + list, NONE);
+        }
     }
 
     @AfterEach
@@ -39,181 +64,278 @@ class DoctorTest {
         pd.close();
     }
 
-    private String member(String name, String url, String rest) {
-        return "{\"name\":\""
-                + name
-                + "\",\"member_id\":7,\"client_urls\":["
-                + (url.isEmpty() ? "" : "\"" + url + "\"")
-                + "],\"binary_version\":\"v8.5.0\""
-                + rest
-                + "}";
+    private static String member(int id, String name, String url, String rest) {
+        return "{'name':'%s','member_id':%d,'client_urls':[%s],'binary_version':'v8.5.0'%s}"
+                .formatted(name, id, url.isEmpty() ? "" : "'" + url + "'", rest);
     }
 
-    private void serve(String health, String others, String metrics, String store, String missing) {
-        String leader = member("pd1", pd.url(), "");
-        String members = "{\"members\":[" + leader + others + "]";
-        pd.on(API + "members", 200, members + ",\"leader\":" + leader + "}")
-                .on(API + "health", 200, health)
-                .on("GET /metrics", 200, metrics)
-                .on(API + "stores", 200, "{\"stores\":[" + store + "]}")
-                .on(API + "regions/check/miss-peer", 200, missing)
-                .on(API + "regions/check/down-peer", 200, NONE)
-                .on(API + "regions/check/pending-peer", 200, NONE);
+    private void members(String... others) {
+        List<String> all = new ArrayList<>(List.of(member(1, "pd1", pd.url(), ",'health':true")));
+        all.addAll(List.of(others));
+        responses.put("health", all.toString());
+        responses.put("members", "{'members':" + all + ",'leader':" + all.get(0) + "}");
     }
 
-    private static String store(String state, String available) {
-        return "{\"store\":{\"id\":4,\"state_name\":\""
-                + state
-                + "\"},\"status\":{\"capacity\":\"100GiB\",\"available\":\""
-                + available
-                + "\"}}";
+    /** Sets the states of stores 1, 2, and so on. A state may be followed by the free space. */
+    private void stores(String... states) {
+        List<String> all = new ArrayList<>();
+        for (String state : states) {
+            String[] words = (state + " 60GiB").split(" ", -1);
+            all.add(
+                    ("{'store':{'id':%d,'state_name':'%s','last_heartbeat':1700000000000000000},"
+                                    + "'status':{'capacity':'100GiB','available':'%s',"
+                                    + "'region_count':1}}")
+                            .formatted(all.size() + 1, words[0], words[1]));
+            responses.put(
+                    "regions/store/" + all.size() + "?distinct",
+                    "{'regions':[{'id':9,'peers':"
+                            + "[{'store_id':1},{'store_id':2},{'store_id':3}]}]}");
+        }
+        responses.put("stores?state=0&state=1&state=2", "{'stores':" + all + "}");
     }
 
-    private static String fsync(String bound) {
-        String name = "etcd_disk_wal_fsync_duration_seconds";
-        return name + "_bucket{le=\"" + bound + "\"} 100\n" + name + "_count 100\n";
+    private void metrics(String lines) {
+        responses.put("/metrics", METRICS + lines);
     }
 
-    /** Runs {@code doctor} and returns the checks that did not pass, with their verdicts. */
-    private List<String> findings(int exit) {
-        Cli cli = Cli.run("-u", pd.url(), "doctor");
-        assertEquals(exit, cli.exit(), cli.out() + cli.err());
-        List<String> findings = new ArrayList<>();
+    private static String fsync(int slow, String bound) {
+        return "%1$s_bucket{le=\"0.008\"} %2$d\n%1$s_bucket{le=\"%3$s\"} 100\n%1$s_count 100\n"
+                .formatted(FSYNC, 100 - slow, bound);
+    }
+
+    private void serve() {
+        responses.forEach(
+                (path, response) -> {
+                    boolean error = response.matches("\\d{3} .*");
+                    String body = (error ? response.substring(4) : response).replace('\'', '"');
+                    pd.on(
+                            "GET " + (path.startsWith("/") ? "" : "/pd/api/v1/") + path,
+                            error ? Integer.parseInt(response.substring(0, 3)) : 200,
+                            body);
+                });
+        responses.clear();
+    }
+
+    private Cli doctor(String... flags) {
+        serve();
+        List<String> words = new ArrayList<>(List.of("-u", pd.url(), "doctor"));
+        words.addAll(List.of(flags));
+        return Cli.run(words.toArray(String[]::new));
+    }
+
+    /** Returns the checks that did not pass, with their verdicts, and checks the exit code. */
+    private static String problems(Cli cli) {
+        List<String> problems = new ArrayList<>();
         for (Object finding : (List<?>) Json.parse(cli.out())) {
             String verdict = Json.text(finding, "verdict");
             boolean ok = verdict.equals("ok");
             assertEquals(ok, Json.text(finding, "next_step").isEmpty(), finding.toString());
             if (!ok) {
-                findings.add(Json.text(finding, "check") + " " + verdict);
+                problems.add(Json.text(finding, "check") + " " + verdict);
             }
         }
-        return findings;
+        String all = String.join(", ", problems);
+        assertEquals(all.contains("failed") ? 9 : 0, cli.exit(), cli.out() + cli.err());
+        return all;
     }
 
-    @ParameterizedTest
+    private void injectInMembers(String fault) {
+        String second = member(2, "pd2", pd.url(), "");
+        String dead = member(3, "pd3", PdServer.unusedUrl(), "");
+        switch (fault) {
+            case "slow disk" -> metrics(fsync(100, "0.256"));
+            case "blocked disk" -> metrics(fsync(100, "+Inf"));
+            case "two slow fsyncs" -> metrics(fsync(2, "4"));
+            case "full quota" ->
+                    metrics(
+                            "etcd_mvcc_db_total_size_in_bytes"
+                                    + " 9\netcd_server_quota_backend_bytes 10\n");
+            case "swap" -> metrics("process_swap_bytes 4096\n");
+            case "alarm" ->
+                    responses.put(
+                            "/health?serializable=true",
+                            "503 {'health':'false','reason':'ALARM NOSPACE'}");
+            case "never started" -> members(second, member(3, "", "", ""));
+            case "other version" -> members(second.replace("v8.5.0", "v8.1.0"));
+            // 127.0.0.1 as a decimal number, which doctor does not recognize as loopback.
+            case "local URL" -> members(second.replace("127.0.0.1", "2130706433"));
+            case "other URL" ->
+                    responses.put("config", "{'name':'pd1','advertise-client-urls':'http://h:1'}");
+            case "other name" -> responses.put("config", "{'name':'pd9'}");
+            case "wrong leader" -> members(member(2, "pd2", pd.url(), ",'leader_priority':5"));
+            case "one down of 3" -> members(second, dead);
+            case "blocked route" -> members(second, dead.replace("}", ",'health':true}"));
+            case "no majority" -> {
+                members(dead);
+                responses.put("members", "500 'etcdserver: request timed out'");
+            }
+            default -> injectInData(fault);
+        }
+    }
+
+    private void injectInData(String fault) {
+        switch (fault) {
+            case "no stores" ->
+                    responses.put(
+                            "stores?state=0&state=1&state=2",
+                            "500 '[PD:cluster:ErrNotBootstrapped]no'");
+            case "store silent" -> stores("Down", "Up", "Up", "Up");
+            case "last spare gone" -> stores("Down", "Up", "Up");
+            case "quorum lost" -> stores("Down", "Disconnected", "Up", "Up", "Up");
+            case "store full" -> stores("Up 5GiB", "Up", "Up");
+            case "drain stalls" -> stores("Offline", "Up", "Up", "Up");
+            case "peers missing" ->
+                    responses.put("regions/check/miss-peer", "{'count':12,'regions':[{'id':5}]}");
+            case "peer being moved" -> {
+                responses.put("regions/check/pending-peer", "{'count':1}");
+                responses.put("operators", "['balance-region']");
+            }
+            case "ids repeat" ->
+                    responses.put(
+                            "regions/confver?limit=64",
+                            "{'regions':[{'id':5,'peers':[{'id':5174}]}]}");
+            case "none" -> {}
+            default -> throw new IllegalArgumentException(fault);
+        }
+    }
+
+    @ParameterizedTest(name = "{0}")
     @CsvSource(
-            useHeadersInDisplayName = true,
             delimiter = '|',
             textBlock =
                     """
-                    ERROR AGE IN MINUTES | RECORD BLOCKS | FOUND           | EXIT
-                    5                    |               | errors warning  | 0
-                    120                  |               |                 | 0
-                    120                  | false         | records warning | 0
-                    120                  | true          | records failed  | 9
-                    """)
-    void showsRecentInternalErrorsAndInvalidRecords(
-            int minutes, Boolean blocks, String found, int exit) {
-        serve(HEALTHY, "", "", store("Up", "60GiB"), NONE);
+            none             |                                 | 4 of 4 stores are up
+            no stores        |                                 | no store has joined yet
+            two slow fsyncs  |                                 | fsync p99 is 8 ms
+            peer being moved |                                 | no region has a missing
+            slow disk        | disk warning                    | fsync p99 is 256 ms
+            blocked disk     | disk failed                     | above the largest
+            full quota       | quota warning                   | uses 90%
+            swap             | swap warning                    | pd1 (4.0 KiB)
+            alarm            | alarms failed                   | disarm NOSPACE
+            never started    | quorum warning, members warning | member delete id 3
+            other version    | versions warning                | v8.1.0 and v8.5.0
+            local URL        | urls warning                    | only loopback
+            other URL        | urls warning                    | pd1 advertises http://h:1, but
+            other name       | urls warning                    | pd9 responds at
+            wrong leader     | priorities warning              | member leader transfer pd2
+            one down of 3    | ports failed, quorum warning    | systemctl restart pd-node@pd3
+            blocked route    | ports failed                    | pd3 is running, but
+            no majority      | ports failed, quorum failed, stores warning | recover"
+            store silent     | replicas warning, stores failed | store delete 1
+            last spare gone  | replicas warning, stores failed | add a new one first
+            quorum lost      | regions failed, replicas warning, stores failed | dead stores 1, 2
+            store full       | space warning                   | low-space-ratio (0.8) on store 1
+            drain stalls     | scale-in warning                | store cancel-delete 1
+            peers missing    | replicas warning                | 12 with miss-peer
+            ids repeat       | ids failed                      | id 5174 is in use
+            """)
+    void findsTheFaultAndNothingElse(String fault, String found, String phrase) {
+        injectInMembers(fault);
+
+        Cli cli = doctor();
+
+        assertEquals(found == null ? "" : found, problems(cli), cli.out());
+        assertTrue(cli.out().contains(phrase), cli.out());
+        assertEquals(fault.equals("store silent"), cli.out().contains("store delete"), cli.out());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/metrics, metrics",
+        "/health?serializable=true, alarms",
+        "config, urls",
+        "stores?state=0&state=1&state=2, stores",
+        "regions/check/down-peer, replicas",
+        "regions/range-holes, holes",
+        "regions/version?limit=64, ids",
+        "schedulers, evictions",
+        "stores/limit, scheduling",
+        "checker/rule, scheduling",
+        "/pd/api/v2/maintenance, maintenance",
+        "admin/failures, errors"
+    })
+    void aCheckThatCouldNotRunIsNotOk(String path, String check) {
+        responses.put(path, "500 'broken'");
+
+        Cli cli = doctor("-o", "json");
+
+        assertTrue(problems(cli).contains(check + " warning"), cli.out());
+        assertFalse(doctor("-o", "tsv").out().contains("\n" + check + "\tok"), cli.out());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "5, , errors warning",
+        "120, , ''",
+        "120, false, records warning",
+        "120, true, records failed"
+    })
+    void showsRecentInternalErrorsAndInvalidRecords(int minutes, Boolean blocks, String found) {
         String error =
-                "{\"source\":\"checkers\",\"count\":3,\"last_time\":\"%s\",\"last_error\":\"x\"}"
+                "{'source':'checkers','count':3,'last_time':'%s','last_error':'x'}"
                         .formatted(Instant.now().minusSeconds(60L * minutes));
         String record =
-                blocks == null ? "" : "{\"path\":\"rules/a\",\"blocks_scheduling\":" + blocks + "}";
-        pd.on(
-                API + "admin/failures",
-                200,
-                "{\"internal_errors\":[" + error + "],\"invalid_records\":[" + record + "]}");
+                blocks == null ? "" : "{'path':'rules/a','blocks_scheduling':" + blocks + "}";
+        responses.put(
+                "admin/failures",
+                "{'internal_errors':[" + error + "],'invalid_records':[" + record + "]}");
 
-        assertEquals(found == null ? List.of() : List.of(found), findings(exit));
-    }
-
-    @ParameterizedTest
-    @CsvSource(
-            useHeadersInDisplayName = true,
-            delimiter = '|',
-            textBlock =
-                    """
-                    FAULT         | FOUND               | EXIT
-                    none          |                     | 0
-                    slow disk     | disk warning        | 0
-                    blocked disk  | disk failed         | 9
-                    full quota    | quota warning       | 0
-                    store silent  | stores failed       | 9
-                    store full    | space warning       | 0
-                    peers missing | replicas warning    | 0
-                    never started | members warning     | 0
-                    other version | versions warning    | 0
-                    wrong leader  | priorities warning  | 0
-                    one ill of 3  | quorum warning      | 0
-                    no majority   | quorum failed       | 9
-                    memory on disk| swap warning        | 0
-                    local URL     | urls warning        | 0
-                    """)
-    void findsTheFaultAndNothingElse(String fault, String found, int exit) {
-        String ill = "[{\"name\":\"pd1\",\"health\":true},{\"name\":\"pd2\"}";
-        String second = member("pd2", pd.url(), "");
-        serve(
-                switch (fault) {
-                    case "one ill of 3" -> ill + ",{\"name\":\"pd3\",\"health\":true}]";
-                    case "no majority" -> ill + "]";
-                    default -> HEALTHY;
-                },
-                switch (fault) {
-                    case "never started" -> "," + member("", "", "");
-                    case "other version" -> "," + second.replace("v8.5.0", "v8.1.0");
-                    // 127.0.0.1 as a decimal number, which doctor does not recognize as loopback.
-                    case "local URL" -> "," + second.replace("127.0.0.1", "2130706433");
-                    case "wrong leader" -> "," + member("pd2", pd.url(), ",\"leader_priority\":5");
-                    default -> "";
-                },
-                switch (fault) {
-                    case "slow disk" -> fsync("0.256");
-                    case "blocked disk" -> fsync("+Inf");
-                    case "full quota" ->
-                            "etcd_mvcc_db_total_size_in_bytes 9\n"
-                                    + "etcd_server_quota_backend_bytes 10\n";
-                    case "memory on disk" -> fsync("0.008") + "process_swap_bytes 4096\n";
-                    default -> fsync("0.008") + "process_swap_bytes 0\n";
-                },
-                store(
-                        fault.equals("store silent") ? "Disconnected" : "Up",
-                        fault.equals("store full") ? "5GiB" : "60GiB"),
-                fault.equals("peers missing") ? "{\"count\":12}" : NONE);
-
-        assertEquals(found == null ? List.of() : List.of(found), findings(exit));
-    }
-
-    @ParameterizedTest
-    @CsvSource(
-            useHeadersInDisplayName = true,
-            delimiter = '|',
-            textBlock =
-                    """
-                    NAME | ADVERTISED            | SAYS
-                    pd1  | http://h:1,<URL>      | pd1 advertises http://h:1,<URL>, but the member
-                    pd9  | <URL>                 | pd9 responds at <URL>, the address of pd1
-                    """)
-    void aMemberListThatLeadsElsewhereIsFound(String name, String advertised, String says) {
-        String urls = advertised.replace("<URL>", pd.url());
-        String config = "{\"name\":\"" + name + "\",\"advertise-client-urls\":\"" + urls + "\"}";
-        pd.on(API + "config", 200, config);
-        serve(HEALTHY, "", "", store("Up", "60GiB"), NONE);
-
-        assertEquals(List.of("urls warning"), findings(0));
-        String out = Cli.run("-u", pd.url(), "doctor").out();
-        assertTrue(out.contains(says.replace("<URL>", pd.url())), out);
+        assertEquals(found, problems(doctor()));
     }
 
     @Test
-    void aMemberThatDoesNotAnswerIsNamed() {
-        serve(
-                HEALTHY,
-                "," + member("pd2", PdServer.unusedUrl(), ""),
-                "",
-                store("Up", "60GiB"),
-                NONE);
+    void anInternalErrorKeepsTheTableAndDebugPrintsItsStack() {
+        responses.put("admin/failures", "{'internal_errors':[{'last_time':'never'}]}");
 
-        assertEquals(List.of("ports failed"), findings(9));
+        Cli cli = doctor("--debug");
+
+        assertEquals(1, cli.exit());
+        assertTrue(cli.out().contains("4 of 4 stores are up"), cli.out());
+        assertTrue(
+                cli.err().contains("\n    at org.pdtoolkit.ctl.command.doctor.FailureChecks."),
+                cli.err());
+    }
+
+    @Test
+    void commandsReachTheSameClusterAndQuoteItsText() {
+        responses.put("/pd/api/v2/maintenance", "[{'type':'-a $(b)','id':'c\\u001b[31m\\u0027'}]");
+
+        String out = doctor("-o", "table").out();
+
+        assertTrue(
+                out.endsWith(
+                        "    pdctl -u "
+                                + pd.url()
+                                + " maintenance delete -- '-a $(b)' $'c\\u001b[31m\\''\n"),
+                out);
+        assertFalse(out.contains("\033"), out);
+    }
+
+    @Test
+    void nextStepsFollowTheTableAndFit80Columns() {
+        injectInData("quorum lost");
+        serve();
+
+        String out = Cli.onTerminal(Map.of("NO_COLOR", "1"), 80, "-u", pd.url(), "doctor").out();
+
+        assertTrue(out.lines().allMatch(line -> line.length() <= 80), out);
+        assertTrue(out.contains("\n\nNEXT STEPS\nregions: start stores 1, 2."), out);
+        assertTrue(out.contains("\n    pdctl -u " + pd.url() + " recover\nstores: "), out);
     }
 
     @Test
     void clocksThatDifferAreFound() throws IOException {
         try (ServerSocket late = lateServer()) {
-            String url = "http://127.0.0.1:" + late.getLocalPort();
-            serve(HEALTHY, "," + member("pd2", url, ""), "", store("Up", "60GiB"), NONE);
+            members(member(2, "pd2", "http://127.0.0.1:" + late.getLocalPort(), ""));
 
-            assertEquals(List.of("clock failed"), findings(9));
+            Cli cli = doctor();
+
+            assertEquals("clock failed", problems(cli));
+            assertTrue(
+                    cli.out()
+                            .matches("(?s).*\"the clock of pd2 is \\d+ days behind the others\".*"),
+                    cli.out());
         }
     }
 
@@ -241,23 +363,7 @@ class DoctorTest {
         byte[] request = new byte[8192];
         assertTrue(socket.getInputStream().read(request) > 0);
         String date = "Date: Fri, 31 Dec 1999 23:59:59 GMT\r\n";
-        String answer = "HTTP/1.1 200 OK\r\n" + date + "Content-Length: 0\r\n\r\n";
+        String answer = "HTTP/1.1 200 OK\r\n" + date + "Content-Length: 2\r\n\r\n{}";
         socket.getOutputStream().write(answer.getBytes(StandardCharsets.US_ASCII));
-    }
-
-    @Test
-    void aClusterWithoutStoresIsHealthyToo() {
-        serve(HEALTHY, "", "", "", NONE);
-        try (PdServer fresh = PdServer.start()) {
-            String leader = member("pd1", fresh.url(), "");
-            fresh.on(
-                            API + "members",
-                            200,
-                            "{\"members\":[" + leader + "],\"leader\":" + leader + "}")
-                    .on(API + "health", 200, HEALTHY)
-                    .on(API + "stores", 500, "\"[PD:cluster:ErrNotBootstrapped]no\"");
-
-            assertEquals(0, Cli.run("-u", fresh.url(), "doctor").exit());
-        }
     }
 }

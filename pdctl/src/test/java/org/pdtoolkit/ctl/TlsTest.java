@@ -271,7 +271,7 @@ class TlsTest {
                             "GET /pd/api/v1/members",
                             200,
                             "{\"members\":[" + member + "],\"leader\":" + member + "}")
-                    .on("GET /pd/api/v1/health", 200, "[{\"name\":\"pd1\",\"health\":true}]");
+                    .on("GET /pd/api/v1/health", 200, "[" + member + "]");
 
             String ca = files.resolve("soon.crt").toString();
             Cli cli = Cli.run("-u", pd.url(), "--cacert", ca, "doctor", "-o", "tsv");

@@ -40,6 +40,12 @@ final class ErrorReport {
         if (session.settings().debug() || Arrays.asList(words).contains("--debug")) {
             for (Throwable c = failure.getCause(); c != null; c = c.getCause()) {
                 text.append("\ncause: ").append(SafeText.oneLine(c.toString()));
+                // An expected failure, such as an IOException, needs no stack trace.
+                if (c instanceof RuntimeException || c instanceof Error) {
+                    for (StackTraceElement frame : c.getStackTrace()) {
+                        text.append("\n    at ").append(frame);
+                    }
+                }
             }
         }
         session.console().note(text.toString());

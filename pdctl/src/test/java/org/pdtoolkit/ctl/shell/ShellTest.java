@@ -338,9 +338,13 @@ class ShellTest {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             String there = "127.0.0.1:" + silent.getLocalPort();
             pd.on(
-                    "GET /pd/api/v1/members",
-                    200,
-                    Bodies.members("pd1").replaceAll("127\\.0\\.0\\.1:23\\d9", there));
+                            "GET /pd/api/v1/members",
+                            200,
+                            Bodies.members("pd1").replaceAll("127\\.0\\.0\\.1:23\\d9", there))
+                    .on(
+                            "GET /pd/api/v1/health",
+                            200,
+                            "[{\"name\":\"pd1\",\"client_urls\":[\"http://" + there + "\"]}]");
             Session session = session(pd.url());
             PipedInputStream input = new PipedInputStream(1 << 16);
             try (OutputStream keyboard = new PipedOutputStream(input)) {

@@ -9,6 +9,7 @@ import org.pdtoolkit.ctl.client.Request;
 
 /**
  * {@code maintenance}: manages the cluster-wide maintenance lock, which allows one task at a time.
+ * {@link MaintenanceActions} has the other subcommands.
  */
 public final class MaintenanceCommand {
     private static final String MAINTENANCE = "/pd/api/v2/maintenance";
@@ -16,30 +17,36 @@ public final class MaintenanceCommand {
     private MaintenanceCommand() {}
 
     public static CommandNode node() {
-        return CommandNode.group(
-                        "maintenance",
-                        "Manages the lock that allows one maintenance task at a time.")
-                .with(
-                        task(CommandNode.command(
-                                        "set",
-                                        "Starts a maintenance task.",
-                                        MaintenanceCommand::set))
-                                .option("--desc", "TEXT", "a description of the task")
-                                .example("pdctl maintenance set upgrade t1 --desc 'to 8.5.2'"))
-                .with(
-                        CommandNode.command(
-                                        "show",
-                                        "Shows the current maintenance task.",
-                                        MaintenanceCommand::show)
-                                .optional(
-                                        "TYPE", "show the task only if it has this type", List.of())
-                                .example("pdctl maintenance show"))
-                .with(
-                        task(CommandNode.command(
-                                        "delete",
-                                        "Ends a maintenance task.",
-                                        MaintenanceCommand::delete))
-                                .example("pdctl maintenance delete upgrade t1"));
+        CommandNode group =
+                CommandNode.group(
+                                "maintenance",
+                                "Manages the maintenance lock, alarms and compaction.")
+                        .with(
+                                task(CommandNode.command(
+                                                "set",
+                                                "Starts a maintenance task.",
+                                                MaintenanceCommand::set))
+                                        .option("--desc", "TEXT", "a description of the task")
+                                        .example(
+                                                "pdctl maintenance set upgrade t1"
+                                                        + " --desc 'to 8.5.2'"))
+                        .with(
+                                CommandNode.command(
+                                                "show",
+                                                "Shows the current maintenance task.",
+                                                MaintenanceCommand::show)
+                                        .optional(
+                                                "TYPE",
+                                                "show the task only if it has this type",
+                                                List.of())
+                                        .example("pdctl maintenance show"))
+                        .with(
+                                task(CommandNode.command(
+                                                "delete",
+                                                "Ends a maintenance task.",
+                                                MaintenanceCommand::delete))
+                                        .example("pdctl maintenance delete upgrade t1"));
+        return MaintenanceActions.addTo(group);
     }
 
     private static CommandNode task(CommandNode node) {

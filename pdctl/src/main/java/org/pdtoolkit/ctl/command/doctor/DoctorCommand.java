@@ -2,11 +2,9 @@ package org.pdtoolkit.ctl.command.doctor;
 
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Members;
-import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.StoreLiveness;
 
 /** {@code doctor}: checks a cluster for common problems and recommends fixes. */
 public final class DoctorCommand {
@@ -18,31 +16,65 @@ public final class DoctorCommand {
                         "Checks the cluster for problems and suggests fixes.",
                         DoctorCommand::run)
                 .about(
-                        "Checks each member's clock, disk, swap, certificate, URLs,"
-                                + " version and internal errors, and the cluster's quorum, stores,"
-                                + " replicas and stored records. Changes nothing. Exits with 9 if"
-                                + " a check fails, and with 0 if there are only warnings.")
-                .example("pdctl doctor", "pdctl doctor -o json");
+                        "Checks the members (quorum, clocks, certificates, disks,"
+                                + " alarms), the stores, the regions and scheduling, and prints a"
+                                + " next step for each problem. Works without a quorum. Changes"
+                                + " nothing.",
+                        "A check fails if something is unavailable or about to be. A"
+                                + " check that could not run gives a warning. Exits with 9 if a"
+                                + " check fails, and with 0 if there are only warnings.")
+                .example("pdctl doctor", "pdctl doctor --jq '.[] | select(.verdict != \"ok\")'");
     }
 
     private static void run(Invocation call) {
-        PdClient client = call.failFastClient();
-        Members members = Members.parse(client.getLocal("get the members", Members.PATH).body());
-        DoctorReport checkup = new DoctorReport();
-        new MemberChecks(call.settings().connection(), members, checkup).run();
-        new UrlChecks(call.settings().connection(), members, checkup).run();
-        new ClusterChecks(client, members, checkup).run();
-        new FailureChecks(call.settings().connection(), members, checkup).run();
-        // Stop without printing the findings if the user pressed Ctrl-C. The aborted checks would
-        // wrongly report members as unreachable.
-        Cancellation.check();
-        call.show(checkup);
-        long failed = checkup.count(DoctorReport.Verdict.FAILED);
+        ClusterView cluster = ClusterView.read(call);
+        DoctorReport report = new DoctorReport();
+        Commands commands = new Commands(call);
+        new MembershipChecks(cluster, commands, report).run();
+        new HostChecks(cluster, report).run();
+        new ClockChecks(cluster, commands, report).run();
+        new StorageChecks(cluster, commands, report).run();
+        report.attempt(UrlChecks.CHECK, new UrlChecks(cluster, report)::run);
+        if (cluster.hasLeader()) {
+            report.attempt("stores", () -> checkData(call, cluster, commands, report));
+            report.attempt(MarkerChecks.CHECK, new MarkerChecks(cluster, commands, report)::run);
+        } else {
+            report.warning(
+                    "stores",
+                    "stores, regions and scheduling were not checked, because that needs"
+                            + " a PD leader",
+                    "run doctor again when there is a leader");
+        }
+        report.attempt(FailureChecks.ERRORS, new FailureChecks(cluster, commands, report)::run);
+        call.show(report);
+        report.rethrowInternalError();
+        long failed = report.count(DoctorReport.Verdict.FAILED);
         if (failed > 0) {
             throw new CtlException(
                     ExitCode.PARTIAL,
-                    failed + " of " + checkup.size() + " checks failed",
+                    failed + " of " + report.size() + " checks failed",
                     "start with the first failed check, because it may be the cause of the others");
         }
+    }
+
+    private static void checkData(
+            Invocation call, ClusterView cluster, Commands commands, DoctorReport report) {
+        StoreLiveness stores;
+        try {
+            stores = cluster.awaitStores(call);
+        } catch (CtlException e) {
+            if (!e.getMessage().contains("ErrNotBootstrapped")) {
+                throw e;
+            }
+            report.ok("stores", "no store has joined yet");
+            return;
+        }
+        RegionChecks regions = new RegionChecks(cluster, stores, commands, report);
+        regions.run();
+        new StoreChecks(cluster, stores, commands, report).run(regions.allHaveQuorum());
+        report.attempt(
+                EvictionChecks.CHECK, new EvictionChecks(cluster, stores, commands, report)::run);
+        report.attempt(
+                SchedulingChecks.CHECK, new SchedulingChecks(cluster, commands, report)::run);
     }
 }

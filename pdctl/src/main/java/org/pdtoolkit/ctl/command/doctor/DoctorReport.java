@@ -1,15 +1,24 @@
 package org.pdtoolkit.ctl.command.doctor;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import org.pdtoolkit.ctl.client.Cancellation;
+import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.render.Colors;
+import org.pdtoolkit.ctl.render.SafeText;
+import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.View;
 
 /** The findings of {@code doctor}, in the order of the checks. */
 final class DoctorReport implements View {
+    private static final String INDENT = "    ";
+
     /** The severity of a finding. */
     enum Verdict {
         OK("ok"),
@@ -27,21 +36,67 @@ final class DoctorReport implements View {
      * The result of one check.
      *
      * @param step the recommended action; empty if the check passed
+     * @param commands the shell commands that the step refers to
      */
-    private record Finding(String check, Verdict verdict, String text, String step) {}
+    private record Finding(
+            String check, Verdict verdict, String text, String step, List<String> commands) {}
 
     private final List<Finding> findings = new ArrayList<>();
+    private RuntimeException internalError;
 
     void ok(String check, String text) {
-        findings.add(new Finding(check, Verdict.OK, text, ""));
+        add(check, Verdict.OK, text, "", List.of());
     }
 
-    void warning(String check, String text, String step) {
-        findings.add(new Finding(check, Verdict.WARNING, text, step));
+    void warning(String check, String text, String step, String... commands) {
+        add(check, Verdict.WARNING, text, step, List.of(commands));
     }
 
-    void failed(String check, String text, String step) {
-        findings.add(new Finding(check, Verdict.FAILED, text, step));
+    void failed(String check, String text, String step, String... commands) {
+        add(check, Verdict.FAILED, text, step, List.of(commands));
+    }
+
+    void add(String check, Verdict verdict, String text, String step, List<String> commands) {
+        findings.add(new Finding(check, verdict, text, step, commands));
+    }
+
+    /** Reports that a check passed, unless it already has a finding. */
+    void okIfSilent(String check, String text) {
+        if (findings.stream().noneMatch(finding -> finding.check().equals(check))) {
+            ok(check, text);
+        }
+    }
+
+    /** Reports a check that could not run. */
+    void notChecked(String check, CtlException why) {
+        warning(
+                check,
+                "not checked: " + why.getMessage(),
+                why.hint().isEmpty() ? "run doctor again" : why.hint());
+    }
+
+    /** Runs a check. A failure in it becomes a finding, so that the other checks still run. */
+    void attempt(String check, Runnable body) {
+        try {
+            body.run();
+        } catch (CtlException e) {
+            // After Ctrl-C, print nothing: aborted requests would look like unreachable members.
+            Cancellation.check();
+            notChecked(check, e);
+        } catch (RuntimeException e) {
+            internalError = internalError == null ? e : internalError;
+            warning(
+                    check,
+                    "not checked: internal error in pdctl: " + e,
+                    "this is a bug; rerun doctor with --debug and report the output");
+        }
+    }
+
+    /** Throws the first unexpected exception that {@link #attempt} caught, if any. */
+    void rethrowInternalError() {
+        if (internalError != null) {
+            throw internalError;
+        }
     }
 
     /** Returns the number of findings with the given verdict. */
@@ -64,9 +119,10 @@ final class DoctorReport implements View {
         for (Finding finding : findings) {
             Map<String, Object> item = new LinkedHashMap<>();
             item.put("check", finding.check());
-            item.put("verdict", finding.verdict().word.toLowerCase(java.util.Locale.ROOT));
+            item.put("verdict", finding.verdict().word.toLowerCase(Locale.ROOT));
             item.put("finding", finding.text());
             item.put("next_step", finding.step());
+            item.put("commands", finding.commands());
             tree.add(item);
         }
         return tree;
@@ -81,13 +137,52 @@ final class DoctorReport implements View {
     public Table table() {
         List<List<String>> rows = new ArrayList<>();
         for (Finding finding : findings) {
-            rows.add(
-                    List.of(
-                            finding.check(),
-                            finding.verdict().word,
-                            finding.text(),
-                            finding.step()));
+            rows.add(List.of(finding.check(), finding.verdict().word, finding.text()));
         }
-        return new Table(List.of("CHECK", "VERDICT", "FINDING", "NEXT STEP"), rows);
+        return new Table(List.of("CHECK", "VERDICT", "FINDING"), rows);
+    }
+
+    /** Prints the table, then the next steps, those of failed checks first. */
+    @Override
+    public String render(Screen screen, Colors paint) {
+        StringBuilder text = new StringBuilder(table().text(screen.columns(), paint));
+        List<Finding> problems =
+                findings.stream()
+                        .filter(finding -> finding.verdict() != Verdict.OK)
+                        .sorted(Comparator.comparing(Finding::verdict).reversed())
+                        .toList();
+        if (!problems.isEmpty()) {
+            text.append('\n').append(paint.as(Colors.Style.HEADING, "NEXT STEPS")).append('\n');
+        }
+        for (Finding finding : problems) {
+            String label = finding.check() + ":";
+            String step = wrapped(label + " " + paint.sanitize(finding.step()), screen.width());
+            Colors.Style style =
+                    finding.verdict() == Verdict.FAILED ? Colors.Style.BAD : Colors.Style.WARNING;
+            text.append(paint.as(style, label)).append(step.substring(label.length())).append('\n');
+            // Commands are never wrapped, so that they can be copied.
+            finding.commands()
+                    .forEach(
+                            command ->
+                                    text.append(INDENT)
+                                            .append(paint.sanitize(command))
+                                            .append('\n'));
+        }
+        return text.toString();
+    }
+
+    private static String wrapped(String text, int columns) {
+        StringBuilder lines = new StringBuilder();
+        int width = 0;
+        for (String word : text.split(" ", -1)) {
+            if (width > 0) {
+                boolean fits = width + 1 + SafeText.width(word) <= columns;
+                lines.append(fits ? " " : "\n  ");
+                width = fits ? width + 1 : 2;
+            }
+            lines.append(word);
+            width += SafeText.width(word);
+        }
+        return lines.toString();
     }
 }

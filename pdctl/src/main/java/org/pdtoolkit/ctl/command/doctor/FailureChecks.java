@@ -3,17 +3,15 @@ package org.pdtoolkit.ctl.command.doctor;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import org.pdtoolkit.ctl.client.Connection;
+import java.util.Map;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.Members;
-import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.MemberStates;
 
 /** Checks each member for internal errors and invalid stored records. */
 final class FailureChecks {
     private static final String PATH = "/pd/api/v1/admin/failures";
-    private static final String ERRORS = "errors";
+    static final String ERRORS = "errors";
     private static final String RECORDS = "records";
 
     /**
@@ -24,36 +22,41 @@ final class FailureChecks {
 
     private static final int RECORDS_SHOWN_MAX = 10;
 
-    private final Connection connection;
-    private final Members members;
-    private final DoctorReport checkup;
+    private final ClusterView cluster;
+    private final Commands commands;
+    private final DoctorReport report;
 
-    FailureChecks(Connection connection, Members members, DoctorReport checkup) {
-        this.connection = connection;
-        this.members = members;
-        this.checkup = checkup;
+    FailureChecks(ClusterView cluster, Commands commands, DoctorReport report) {
+        this.cluster = cluster;
+        this.commands = commands;
+        this.report = report;
     }
 
     void run() {
-        int before = checkup.size();
+        int before = report.size();
         int responses = 0;
-        for (Members.Member member : members.members()) {
-            Object failures;
-            try {
-                List<Endpoint> urls = Endpoint.parseList(String.join(",", member.clientUrls()));
-                PdClient client = new PdClient(connection.withEndpoints(urls));
-                failures = Json.parse(client.getLocal("get the failures", PATH).body());
-            } catch (CtlException e) {
-                // Skip this member. Either it runs upstream's pd-server, which lacks this endpoint,
-                // or it is unreachable, which another check reports.
-                continue;
+        for (Map.Entry<MemberStates.Member, ClusterView.Reply<String>> entry :
+                cluster.askEach(client -> client.getLocal("get the failures", PATH).body())
+                        .entrySet()) {
+            CtlException failure = entry.getValue().failure();
+            if (failure == null) {
+                responses++;
+                Object failures = Json.parse(entry.getValue().value());
+                invalidRecords(Json.list(failures, "invalid_records"));
+                internalErrors(entry.getKey().name(), Json.list(failures, "internal_errors"));
+            } else if (!ClusterView.isMissing(failure)) {
+                // An original PD lacks the endpoint, and is skipped.
+                report.notChecked(ERRORS, failure);
             }
-            responses++;
-            invalidRecords(Json.list(failures, "invalid_records"));
-            internalErrors(member.name(), Json.list(failures, "internal_errors"));
         }
-        if (responses > 0 && checkup.size() == before) {
-            checkup.ok(ERRORS, "no internal errors in the last hour and no invalid records");
+        if (responses > 0 && report.size() == before) {
+            // Only the leader reads the stored records.
+            report.ok(
+                    ERRORS,
+                    "no recent internal errors"
+                            + (cluster.leader().isPresent()
+                                    ? " and no invalid records"
+                                    : " on the running members"));
         }
     }
 
@@ -67,20 +70,18 @@ final class FailureChecks {
         for (Object record : shown) {
             String path = Json.text(record, "path");
             String finding = "invalid record " + path + ": " + Json.text(record, "reason");
-            String step =
-                    Json.text(record, "deletable").equals("true")
-                            ? "rewrite the record through its API, or delete it: pdctl"
-                                    + " unsafe delete-record "
-                                    + quoted(path)
-                            : "correct the record as the finding describes";
-            if (blocks(record)) {
-                checkup.failed(RECORDS, "scheduling is stopped by " + finding, step);
-            } else {
-                checkup.warning(RECORDS, finding, step);
-            }
+            boolean deletable = Json.text(record, "deletable").equals("true");
+            report.add(
+                    RECORDS,
+                    blocks(record) ? DoctorReport.Verdict.FAILED : DoctorReport.Verdict.WARNING,
+                    blocks(record) ? "scheduling is stopped by " + finding : finding,
+                    deletable
+                            ? "rewrite the record through its API, or delete it"
+                            : "correct the record as the finding describes",
+                    deletable ? List.of(commands.pdctl("unsafe delete-record", path)) : List.of());
         }
         if (records.size() > shown.size()) {
-            checkup.warning(
+            report.warning(
                     RECORDS,
                     records.size() - shown.size() + " more records are invalid",
                     "GET " + PATH + " on the leader lists them all");
@@ -91,16 +92,11 @@ final class FailureChecks {
         return Json.text(record, "blocks_scheduling").equals("true");
     }
 
-    /** Quotes a path for the shell, because it may contain an id chosen by a client. */
-    private static String quoted(String path) {
-        return path.matches("[\\w/.-]+") ? path : "'" + path.replace("'", "'\\''") + "'";
-    }
-
     private void internalErrors(String member, List<?> errors) {
         for (Object error : errors) {
             String time = Json.text(error, "last_time");
             if (Instant.parse(time).isAfter(Instant.now().minus(RECENT))) {
-                checkup.warning(
+                report.warning(
                         ERRORS,
                         "%s: internal error in %s (%s so far, the last at %s): %s"
                                 .formatted(

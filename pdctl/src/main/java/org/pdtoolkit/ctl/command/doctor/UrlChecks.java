@@ -3,75 +3,65 @@ package org.pdtoolkit.ctl.command.doctor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
-import org.pdtoolkit.ctl.client.Connection;
-import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.Members;
-import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.MemberStates;
 
 /**
  * Checks that each client URL in the member list reaches that member. Clients connect to these
  * URLs, so a wrong one makes the cluster unreachable for some clients only.
  */
 final class UrlChecks {
-    private static final String CHECK = "urls";
+    static final String CHECK = "urls";
 
-    private final Connection connection;
-    private final Members members;
-    private final DoctorReport checkup;
+    private final ClusterView cluster;
+    private final DoctorReport report;
     private final List<String> wrong = new ArrayList<>();
 
-    UrlChecks(Connection connection, Members members, DoctorReport checkup) {
-        this.connection = connection;
-        this.members = members;
-        this.checkup = checkup;
+    UrlChecks(ClusterView cluster, DoctorReport report) {
+        this.cluster = cluster;
+        this.report = report;
     }
 
     void run() {
+        cluster.askEach(
+                        client ->
+                                client.getLocal("get the configuration", ClusterView.API + "config")
+                                        .body())
+                .forEach(this::checkMember);
         List<String> local = new ArrayList<>();
-        int asked = 0;
-        for (Members.Member member : members.members()) {
+        int started = 0;
+        for (MemberStates.Member member : cluster.states().members()) {
             if (!member.clientUrls().isEmpty()) {
-                asked += checkMember(member) ? 1 : 0;
+                started++;
                 if (member.clientUrls().stream().allMatch(UrlChecks::isLocal)) {
                     local.add(member.name());
                 }
             }
         }
         // Loopback URLs are fine if all members use them, as in a test cluster.
-        if (!local.isEmpty() && local.size() < members.names().size()) {
+        if (!local.isEmpty() && local.size() < started) {
             wrong.add(
                     String.join(", ", local)
                             + " advertises only loopback or wildcard URLs, which other machines"
                             + " cannot use");
         }
         if (!wrong.isEmpty()) {
-            checkup.warning(
+            report.warning(
                     CHECK,
                     String.join("; ", wrong),
                     "correct advertise-client-urls on the affected member and restart it");
-        } else if (asked > 0) {
-            checkup.ok(CHECK, "the members' client URLs match the member list");
+        } else if (!cluster.states().reachable().isEmpty()) {
+            report.okIfSilent(CHECK, "the members' client URLs match the member list");
         }
     }
 
-    /**
-     * Compares a member list entry with the configuration of the server at its URL. Returns false
-     * if the server does not respond.
-     */
-    private boolean checkMember(Members.Member member) {
-        Object config;
-        try {
-            List<Endpoint> urls = Endpoint.parseList(String.join(",", member.clientUrls()));
-            PdClient there = new PdClient(connection.withEndpoints(urls));
-            config =
-                    Json.parse(there.getLocal("get the configuration", "/pd/api/v1/config").body());
-        } catch (CtlException e) {
-            // Do not report the unreachable member here; the port check in MemberChecks already
-            // does.
-            return false;
+    /** Compares a member list entry with the configuration of the server at its URL. */
+    private void checkMember(MemberStates.Member member, ClusterView.Reply<String> reply) {
+        if (reply.failure() != null) {
+            report.notChecked(CHECK, reply.failure());
+            return;
         }
+        Object config = Json.parse(reply.value());
         String name = Json.text(config, "name");
         String advertised = Json.text(config, "advertise-client-urls");
         String listed = String.join(",", member.clientUrls());
@@ -80,7 +70,6 @@ final class UrlChecks {
         } else if (!advertised.isEmpty() && !same(advertised, listed)) {
             wrong.add(name + " advertises " + advertised + ", but the member list says " + listed);
         }
-        return true;
     }
 
     private static boolean same(String urls, String others) {

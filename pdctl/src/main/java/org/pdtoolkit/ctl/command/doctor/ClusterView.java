@@ -1,0 +1,255 @@
+package org.pdtoolkit.ctl.command.doctor;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.client.Cancellation;
+import org.pdtoolkit.ctl.client.Connection;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Endpoint;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.ctl.client.MemberStates;
+import org.pdtoolkit.ctl.client.Members;
+import org.pdtoolkit.ctl.client.Metrics;
+import org.pdtoolkit.ctl.client.ParallelReads;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.StoreLiveness;
+
+/** What several checks need to know about the cluster, and the clients to ask for more. */
+final class ClusterView {
+    static final String API = "/pd/api/v1/";
+
+    /** Some region checks make the leader scan all regions. */
+    private static final Duration SCAN_TIMEOUT = Duration.ofSeconds(60);
+
+    /** A little more than the 20 s after which PD calls a store disconnected. */
+    private static final Duration HEARTBEAT_WAIT = Duration.ofSeconds(25);
+
+    private static final long POLL_MILLIS = 500;
+
+    private final Connection connection;
+    private final PdClient client;
+    private final MemberStates states;
+    private final Members members;
+    private final String leaderFailure;
+    private final Map<String, Object> responses = new HashMap<>();
+    private Map<MemberStates.Member, Reply<Metrics>> metrics;
+
+    /**
+     * The outcome of a request to one member.
+     *
+     * @param value {@code null} if the request failed
+     */
+    record Reply<T>(T value, CtlException failure) {}
+
+    private ClusterView(
+            Invocation call, MemberStates states, Members members, String leaderFailure) {
+        this.states = states;
+        this.members = members;
+        this.leaderFailure = leaderFailure;
+        connection = call.settings().connection();
+        client = new PdClient(preferReachable(call.client(SCAN_TIMEOUT).connection(), states));
+    }
+
+    /**
+     * Reads the members. If a majority is reachable, waits up to the request timeout for an
+     * election to end, so that a leader change is not reported as a fault.
+     *
+     * @throws CtlException if no member responds
+     */
+    static ClusterView read(Invocation call) {
+        Connection connection = call.settings().connection();
+        long end = System.nanoTime() + connection.timeout().toNanos();
+        for (int round = 0; ; round++) {
+            MemberStates states = MemberStates.read(connection);
+            PdClient client = new PdClient(preferReachable(connection, states));
+            long leaderless =
+                    states.members().stream()
+                            .filter(m -> m.role() == MemberStates.Role.LEADERLESS)
+                            .count();
+            Members members = null;
+            String failure = "";
+            if (leaderless == 0 || leaderless < states.reachable().size()) {
+                try {
+                    members = Members.parse(client.get("get the leader", Members.PATH).body());
+                } catch (CtlException e) {
+                    Cancellation.check();
+                    if (e.exit() == ExitCode.PERMISSION) {
+                        throw e;
+                    }
+                    failure = e.getMessage();
+                }
+            }
+            ClusterView view = new ClusterView(call, states, members, failure);
+            if (view.hasLeader() && leaderless == 0
+                    || !states.majorityReachable()
+                    || System.nanoTime() - end > 0) {
+                return view;
+            }
+            if (round == 1) {
+                call.note("waiting for a leader election to end");
+            }
+            client.pause(POLL_MILLIS);
+        }
+    }
+
+    /** Avoids the timeouts of members that are known not to respond. */
+    private static Connection preferReachable(Connection connection, MemberStates states) {
+        List<Endpoint> endpoints =
+                states.reachable().stream()
+                        .sorted(
+                                Comparator.comparing(
+                                        member -> member.role() != MemberStates.Role.LEADER))
+                        .flatMap(member -> member.endpoints().stream())
+                        .toList();
+        return endpoints.isEmpty() ? connection : connection.withEndpoints(endpoints);
+    }
+
+    /** Reads the stores, after a new PD leader has had the time to receive their heartbeats. */
+    StoreLiveness awaitStores(Invocation call) {
+        long end = System.nanoTime() + HEARTBEAT_WAIT.toNanos();
+        for (int round = 0; ; round++) {
+            StoreLiveness stores = StoreLiveness.read(client);
+            List<Long> unknown = stores.in(StoreLiveness.State.UNKNOWN);
+            if (unknown.isEmpty() || System.nanoTime() - end > 0) {
+                return stores;
+            }
+            if (round == 1) {
+                call.note(
+                        "the PD leader is new; waiting for a heartbeat of "
+                                + Words.stores(unknown));
+            }
+            client.pause(POLL_MILLIS);
+        }
+    }
+
+    Connection connection() {
+        return connection;
+    }
+
+    PdClient client() {
+        return client;
+    }
+
+    MemberStates states() {
+        return states;
+    }
+
+    /** Returns whether a PD leader serves requests. */
+    boolean hasLeader() {
+        return members != null && !members.leader().isEmpty();
+    }
+
+    /** Returns the leader's member list. Call only if {@link #hasLeader}. */
+    Members members() {
+        return members;
+    }
+
+    /** Returns why the request to the leader failed, or an empty string. */
+    String leaderFailure() {
+        return leaderFailure;
+    }
+
+    /** Returns the response of an endpoint under {@link #API}, which is requested only once. */
+    Object cached(String what, String path) {
+        return responses.computeIfAbsent(path, unseen -> get(what, path));
+    }
+
+    /** Requests an endpoint under {@link #API} from the leader. */
+    Object get(String what, String path) {
+        return Json.parse(client.get("get " + what, API + path).body());
+    }
+
+    /**
+     * Like {@link #get}, but returns {@code null} if the server lacks the endpoint or the object.
+     */
+    Object find(String what, String path) {
+        try {
+            return get(what, path);
+        } catch (CtlException e) {
+            if (isMissing(e)) {
+                return null;
+            }
+            throw e;
+        }
+    }
+
+    /** Returns whether a request failed because the server lacks the endpoint or the object. */
+    static boolean isMissing(CtlException e) {
+        return e.exit() == ExitCode.NOT_FOUND || e.getMessage().contains("[404]");
+    }
+
+    /** Returns the scheduling settings. */
+    Object schedule() {
+        return cached("the scheduling settings", "config/schedule");
+    }
+
+    Object replication() {
+        return cached("the replication settings", "config/replicate");
+    }
+
+    long maxReplicas() {
+        return JsonNumbers.unsigned(replication(), "max-replicas");
+    }
+
+    /** Sends a request to all reachable members in parallel. */
+    <T> Map<MemberStates.Member, Reply<T>> askEach(Function<PdClient, T> request) {
+        List<MemberStates.Member> reachable = states.reachable();
+        List<Reply<T>> all =
+                ParallelReads.map(
+                        reachable,
+                        member -> {
+                            try {
+                                return new Reply<T>(request.apply(clientOf(member)), null);
+                            } catch (CtlException e) {
+                                return new Reply<T>(null, e);
+                            }
+                        });
+        Cancellation.check();
+        Map<MemberStates.Member, Reply<T>> byMember = new LinkedHashMap<>();
+        for (int i = 0; i < all.size(); i++) {
+            byMember.put(reachable.get(i), all.get(i));
+        }
+        return byMember;
+    }
+
+    PdClient clientOf(MemberStates.Member member) {
+        return new PdClient(connection.withEndpoints(member.endpoints()));
+    }
+
+    /** Returns the outcome of reading the metrics of each reachable member. */
+    Map<MemberStates.Member, Reply<Metrics>> metricResponses() {
+        if (metrics == null) {
+            metrics = askEach(Metrics::read);
+        }
+        return metrics;
+    }
+
+    /** Returns the metrics of the members that serve them. */
+    Map<MemberStates.Member, Metrics> metrics() {
+        Map<MemberStates.Member, Metrics> served = new LinkedHashMap<>();
+        metricResponses()
+                .forEach(
+                        (member, response) -> {
+                            if (response.value() != null) {
+                                served.put(member, response.value());
+                            }
+                        });
+        return served;
+    }
+
+    /** Returns the PD leader, if there is one and this machine reaches it. */
+    Optional<MemberStates.Member> leader() {
+        return states.reachable().stream()
+                .filter(member -> hasLeader() && member.name().equals(members.leader()))
+                .findFirst();
+    }
+}

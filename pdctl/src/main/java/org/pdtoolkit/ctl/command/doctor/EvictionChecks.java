@@ -1,0 +1,148 @@
+package org.pdtoolkit.ctl.command.doctor;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.ctl.client.StoreLiveness;
+
+/** Checks for slow stores, and for schedulers that keep leaders off a store or on it. */
+final class EvictionChecks {
+    static final String CHECK = "evictions";
+
+    private static final String SLOW_STORE = "evict-slow-store-scheduler";
+    private static final String SLOW_TREND = "evict-slow-trend-scheduler";
+
+    /** PD calls a store slow from this slow score, and healthy up to a score of 1. */
+    private static final long SLOW_SCORE = 80;
+
+    private final ClusterView cluster;
+    private final StoreLiveness stores;
+    private final Commands commands;
+    private final DoctorReport report;
+    private final Set<Long> evictedAsSlow = new HashSet<>();
+
+    EvictionChecks(
+            ClusterView cluster, StoreLiveness stores, Commands commands, DoctorReport report) {
+        this.cluster = cluster;
+        this.stores = stores;
+        this.commands = commands;
+        this.report = report;
+    }
+
+    void run() {
+        pinned("evict-leader-scheduler", "keeps all leaders off store ");
+        pinned("grant-leader-scheduler", "moves all leaders to store ");
+        Object slow = config(SLOW_STORE);
+        ids(slow, "evict-stores").forEach(id -> slowDisk(id, slow));
+        for (long id : ids(slow, "evicted-network-slow-stores")) {
+            evicted(
+                    SLOW_STORE,
+                    id,
+                    "its network is slow",
+                    "check the network of that host; leaders return after it has recovered");
+        }
+        for (long id : ids(config(SLOW_TREND), "evict-by-trend-stores")) {
+            evicted(
+                    SLOW_TREND,
+                    id,
+                    "it is slowing down",
+                    "check the disk of that host; leaders return after it has recovered");
+        }
+        for (long id : stores.in(StoreLiveness.State.LIVE)) {
+            if (slowScore(id) >= SLOW_SCORE && !evictedAsSlow.contains(id)) {
+                report.warning(
+                        CHECK,
+                        "store "
+                                + Long.toUnsignedString(id)
+                                + " reports a slow disk (slow score "
+                                + slowScore(id)
+                                + "), and its leaders are not evicted",
+                        "check the disk of that host");
+            }
+        }
+        report.okIfSilent(CHECK, "no store is slow or has its leaders evicted");
+    }
+
+    /** Returns the settings of a scheduler, or {@code null} if it is not running. */
+    private Object config(String scheduler) {
+        boolean running =
+                cluster.cached("the schedulers", "schedulers") instanceof List<?> names
+                        && names.contains(scheduler);
+        return running
+                ? cluster.find(
+                        "the settings of " + scheduler, "scheduler-config/" + scheduler + "/list")
+                : null;
+    }
+
+    private static List<Long> ids(Object config, String field) {
+        return Json.list(config, field).stream()
+                .map(id -> Long.parseUnsignedLong(id.toString()))
+                .toList();
+    }
+
+    private long slowScore(long id) {
+        return JsonNumbers.unsigned(Json.field(stores.stores().get(id), "status"), "slow_score");
+    }
+
+    private void pinned(String scheduler, String effect) {
+        if (Json.field(config(scheduler), "store-id-ranges") instanceof Map<?, ?> ranges) {
+            for (Object store : ranges.keySet()) {
+                report.warning(
+                        CHECK,
+                        scheduler + " " + effect + store,
+                        "if the work on that store is done, remove it from the scheduler",
+                        commands.pdctl("scheduler remove", scheduler + "-" + store));
+            }
+        }
+    }
+
+    private void slowDisk(long id, Object config) {
+        long seconds = JsonNumbers.unsigned(config, "recovery-duration");
+        String wait = "recovery-duration (" + seconds + " s)";
+        if (slowScore(id) > 1 || stores.dead(id)) {
+            evicted(
+                    SLOW_STORE,
+                    id,
+                    "its disk is slow (slow score " + slowScore(id) + ")",
+                    "check the disk of that host; leaders return once it has been healthy for "
+                            + wait);
+            return;
+        }
+        // Adding the scheduler again clears the eviction, but also resets its settings.
+        List<String> reset =
+                new ArrayList<>(
+                        List.of(
+                                commands.pdctl("scheduler remove", SLOW_STORE),
+                                commands.pdctl("scheduler add", SLOW_STORE)));
+        for (String setting : List.of("recovery-duration", "batch", "enable-network-slow-store")) {
+            String value = Json.text(config, setting);
+            if (!List.of("", "false").contains(value)) {
+                reset.add(
+                        commands.pdctl(
+                                "scheduler config " + SLOW_STORE + " set " + setting, value));
+            }
+        }
+        evicted(
+                SLOW_STORE,
+                id,
+                "its disk was slow, and is healthy again",
+                "wait for "
+                        + wait
+                        + ", or end the eviction now by adding the scheduler again with its"
+                        + " settings",
+                reset.toArray(String[]::new));
+    }
+
+    private void evicted(String scheduler, long id, String why, String step, String... lines) {
+        evictedAsSlow.add(id);
+        report.warning(
+                CHECK,
+                scheduler + " keeps leaders off store " + Long.toUnsignedString(id) + ": " + why,
+                step,
+                lines);
+    }
+}

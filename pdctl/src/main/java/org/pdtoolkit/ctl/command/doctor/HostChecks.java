@@ -1,0 +1,181 @@
+package org.pdtoolkit.ctl.command.doctor;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.pdtoolkit.ctl.cli.Sizes;
+import org.pdtoolkit.ctl.client.CertificateFiles;
+import org.pdtoolkit.ctl.client.MemberStates.Member;
+import org.pdtoolkit.ctl.client.Metrics;
+
+/** Checks the certificates, disk latency and swap of the reachable members. */
+final class HostChecks {
+    private static final String CERTIFICATES = "certificates";
+    private static final String DISK = "disk";
+    private static final String FSYNC = "etcd_disk_wal_fsync_duration_seconds";
+    private static final Duration CERTIFICATE_NOTICE = Duration.ofDays(30);
+    private static final double SLOW_SECONDS = 0.1;
+    private static final double BLOCKED_SECONDS = 1;
+
+    /** This many slow fsyncs are tolerated, because the p99 of a new member rests on a few. */
+    private static final double OUTLIERS = 5;
+
+    private static final double MILLIS = 1_000;
+
+    private final ClusterView cluster;
+    private final DoctorReport report;
+
+    HostChecks(ClusterView cluster, DoctorReport report) {
+        this.cluster = cluster;
+        this.report = report;
+    }
+
+    void run() {
+        report.attempt(CERTIFICATES, this::certificates);
+        report.attempt("metrics", this::metrics);
+        report.attempt(DISK, this::fsync);
+        report.attempt("swap", this::swap);
+    }
+
+    private void certificates() {
+        List<Instant> expiries = new ArrayList<>();
+        for (Member member : cluster.states().reachable()) {
+            Instant expiry = member.probe().certificateExpiry();
+            if (expiry != null) {
+                expiries.add(expiry);
+                warnOfExpiry(
+                        "the certificate of " + member.name(),
+                        expiry,
+                        "replace the certificate and key files of "
+                                + member.name()
+                                + "; PD reloads them without a restart");
+            }
+        }
+        if (expiries.isEmpty()) {
+            if (!cluster.states().reachable().isEmpty()) {
+                report.ok(CERTIFICATES, "the client URLs do not use TLS");
+            }
+            return;
+        }
+        // A CA file may hold an old CA beside its successor, so only the last expiry matters.
+        expiriesIn(cluster.connection().cacert())
+                .max(Instant::compareTo)
+                .ifPresent(
+                        expiry -> {
+                            expiries.add(expiry);
+                            warnOfExpiry(
+                                    "the CA certificate " + cluster.connection().cacert(),
+                                    expiry,
+                                    "add a new CA to the CA file of every member and"
+                                            + " client, then issue new certificates");
+                        });
+        expiriesIn(cluster.connection().cert())
+                .min(Instant::compareTo)
+                .ifPresent(
+                        expiry -> {
+                            expiries.add(expiry);
+                            warnOfExpiry(
+                                    "pdctl's certificate " + cluster.connection().cert(),
+                                    expiry,
+                                    "replace that certificate and its key");
+                        });
+        report.okIfSilent(
+                CERTIFICATES,
+                "the certificates are valid until at least "
+                        + day(expiries.stream().min(Instant::compareTo).orElseThrow()));
+    }
+
+    private void warnOfExpiry(String certificate, Instant expiry, String step) {
+        if (Instant.now().plus(CERTIFICATE_NOTICE).isAfter(expiry)) {
+            report.warning(CERTIFICATES, certificate + " expires on " + day(expiry), step);
+        }
+    }
+
+    private static Stream<Instant> expiriesIn(String file) {
+        return file.isEmpty() ? Stream.empty() : CertificateFiles.expiries(file).stream();
+    }
+
+    private static String day(Instant time) {
+        return time.atZone(ZoneOffset.UTC).toLocalDate().toString();
+    }
+
+    private void metrics() {
+        cluster.metricResponses()
+                .forEach(
+                        (member, reply) -> {
+                            if (reply.failure() != null) {
+                                report.warning(
+                                        "metrics",
+                                        "the disk, quota and swap of "
+                                                + member.name()
+                                                + " were not checked: "
+                                                + reply.failure().getMessage(),
+                                        "allow this client to read /metrics");
+                            }
+                        });
+    }
+
+    private void fsync() {
+        double worst = -1;
+        String whose = "";
+        for (Map.Entry<Member, Metrics> member : cluster.metrics().entrySet()) {
+            double count = member.getValue().sum(FSYNC + "_count", "");
+            double seconds =
+                    member.getValue()
+                            .quantile(FSYNC, Math.min(0.99, 1 - OUTLIERS / Math.max(1, count)));
+            if (seconds > worst) {
+                worst = seconds;
+                whose = member.getKey().name();
+            }
+        }
+        if (worst < 0) {
+            return;
+        }
+        String p99 =
+                Double.isInfinite(worst)
+                        ? "above the largest histogram bucket"
+                        : Math.round(worst * MILLIS) + " ms";
+        String finding = whose + ": fsync p99 is " + p99;
+        if (worst <= SLOW_SECONDS) {
+            report.ok(DISK, finding);
+            return;
+        }
+        report.add(
+                DISK,
+                worst > BLOCKED_SECONDS
+                        ? DoctorReport.Verdict.FAILED
+                        : DoctorReport.Verdict.WARNING,
+                finding
+                        + " since its start; it should be under "
+                        + Math.round(SLOW_SECONDS * MILLIS)
+                        + " ms",
+                "give "
+                        + whose
+                        + " a dedicated SSD; slow writes delay lease renewals and elections",
+                List.of());
+    }
+
+    private void swap() {
+        List<String> swapped = new ArrayList<>();
+        boolean known = false;
+        for (Map.Entry<Member, Metrics> member : cluster.metrics().entrySet()) {
+            double bytes = member.getValue().sum("process_swap_bytes", "");
+            known |= bytes >= 0;
+            if (bytes > 0) {
+                swapped.add(member.getKey().name() + " (" + Sizes.text(bytes) + ")");
+            }
+        }
+        if (!swapped.isEmpty()) {
+            report.warning(
+                    "swap",
+                    "memory is swapped out on " + String.join(", ", swapped),
+                    "disable swap or add memory; a leader that waits for swap can lose its lease");
+        } else if (known) {
+            report.ok("swap", "no running member uses swap");
+        }
+    }
+}

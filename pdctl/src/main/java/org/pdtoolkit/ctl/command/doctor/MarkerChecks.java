@@ -1,0 +1,70 @@
+package org.pdtoolkit.ctl.command.doctor;
+
+import java.time.Instant;
+import java.util.List;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.JsonNumbers;
+
+/** Checks for the maintenance lock and the restore markers, which a failed tool leaves behind. */
+final class MarkerChecks {
+    static final String CHECK = "maintenance";
+
+    private final ClusterView cluster;
+    private final Commands commands;
+    private final DoctorReport report;
+
+    MarkerChecks(ClusterView cluster, Commands commands, DoctorReport report) {
+        this.cluster = cluster;
+        this.commands = commands;
+        this.report = report;
+    }
+
+    void run() {
+        for (Object task : tasks()) {
+            String type = Json.text(task, "type");
+            String id = Json.text(task, "id");
+            Instant since = Instant.ofEpochSecond(JsonNumbers.unsigned(task, "start_timestamp"));
+            report.warning(
+                    CHECK,
+                    "the maintenance task "
+                            + type
+                            + " "
+                            + id
+                            + " has held the lock since "
+                            + since
+                            + ", so no other task can start",
+                    "if the task is over, end it",
+                    commands.pdctl("maintenance delete", type, id));
+        }
+        marker("snapshot-recovering", "a TiKV that starts now enters recovery mode");
+        marker("pitr-restore-mode", "tools assume that a point-in-time restore is running");
+        report.okIfSilent(CHECK, "no maintenance task or restore is in progress");
+    }
+
+    private List<?> tasks() {
+        try {
+            String body =
+                    cluster.client()
+                            .get("get the maintenance task", "/pd/api/v2/maintenance")
+                            .body();
+            return Json.parse(body) instanceof List<?> list ? list : List.of();
+        } catch (CtlException e) {
+            if (ClusterView.isMissing(e) || e.getMessage().contains("ErrNotBootstrapped")) {
+                return List.of();
+            }
+            throw e;
+        }
+    }
+
+    private void marker(String name, String effect) {
+        if (Json.text(cluster.find("the marker " + name, "admin/cluster/markers/" + name), "marked")
+                .equals("true")) {
+            report.warning(
+                    CHECK,
+                    "the marker " + name + " is set: " + effect,
+                    "if no restore is running, clear the marker",
+                    commands.pdctl("maintenance clear-marker", name));
+        }
+    }
+}

@@ -1,0 +1,236 @@
+package org.pdtoolkit.ctl.command.doctor;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.pdtoolkit.ctl.client.Cancellation;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.MemberStates;
+import org.pdtoolkit.ctl.client.MemberStates.Member;
+import org.pdtoolkit.ctl.client.MemberStates.Role;
+import org.pdtoolkit.ctl.client.Members;
+import org.pdtoolkit.ctl.command.doctor.DoctorReport.Verdict;
+
+/** Checks which members respond, whether they form a quorum, and their roles and versions. */
+final class MembershipChecks {
+    private static final String PORTS = "ports";
+    private static final String QUORUM = "quorum";
+    private static final String MEMBERS = "members";
+    private static final String CHECK_PEER_URLS =
+            "check that the members can reach each other's peer URLs, and read their logs";
+
+    private final ClusterView cluster;
+    private final MemberStates states;
+    private final Commands commands;
+    private final DoctorReport report;
+
+    /** The ids of the members that another member can ping; filled only if it is needed. */
+    private final Set<String> seenByOthers = new HashSet<>();
+
+    MembershipChecks(ClusterView cluster, Commands commands, DoctorReport report) {
+        this.cluster = cluster;
+        this.commands = commands;
+        this.report = report;
+        states = cluster.states();
+    }
+
+    void run() {
+        report.attempt(PORTS, this::ports);
+        report.attempt(QUORUM, this::quorum);
+        report.attempt(MEMBERS, this::roles);
+        if (cluster.hasLeader()) {
+            report.attempt("priorities", this::priorities);
+            report.attempt("versions", this::versions);
+        }
+    }
+
+    private void ports() {
+        List<Member> silent =
+                states.members().stream()
+                        .filter(member -> !member.reachable() && !member.name().isEmpty())
+                        .toList();
+        if (!silent.isEmpty()) {
+            askOthers();
+        }
+        for (Member member : silent) {
+            CtlException failure = member.failure();
+            String finding = "no response from " + member.name() + ": " + failure.getMessage();
+            if (seenByOthers.contains(member.id())) {
+                report.failed(
+                        PORTS,
+                        finding,
+                        member.name()
+                                + " is running, but this machine cannot use its client URL;"
+                                + " check the network and the TLS settings in between");
+            } else if (failure.getMessage().contains("TLS")
+                            && !failure.getMessage().contains("timed out")
+                    || failure.getMessage().contains("another member")) {
+                report.failed(PORTS, finding, failure.hint());
+            } else {
+                List<String> restart =
+                        Commands.onHost(member, "sudo systemctl restart pd-node@NAME");
+                report.add(
+                        PORTS,
+                        Verdict.FAILED,
+                        finding,
+                        "start " + member.name() + "; if it exits again, its log says why",
+                        restart);
+            }
+        }
+        report.okIfSilent(
+                PORTS,
+                "all " + states.reachable().size() + " members respond at their client URLs");
+    }
+
+    /** Asks a member which members it reaches, to tell a dead member from a blocked route. */
+    private void askOthers() {
+        try {
+            String body =
+                    cluster.client()
+                            .getLocal("get the member health", ClusterView.API + "health")
+                            .body();
+            for (Object health : Json.parse(body) instanceof List<?> list ? list : List.of()) {
+                if (Json.text(health, "health").equals("true")) {
+                    seenByOthers.add(Json.text(health, "member_id"));
+                }
+            }
+        } catch (CtlException e) {
+            // Without a second opinion, the members that pdctl cannot reach count as down.
+            Cancellation.check();
+        }
+    }
+
+    private boolean isUp(Member member) {
+        return member.reachable() || seenByOthers.contains(member.id());
+    }
+
+    private void quorum() {
+        List<Member> voters = states.voters();
+        List<Member> down = voters.stream().filter(member -> !isUp(member)).toList();
+        if (!cluster.hasLeader()) {
+            noLeader(voters.size(), down);
+            return;
+        }
+        List<Member> cutOff =
+                voters.stream().filter(member -> member.role() == Role.LEADERLESS).toList();
+        int healthy = voters.size() - down.size() - cutOff.size();
+        String counted = healthy + " of " + voters.size() + " members are healthy";
+        if (healthy == voters.size()) {
+            report.ok(QUORUM, counted + ", " + cluster.members().leader() + " is the leader");
+            return;
+        }
+        int spare = healthy - (voters.size() / 2 + 1);
+        List<String> steps = new ArrayList<>();
+        if (!down.isEmpty()) {
+            counted += "; down: " + Words.names(down);
+            steps.add("start " + Words.names(down));
+        }
+        if (!cutOff.isEmpty()) {
+            counted += "; running without contact to the leader: " + Words.names(cutOff);
+            steps.add(CHECK_PEER_URLS);
+        }
+        steps.add(
+                spare <= 0
+                        ? "one more failure stops the cluster"
+                        : "the cluster tolerates only " + Words.count(spare, "more failure"));
+        report.warning(QUORUM, counted, String.join("; ", steps));
+    }
+
+    private void noLeader(int voters, List<Member> down) {
+        String counted = voters - down.size() + " of " + voters + " members are up";
+        if (2 * (voters - down.size()) <= voters) {
+            report.failed(
+                    QUORUM,
+                    counted + ", which is not a majority; PD serves no timestamps",
+                    "start "
+                            + Words.names(down)
+                            + ". If they are lost for good, let recover lead you through"
+                            + " rebuilding the cluster",
+                    commands.pdctl("recover"));
+        } else if (states.raftLeader().isPresent()) {
+            report.failed(
+                    QUORUM,
+                    counted
+                            + " and "
+                            + states.raftLeader().get().name()
+                            + " is the Raft leader, but no PD leader serves"
+                            + (cluster.leaderFailure().isEmpty()
+                                    ? ""
+                                    : ": " + cluster.leaderFailure()),
+                    "resolve any alarm or full disk reported here; otherwise read the log of "
+                            + states.raftLeader().get().name());
+        } else {
+            report.failed(QUORUM, counted + ", but they elect no leader", CHECK_PEER_URLS);
+        }
+    }
+
+    private void roles() {
+        for (Member member : states.members()) {
+            if (member.name().isEmpty()) {
+                String at =
+                        member.peerUrls().isEmpty()
+                                ? ""
+                                : " at " + String.join(",", member.peerUrls());
+                report.warning(
+                        MEMBERS,
+                        "member "
+                                + member.id()
+                                + at
+                                + " was added but never started"
+                                + (member.learner() ? "" : "; it counts toward the quorum"),
+                        "start it, or remove it",
+                        commands.pdctl("member delete id", member.id()));
+            } else if (member.learner() && member.reachable()) {
+                report.warning(
+                        MEMBERS,
+                        member.name()
+                                + " is a learner: it does not vote and cannot become the leader",
+                        "promote it, unless it is meant to stay a learner",
+                        commands.pdctl("member promote", member.name()));
+            }
+        }
+    }
+
+    private void priorities() {
+        Members members = cluster.members();
+        states.voters().stream()
+                .filter(Member::reachable)
+                .filter(
+                        member ->
+                                members.priorityOf(member.name())
+                                        > members.priorityOf(members.leader()))
+                .max(Comparator.comparingLong(member -> members.priorityOf(member.name())))
+                .ifPresent(
+                        member ->
+                                report.warning(
+                                        "priorities",
+                                        member.name()
+                                                + " has a higher leader priority, but "
+                                                + members.leader()
+                                                + " is the leader",
+                                        "PD transfers the leadership within a minute; to"
+                                                + " do it now, or to see why it fails",
+                                        commands.pdctl("member leader transfer", member.name())));
+    }
+
+    private void versions() {
+        Set<String> versions = new TreeSet<>();
+        for (Members.Member member : cluster.members().members()) {
+            if (!member.name().isEmpty() && !member.version().isEmpty()) {
+                versions.add(member.version());
+            }
+        }
+        if (versions.size() > 1) {
+            report.warning(
+                    "versions",
+                    "the members run different versions: " + String.join(" and ", versions),
+                    "finish the upgrade so that all members run the same version");
+        } else if (!versions.isEmpty()) {
+            report.ok("versions", "all members run " + String.join("", versions));
+        }
+    }
+}

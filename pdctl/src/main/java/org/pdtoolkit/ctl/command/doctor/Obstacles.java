@@ -1,0 +1,52 @@
+package org.pdtoolkit.ctl.command.doctor;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.pdtoolkit.ctl.client.Json;
+
+/**
+ * The blocking findings in responses of the explain endpoints: conditions that last until an
+ * administrator acts.
+ */
+final class Obstacles {
+    private final Set<String> reasons = new LinkedHashSet<>();
+    private final Set<String> steps = new LinkedHashSet<>();
+
+    /**
+     * Adds the findings of one response, which is {@code null} if the server has no such endpoint.
+     */
+    void addAll(Object explanation) {
+        for (Object finding : explanation instanceof List<?> list ? list : List.of()) {
+            if (Json.text(finding, "blocking").equals("true")) {
+                reasons.add(Json.text(finding, "reason"));
+                steps.add(Json.text(finding, "next_step"));
+            }
+        }
+    }
+
+    boolean isEmpty() {
+        return reasons.isEmpty();
+    }
+
+    /** Reports a warning that ends in the reasons, with the server's steps. */
+    void warn(DoctorReport report, String check, String finding, Commands commands) {
+        List<String> prose = new ArrayList<>();
+        List<String> lines = new ArrayList<>();
+        for (String step : steps) {
+            List<String> command = commands.inStep(step);
+            command.stream().filter(line -> !lines.contains(line)).forEach(lines::add);
+            String text = command.isEmpty() ? step : step.replaceFirst("(^|: )pdctl .*", "");
+            if (!text.isEmpty()) {
+                prose.add(text);
+            }
+        }
+        report.add(
+                check,
+                DoctorReport.Verdict.WARNING,
+                finding + ": " + String.join("; ", reasons),
+                prose.isEmpty() ? "remove the cause" : String.join(". Also: ", prose),
+                lines);
+    }
+}

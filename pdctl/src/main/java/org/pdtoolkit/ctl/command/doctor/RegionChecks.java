@@ -1,0 +1,249 @@
+package org.pdtoolkit.ctl.command.doctor;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.ctl.client.MemberStates;
+import org.pdtoolkit.ctl.client.Metrics;
+import org.pdtoolkit.ctl.client.RegionQuorum;
+import org.pdtoolkit.ctl.client.StoreLiveness;
+
+/** Checks the regions: their quorums, their replicas, the keys that they cover and their ids. */
+final class RegionChecks {
+    private static final String REGIONS = "regions";
+    private static final String REPLICAS = "replicas";
+    private static final String HOLES = "holes";
+    private static final String IDS = "ids";
+
+    /** The pause before a second look at a condition that a healthy cluster has for a moment. */
+    private static final long RECHECK_MILLIS = 1_500;
+
+    private final ClusterView cluster;
+    private final StoreLiveness stores;
+    private final Commands commands;
+    private final DoctorReport report;
+    private RegionQuorum quorum;
+
+    RegionChecks(
+            ClusterView cluster, StoreLiveness stores, Commands commands, DoctorReport report) {
+        this.cluster = cluster;
+        this.stores = stores;
+        this.commands = commands;
+        this.report = report;
+    }
+
+    void run() {
+        report.attempt(REGIONS, this::quorums);
+        report.attempt(REPLICAS, this::replicas);
+        report.attempt(HOLES, this::holes);
+        report.attempt(IDS, this::ids);
+    }
+
+    /** Returns whether {@link #run} has established that every region has a quorum. */
+    boolean allHaveQuorum() {
+        return quorum != null && quorum.settled() && quorum.lost() == 0;
+    }
+
+    private void quorums() {
+        quorum = RegionQuorum.read(cluster.client(), stores);
+        if (quorum.lost() > 0) {
+            String failed = Words.stores(quorum.failedStores());
+            report.failed(
+                    REGIONS,
+                    "no quorum in "
+                            + Words.count(quorum.lost(), "region")
+                            + ", such as "
+                            + Long.toUnsignedString(quorum.examples().get(0))
+                            + ": too many voters are on the dead "
+                            + failed
+                            + "; reads and writes fail",
+                    "start "
+                            + failed
+                            + ". If the data there is lost for good, let recover lead you"
+                            + " through unsafe recovery",
+                    commands.pdctl("recover"));
+        } else if (quorum.settled()) {
+            report.ok(REGIONS, "every region has a quorum of live voters");
+        } else {
+            report.warning(
+                    REGIONS,
+                    "not checked: the PD leader has no heartbeat yet from "
+                            + Words.stores(stores.in(StoreLiveness.State.UNKNOWN)),
+                    "run doctor again in a minute");
+        }
+    }
+
+    private void replicas() {
+        if (quorum == null) {
+            report.warning(
+                    REPLICAS, "not checked, because the regions were not", "run doctor again");
+            return;
+        }
+        List<String> wrong = new ArrayList<>();
+        long onDeadStores = quorum.lost() + quorum.degraded();
+        if (onDeadStores > 0) {
+            wrong.add(onDeadStores + " with a peer on a dead store");
+        }
+        List<Long> examples = new ArrayList<>();
+        for (String kind : List.of("miss-peer", "down-peer", "pending-peer")) {
+            RegionSample sample = kind.equals("pending-peer") ? lagging() : check(kind);
+            if (sample.count() > 0) {
+                wrong.add(sample.count() + " with " + kind);
+                examples.addAll(sample.ids());
+            }
+        }
+        if (wrong.isEmpty()) {
+            report.ok(REPLICAS, "no region has a missing, down or lagging peer");
+        } else {
+            explain("unhealthy regions: " + String.join(", ", wrong), examples, onDeadStores > 0);
+        }
+    }
+
+    private RegionSample check(String kind) {
+        return RegionSample.read(cluster.client(), "regions/check/" + kind);
+    }
+
+    /** Returns the regions with pending peers, unless moves explain them or they soon catch up. */
+    private RegionSample lagging() {
+        RegionSample first = check("pending-peer");
+        if (first.count() > 0 && first.count() > operators()) {
+            cluster.client().pause(RECHECK_MILLIS);
+            RegionSample second = check("pending-peer");
+            if (second.count() > operators()) {
+                return second;
+            }
+        }
+        return new RegionSample(0, List.of());
+    }
+
+    private int operators() {
+        return cluster.get("the operators", "operators") instanceof List<?> list ? list.size() : 0;
+    }
+
+    private void explain(String finding, List<Long> examples, boolean deadStores) {
+        Obstacles obstacles = new Obstacles();
+        // The regions check has the advice for a lost quorum.
+        for (long region : quorum.lost() > 0 ? List.<Long>of() : examples) {
+            obstacles.addAll(
+                    cluster.find(
+                            "the explanation of a region",
+                            "explain/region/" + Long.toUnsignedString(region)));
+        }
+        int live = stores.in(StoreLiveness.State.LIVE).size();
+        if (!obstacles.isEmpty()) {
+            obstacles.warn(report, REPLICAS, finding + "; PD cannot repair them", commands);
+        } else if (deadStores) {
+            report.warning(REPLICAS, finding, "deal with the dead stores first");
+        } else if (live < cluster.maxReplicas()) {
+            report.warning(
+                    REPLICAS,
+                    finding
+                            + "; too few stores: max-replicas is "
+                            + cluster.maxReplicas()
+                            + ", with "
+                            + Words.count(live, "live store"),
+                    "add stores, or lower max-replicas");
+        } else {
+            report.warning(
+                    REPLICAS,
+                    finding,
+                    "PD is repairing them; to wait for the end",
+                    commands.pdctl("wait idle"));
+        }
+    }
+
+    private List<?> readHoles() {
+        return cluster.get("the range holes", "regions/range-holes") instanceof List<?> list
+                ? list
+                : List.of();
+    }
+
+    private void holes() {
+        List<?> holes = readHoles();
+        if (!holes.isEmpty()) {
+            // A split leaves a hole until both parts have reported.
+            cluster.client().pause(RECHECK_MILLIS);
+            Set<?> before = new HashSet<>(holes);
+            holes = readHoles().stream().filter(before::contains).toList();
+        }
+        if (holes.isEmpty()) {
+            report.ok(HOLES, "the regions cover all keys");
+            return;
+        }
+        List<Long> silent = stores.in(StoreLiveness.State.SILENT);
+        String first =
+                holes.get(0) instanceof List<?> keys && keys.size() == 2
+                        ? ", the first from '" + keys.get(0) + "' to '" + keys.get(1) + "'"
+                        : "";
+        report.failed(
+                HOLES,
+                "no region covers "
+                        + Words.count(holes.size(), "key range")
+                        + first
+                        + "; clients cannot locate these keys",
+                (silent.isEmpty()
+                                ? "wait one minute for region heartbeats"
+                                : "start "
+                                        + Words.stores(silent)
+                                        + ", which may hold the missing regions")
+                        + ". If a hole stays, its data may be lost; see what recover finds",
+                commands.pdctl("recover"));
+    }
+
+    /** Compares the id allocator with the stores, and with the regions that changed most often. */
+    private void ids() {
+        MemberStates.Member leader =
+                cluster.leader().filter(cluster.metrics()::containsKey).orElse(null);
+        if (leader == null) {
+            report.warning(
+                    IDS,
+                    "not checked: the leader's metrics are not available",
+                    "run doctor where the leader's /metrics can be read");
+            return;
+        }
+        List<Long> used = new ArrayList<>(stores.states().keySet());
+        for (String path : List.of("regions/version?limit=64", "regions/confver?limit=64")) {
+            for (Object region : Json.list(cluster.get("the newest regions", path), "regions")) {
+                used.add(JsonNumbers.unsigned(region, "id"));
+                Json.list(region, "peers")
+                        .forEach(peer -> used.add(JsonNumbers.unsigned(peer, "id")));
+            }
+        }
+        String highest = Long.toUnsignedString(used.stream().max(Long::compareUnsigned).orElse(0L));
+        double reserved = reservedIds(leader);
+        if (reserved < Double.parseDouble(highest)) {
+            // pd-node moves its allocator past an id shortly after it has seen the id.
+            cluster.client().pause(RECHECK_MILLIS);
+            reserved = reservedIds(leader);
+        }
+        if (reserved < 0) {
+            report.warning(
+                    IDS,
+                    "not checked: the leader does not report pd_cluster_id",
+                    "run doctor again after the leader has allocated an id");
+        } else if (reserved < Double.parseDouble(highest)) {
+            report.failed(
+                    IDS,
+                    "id "
+                            + highest
+                            + " is in use, but PD allocates ids up to "
+                            + (long) reserved
+                            + ", so new regions and peers may repeat ids",
+                    "raise the allocator at once, well above "
+                            + highest
+                            + ": under "
+                            + ClusterView.API
+                            + "admin, POST cluster/markers/snapshot-recovering, POST"
+                            + " {\"id\":\"N\"} to base-alloc-id, and DELETE the marker");
+        } else {
+            report.ok(IDS, "new ids are above those of the stores and the newest regions");
+        }
+    }
+
+    private double reservedIds(MemberStates.Member leader) {
+        return Metrics.read(cluster.clientOf(leader)).sum("pd_cluster_id", "type=\"idalloc\"");
+    }
+}

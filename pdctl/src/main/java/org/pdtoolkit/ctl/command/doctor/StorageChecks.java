@@ -1,0 +1,228 @@
+package org.pdtoolkit.ctl.command.doctor;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.pdtoolkit.ctl.cli.Sizes;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.MemberStates.Member;
+import org.pdtoolkit.ctl.client.Metrics;
+import org.pdtoolkit.ctl.command.doctor.DoctorReport.Verdict;
+
+/** Checks the members' alarms, storage quota and free disk space. */
+final class StorageChecks {
+    private static final String ALARMS = "alarms";
+    private static final String QUOTA = "quota";
+    private static final String DATA_DIR = "data-dir";
+    private static final String QUOTA_METRIC = "etcd_server_quota_backend_bytes";
+    private static final double FULL_SHARE = 0.8;
+
+    // A disk is short of space if both limits are undercut: a small share of a large disk is
+    // plenty for PD, and a small disk may be mostly empty.
+    private static final double LOW_BYTES = 2L << 30;
+    private static final double LOW_SHARE = 0.2;
+    private static final double CRITICAL_BYTES = 128L << 20;
+
+    /** Matches an alarm in etcd's status errors, or in the reason of its health endpoint. */
+    private static final Pattern ALARM =
+            Pattern.compile("(?:memberID:(\\d+) +)?(?:alarm:|ALARM )(NOSPACE|CORRUPT)");
+
+    private static final String SHRINK =
+            "delete keys that are not needed and compact the history, or raise"
+                    + " quota-backend-bytes and the heap on every member";
+
+    private final ClusterView cluster;
+    private final Commands commands;
+    private final DoctorReport report;
+
+    /** An active alarm. The member id is 0 if the member is not known. */
+    private record Alarm(String type, String memberId) {}
+
+    StorageChecks(ClusterView cluster, Commands commands, DoctorReport report) {
+        this.cluster = cluster;
+        this.commands = commands;
+        this.report = report;
+    }
+
+    void run() {
+        report.attempt(DATA_DIR, this::dataDirs);
+        report.attempt(QUOTA, this::quota);
+        if (!cluster.states().reachable().isEmpty()) {
+            report.attempt(ALARMS, this::alarms);
+        }
+    }
+
+    private void dataDirs() {
+        double least = Double.POSITIVE_INFINITY;
+        for (Map.Entry<Member, Metrics> entry : cluster.metrics().entrySet()) {
+            double capacity = entry.getValue().sum("pd_data_dir_capacity_bytes", "");
+            double free = entry.getValue().sum("pd_data_dir_available_bytes", "");
+            if (capacity <= 0) {
+                continue;
+            }
+            least = Math.min(least, free);
+            if (free < LOW_BYTES && free < LOW_SHARE * capacity) {
+                String name = entry.getKey().name();
+                report.add(
+                        DATA_DIR,
+                        free < CRITICAL_BYTES ? Verdict.FAILED : Verdict.WARNING,
+                        name
+                                + " has only "
+                                + Sizes.text(free)
+                                + " free on the disk of its data-dir",
+                        "free space on the host of "
+                                + name
+                                + ", such as logs and old backups; never delete files inside"
+                                + " data-dir",
+                        List.of());
+            }
+        }
+        if (Double.isFinite(least)) {
+            report.okIfSilent(
+                    DATA_DIR, "at least " + Sizes.text(least) + " is free on each running member");
+        }
+    }
+
+    /** Returns the share of its quota that a member uses, or a negative number if unknown. */
+    private static double quotaShare(Metrics metrics) {
+        // pd-node applies the quota to the live data, and etcd to the file size.
+        boolean pdNode = metrics.sum("pd_raft_term", "") >= 0;
+        double size =
+                metrics.sum(
+                        pdNode
+                                ? "etcd_mvcc_db_total_size_in_use_in_bytes"
+                                : "etcd_mvcc_db_total_size_in_bytes",
+                        "");
+        double quota = metrics.sum(QUOTA_METRIC, "");
+        return quota > 0 ? size / quota : -1;
+    }
+
+    private Optional<Map.Entry<Member, Metrics>> fullest() {
+        return cluster.metrics().entrySet().stream()
+                .filter(entry -> quotaShare(entry.getValue()) >= 0)
+                .max(Comparator.comparingDouble(entry -> quotaShare(entry.getValue())));
+    }
+
+    private void quota() {
+        Map.Entry<Member, Metrics> fullest = fullest().orElse(null);
+        if (fullest == null) {
+            return;
+        }
+        double share = quotaShare(fullest.getValue());
+        String quota = Sizes.text(fullest.getValue().sum(QUOTA_METRIC, ""));
+        String finding =
+                fullest.getKey().name()
+                        + " uses "
+                        + Math.round(100 * share)
+                        + "% of its storage quota of "
+                        + quota;
+        if (share > FULL_SHARE) {
+            report.warning(QUOTA, finding, SHRINK, commands.pdctl("maintenance compact"));
+        } else {
+            report.ok(QUOTA, finding);
+        }
+    }
+
+    private void alarms() {
+        Set<Alarm> alarms = new LinkedHashSet<>();
+        for (String error : errors()) {
+            Matcher alarm = ALARM.matcher(error);
+            while (alarm.find()) {
+                alarms.add(
+                        new Alarm(alarm.group(2), alarm.group(1) == null ? "0" : alarm.group(1)));
+            }
+        }
+        alarms.stream().filter(alarm -> alarm.type().equals("CORRUPT")).forEach(this::corrupt);
+        if (alarms.stream().anyMatch(alarm -> alarm.type().equals("NOSPACE"))) {
+            report.failed(
+                    ALARMS,
+                    "the NOSPACE alarm is raised: the storage quota was reached, and new"
+                            + " keys, stores and rules are refused",
+                    SHRINK + "; then clear the alarm",
+                    commands.pdctl("maintenance compact"),
+                    commands.pdctl("maintenance disarm NOSPACE"));
+        }
+        report.okIfSilent(ALARMS, "no alarm is raised");
+    }
+
+    /** Returns the status errors of the member with the newest state. */
+    private List<String> errors() {
+        Optional<Member> newest =
+                cluster.states().reachable().stream()
+                        .filter(member -> member.status().errors() != null)
+                        .max(Comparator.comparingLong(member -> member.status().appliedIndex()));
+        if (newest.isPresent()) {
+            return newest.get().status().errors();
+        }
+        // The members reject the status call. The health endpoint needs no etcd user.
+        try {
+            return List.of(
+                    cluster.client()
+                            .getLocal("get the alarms", "/health?serializable=true")
+                            .body());
+        } catch (CtlException e) {
+            if (ALARM.matcher(e.getMessage()).find()) {
+                return List.of(e.getMessage());
+            }
+            throw e;
+        }
+    }
+
+    private void corrupt(Alarm alarm) {
+        String effect = "; PD refuses to read and write keys";
+        String disarm = commands.pdctl("maintenance disarm CORRUPT");
+        Optional<Member> member =
+                cluster.states().members().stream()
+                        .filter(each -> each.id().equals(alarm.memberId()))
+                        .findFirst();
+        if (alarm.memberId().equals("0")) {
+            report.failed(
+                    ALARMS,
+                    "the CORRUPT alarm is raised, and it is not known which member's data is wrong"
+                            + effect,
+                    "search the members' logs for 'corruption'; repair that member or"
+                            + " restore a backup, and only then clear the alarm");
+        } else if (member.isEmpty()) {
+            report.failed(
+                    ALARMS,
+                    "the CORRUPT alarm is still raised for the removed member "
+                            + alarm.memberId()
+                            + effect,
+                    "clear the alarm",
+                    disarm);
+        } else {
+            String name = member.get().label();
+            List<String> steps =
+                    new ArrayList<>(
+                            Commands.onHost(member.get(), "sudo systemctl stop pd-node@NAME"));
+            if (!steps.isEmpty()) {
+                steps.add(disarm);
+                steps.addAll(
+                        Commands.onHost(
+                                member.get(),
+                                "sudo -u pd-node pd-node storage repair"
+                                        + " /var/lib/pd-node/NAME --config /etc/pd-node/NAME.toml",
+                                "sudo systemctl start pd-node@NAME"));
+            }
+            report.add(
+                    ALARMS,
+                    Verdict.FAILED,
+                    "the CORRUPT alarm is raised: the data of "
+                            + name
+                            + " differs from the other members'"
+                            + effect,
+                    "stop "
+                            + name
+                            + ", clear the alarm, and replace the data of "
+                            + name
+                            + " with a copy from the others",
+                    steps);
+        }
+    }
+}

@@ -1,0 +1,214 @@
+package org.pdtoolkit.ctl.command.doctor;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.pdtoolkit.ctl.cli.Sizes;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.ctl.client.StoreLiveness;
+import org.pdtoolkit.ctl.client.StoreLiveness.State;
+import org.pdtoolkit.ctl.command.doctor.DoctorReport.Verdict;
+
+/** Checks the stores: heartbeats, free space, and the progress of their removal. */
+final class StoreChecks {
+    private static final String STORES = "stores";
+    private static final String SPACE = "space";
+    private static final String SCALE_IN = "scale-in";
+    private static final double DEFAULT_LOW_SPACE_RATIO = 0.8;
+    private static final double FULL_SHARE = 0.99;
+
+    private final ClusterView cluster;
+    private final StoreLiveness stores;
+    private final Commands commands;
+    private final DoctorReport report;
+
+    StoreChecks(ClusterView cluster, StoreLiveness stores, Commands commands, DoctorReport report) {
+        this.cluster = cluster;
+        this.stores = stores;
+        this.commands = commands;
+        this.report = report;
+    }
+
+    /**
+     * Runs the checks.
+     *
+     * @param regionsHaveQuorum whether every region is known to have a quorum; otherwise deleting a
+     *     store cannot move its peers, and is not advised
+     */
+    void run(boolean regionsHaveQuorum) {
+        report.attempt(STORES, () -> heartbeats(regionsHaveQuorum));
+        report.attempt(SPACE, this::space);
+        for (long id : stores.states().keySet()) {
+            if (isOffline(id)) {
+                report.attempt(SCALE_IN, () -> removal(id));
+            }
+        }
+    }
+
+    private Object meta(long id) {
+        return Json.field(stores.stores().get(id), "store");
+    }
+
+    private Object status(long id) {
+        return Json.field(stores.stores().get(id), "status");
+    }
+
+    private boolean isOffline(long id) {
+        return Json.text(meta(id), "state_name").equals("Offline");
+    }
+
+    private List<Long> staying(State state) {
+        return stores.in(state).stream().filter(id -> !isOffline(id)).toList();
+    }
+
+    private void heartbeats(boolean regionsHaveQuorum) {
+        List<Long> silent = staying(State.SILENT);
+        int up = staying(State.LIVE).size();
+        if (!silent.isEmpty()) {
+            String finding =
+                    "no heartbeats from "
+                            + Words.stores(silent)
+                            + (silent.size() == 1
+                                    ? " at " + Json.text(meta(silent.get(0)), "address")
+                                    : "");
+            String start = "start " + Words.stores(silent);
+            if (!regionsHaveQuorum) {
+                report.failed(
+                        STORES,
+                        finding,
+                        start + "; do not delete a store while regions may lack a quorum");
+            } else if (up < cluster.maxReplicas()) {
+                report.failed(
+                        STORES,
+                        finding,
+                        start
+                                + ". To replace a lost store, add a new one first: max-replicas is "
+                                + cluster.maxReplicas());
+            } else {
+                List<String> deletions =
+                        silent.stream()
+                                .map(
+                                        id ->
+                                                commands.pdctl(
+                                                        "store delete", Long.toUnsignedString(id)))
+                                .toList();
+                report.add(
+                        STORES,
+                        Verdict.FAILED,
+                        finding,
+                        start
+                                + ". If a store is lost for good, delete it, so that PD replaces"
+                                + " its peers now",
+                        deletions);
+            }
+        }
+        if (!staying(State.UNKNOWN).isEmpty()) {
+            report.warning(
+                    STORES,
+                    "the PD leader has no heartbeat yet from "
+                            + Words.stores(staying(State.UNKNOWN)),
+                    "run doctor again in a minute");
+        }
+        long leaving = stores.states().keySet().stream().filter(this::isOffline).count();
+        report.okIfSilent(
+                STORES,
+                up
+                        + " of "
+                        + (up + leaving)
+                        + " stores are up"
+                        + (leaving == 0 ? "" : ", " + leaving + " being removed"));
+    }
+
+    private void space() {
+        double ratio =
+                JsonNumbers.decimal(cluster.schedule(), "low-space-ratio", DEFAULT_LOW_SPACE_RATIO);
+        List<Long> low = new ArrayList<>();
+        List<Long> full = new ArrayList<>();
+        double most = -1;
+        for (long id : staying(State.LIVE)) {
+            double capacity = Sizes.bytes(Json.text(status(id), "capacity"));
+            if (capacity > 0) {
+                double used = 1 - Sizes.bytes(Json.text(status(id), "available")) / capacity;
+                most = Math.max(most, used);
+                if (used >= FULL_SHARE) {
+                    full.add(id);
+                } else if (used > ratio) {
+                    low.add(id);
+                }
+            }
+        }
+        String step =
+                "free disk space there, such as logs, or add stores; PD moves regions to"
+                        + " the stores that have room";
+        if (!full.isEmpty()) {
+            report.failed(
+                    SPACE,
+                    "the disk is full on "
+                            + Words.stores(full)
+                            + "; writes to its regions may fail",
+                    step);
+        }
+        if (!low.isEmpty()) {
+            report.warning(
+                    SPACE,
+                    "disk usage is above low-space-ratio ("
+                            + ratio
+                            + ") on "
+                            + Words.stores(low)
+                            + "; PD moves no regions there",
+                    step);
+        }
+        if (most >= 0) {
+            report.okIfSilent(
+                    SPACE, "the fullest store uses " + Math.round(100 * most) + "% of its disk");
+        }
+    }
+
+    private void removal(long id) {
+        String name = Long.toUnsignedString(id);
+        String left =
+                Words.count(JsonNumbers.unsigned(status(id), "region_count"), "region") + " left";
+        Object explanation = cluster.find("the explanation of a store", "explain/store/" + name);
+        Obstacles obstacles = new Obstacles();
+        obstacles.addAll(explanation);
+        Set<String> causes = new HashSet<>();
+        for (Object finding : explanation instanceof List<?> list ? list : List.of()) {
+            causes.add(Json.text(finding, "cause"));
+        }
+        if (!obstacles.isEmpty()) {
+            obstacles.warn(
+                    report,
+                    SCALE_IN,
+                    "the removal of store " + name + " is stuck with " + left,
+                    commands);
+        } else if (causes.contains("remaining")
+                ? causes.contains("moving") || !causes.contains("no-operator")
+                : hasSpeed(name)) {
+            report.ok(SCALE_IN, "store " + name + " is being removed; " + left);
+        } else if (causes.contains("remaining")) {
+            report.warning(
+                    SCALE_IN,
+                    "the removal of store " + name + " makes no progress, with " + left,
+                    "see why no operator is created",
+                    commands.pdctl("explain store", name));
+        } else {
+            report.warning(
+                    SCALE_IN,
+                    "the removal of store " + name + " shows no progress, with " + left,
+                    "check that other stores can take the peers: their labels, free"
+                            + " space and store limits. To keep the store",
+                    commands.pdctl("store cancel-delete", name));
+        }
+    }
+
+    /** Asks an original PD, which does not explain stores, whether the removal advances. */
+    private boolean hasSpeed(String store) {
+        return JsonNumbers.decimal(
+                        cluster.find("the progress", "stores/progress?id=" + store),
+                        "current_speed",
+                        0)
+                > 0;
+    }
+}
