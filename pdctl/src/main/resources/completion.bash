@@ -2,7 +2,7 @@
 _pdctl() {
     local cur=${COMP_WORDS[COMP_CWORD]}
     COMPREPLY=()
-    local path= args=0 words= flags= values= skip= connect=() i word
+    local path= args=0 words= flags= values= skip= connect=() i word name
     for ((i = 1; i < COMP_CWORD; i++)); do
         word=${COMP_WORDS[i]}
         if [[ -n $skip ]]; then
@@ -40,8 +40,19 @@ _pdctl() {
     read -ra list <<<"$values"
     for word in "${list[@]}"; do
         case $word in
-            @files) COMPREPLY+=($(compgen -f -- "$cur")) ;;
-            @*) words+=" $(pdctl "${connect[@]}" --timeout 1s __names "${word#@}" 2>/dev/null </dev/null)" ;;
+            @files)
+                compopt -o filenames 2>/dev/null
+                while IFS= read -r name; do
+                    [[ $name == *[[:cntrl:]]* ]] || COMPREPLY+=("$name")
+                done < <(compgen -f -- "$cur")
+                ;;
+            @*)
+                # Keep names from the cluster away from compgen -W, which would expand them.
+                while IFS= read -r name; do
+                    printf -v name %q "$name"
+                    [[ $name != "$cur"* ]] || COMPREPLY+=("$name")
+                done < <(pdctl "${connect[@]}" --timeout 1s __names "${word#@}" 2>/dev/null </dev/null)
+                ;;
             *) words+=" $word" ;;
         esac
     done

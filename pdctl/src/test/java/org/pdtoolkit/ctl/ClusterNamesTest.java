@@ -25,6 +25,7 @@ class ClusterNamesTest {
     void namesWhatPdHas(String kind, String page, String body, String names) {
         try (PdServer pd = PdServer.start()) {
             pd.on("GET /pd/api/" + page, 200, body);
+            pd.on("GET /pd/api/v1/config/replicate", 200, "{}");
 
             Cli cli = Cli.run("-u", pd.url(), "__names", kind);
 

@@ -1,6 +1,7 @@
 package org.pdtoolkit.ctl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -11,6 +12,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -85,6 +89,51 @@ class CompletionScriptTest {
 
         String all = offered == null ? "" : offered;
         assertEquals(new TreeSet<>(List.of(all.split(" "))), words);
+    }
+
+    @Test
+    void bashNeitherRunsNorSplitsANameFromTheCluster() throws IOException, InterruptedException {
+        Path pdctl = Files.writeString(directory.resolve("pdctl"), "#!/bin/sh\ncat \"$0.names\"\n");
+        assertTrue(pdctl.toFile().setExecutable(true));
+        String names = "$(touch ran)\n`touch ran`\ntwo words\n*\n";
+        Files.writeString(directory.resolve("pdctl.names"), names);
+        Files.writeString(directory.resolve("completion"), Cli.run("completion", "bash").out());
+        String body =
+                """
+    cd "$1"; source completion; PATH=$1:$PATH
+    COMP_WORDS=(pdctl config placement-rules show --id ''); COMP_CWORD=5; _pdctl
+    eval "printf '%s\\\\n' ${COMPREPLY[*]}"
+    """;
+
+        assertEquals(names.strip(), run("bash", "-uc", body, "bash", directory.toString()));
+        assertFalse(Files.exists(directory.resolve("ran")));
+    }
+
+    /** All shells get their names from {@code NamesCommand}. */
+    @Test
+    void namesWithControlCharactersAreNotOffered() {
+        try (PdServer pd = PdServer.start()) {
+            String rules =
+                    Stream.of("u001b[31m", "u009b", "r", "n", "t", "u202e")
+                            .map(control -> "{\"id\":\"a\\" + control + "b\"},")
+                            .collect(Collectors.joining());
+            pd.on("GET /pd/api/v1/config/rules", 200, "[" + rules + "{\"id\":\"東京\"}]");
+
+            assertEquals("東京\n", Cli.run("-u", pd.url(), "__names", "rule_ids").out());
+        }
+    }
+
+    @Test
+    void labelKeysIncludeTheLocationLabelsThatNoStoreHasYet() {
+        try (PdServer pd = PdServer.start()) {
+            pd.on("GET /pd/api/v1/labels", 200, "[{\"key\":\"zone\",\"value\":\"z1\"}]")
+                    .on(
+                            "GET /pd/api/v1/config/replicate",
+                            200,
+                            "{\"location-labels\":\"zone,host\"}");
+
+            assertEquals("zone\nhost\n", Cli.run("-u", pd.url(), "__names", "labels").out());
+        }
     }
 
     /**

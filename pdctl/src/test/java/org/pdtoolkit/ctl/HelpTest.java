@@ -53,7 +53,7 @@ class HelpTest {
         List<String> lines = cli.out().lines().toList();
         assertTrue(lines.size() <= ROWS, lines.size() + " lines:\n" + cli.out());
         String[] parts = cli.out().split("\nExample: ", 2);
-        assertTrue(parts[0].lines().allMatch(line -> line.length() <= COLUMNS), cli.out());
+        assertTrue(lines.stream().allMatch(line -> line.length() <= COLUMNS), cli.out());
         for (CommandSpec child : HelpPage.children(spec)) {
             assertTrue(cli.out().contains("  " + child.name()), child.name() + "\n" + cli.out());
         }

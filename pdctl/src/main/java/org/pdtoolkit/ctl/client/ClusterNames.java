@@ -1,6 +1,7 @@
 package org.pdtoolkit.ctl.client;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +35,6 @@ public final class ClusterNames {
                     Map.entry(
                             "member_urls",
                             new Source("v1/members", "members", "", "client_urls", "")),
-                    Map.entry("labels", new Source("v1/labels", "", "key")),
                     Map.entry("label_values", new Source("v1/labels", "", "value")),
                     Map.entry("regions", new Source(REGIONS, "regions", "", "id")),
                     Map.entry("keys", new Source(REGIONS, "regions", "", "end_key")),
@@ -75,6 +75,14 @@ public final class ClusterNames {
                         instanceof Map<?, ?> services) {
                     services.keySet().forEach(name -> names.add(name.toString()));
                 }
+            }
+            case "labels" -> {
+                collect(tree(client, "v1/labels"), new String[] {"", "key"}, 0, names);
+                // Add the keys that PD expects, which no store may have yet.
+                String expected = Json.text(tree(client, "v1/config/replicate"), "location-labels");
+                Arrays.stream(expected.split(",", -1))
+                        .filter(key -> !key.isEmpty())
+                        .forEach(names::add);
             }
             case "store_labels" -> {
                 if (tree(client, "v1/labels") instanceof List<?> labels) {

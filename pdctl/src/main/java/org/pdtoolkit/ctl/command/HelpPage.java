@@ -12,6 +12,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 public final class HelpPage {
     private static final int SCREEN_COLUMNS = 80;
     private static final int SCREEN_ROWS = 23;
+    private static final int CONTINUATION_INDENT = 11;
 
     private HelpPage() {}
 
@@ -144,10 +145,35 @@ public final class HelpPage {
         text.append('\n');
         String head = "Example: ";
         for (String line : spec.usageMessage().footer()) {
-            text.append(head).append(line).append('\n');
+            example(text, head, line);
             head = " ".repeat(head.length());
         }
         return text.append("Global flags: pdctl help flags\n").toString();
+    }
+
+    /** Appends a command line. A long one continues after a backslash, outside any quotes. */
+    private static void example(StringBuilder text, String head, String line) {
+        int cut = -1;
+        char quote = 0;
+        for (int i = 0;
+                head.length() + line.length() > SCREEN_COLUMNS
+                        && head.length() + i + 2 <= SCREEN_COLUMNS;
+                i++) {
+            char c = line.charAt(i);
+            if (c == quote) {
+                quote = 0;
+            } else if (quote == 0 && (c == '\'' || c == '"')) {
+                quote = c;
+            } else if (quote == 0 && c == ' ') {
+                cut = i;
+            }
+        }
+        if (cut < 0) {
+            text.append(head).append(line).append('\n');
+            return;
+        }
+        text.append(head).append(line, 0, cut).append(" \\\n");
+        example(text, " ".repeat(CONTINUATION_INDENT), line.substring(cut + 1));
     }
 
     private static void usage(StringBuilder text, CommandSpec spec, boolean tight) {

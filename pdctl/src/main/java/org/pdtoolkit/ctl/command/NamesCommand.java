@@ -12,6 +12,7 @@ import org.pdtoolkit.ctl.client.ClusterNames;
 import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.render.Console;
+import org.pdtoolkit.ctl.render.SafeText;
 
 /**
  * {@code __names WHAT}: prints dynamic completion candidates, one per line, for the completion
@@ -46,8 +47,15 @@ public final class NamesCommand {
         call.session().console().data(text.toString());
     }
 
-    /** Returns the candidates of a source, from PD or from local state. */
+    /**
+     * Returns the candidates of a source, from PD or from local state. Omits names with control
+     * characters, because shells print candidates and insert them into the line unescaped.
+     */
     public static List<String> read(CompletionSource live, Console console, PdClient client) {
+        return all(live, console, client).stream().filter(SafeText::isPrintable).toList();
+    }
+
+    private static List<String> all(CompletionSource live, Console console, PdClient client) {
         return switch (live) {
             case CONTEXTS -> ConfigFile.read(console).contexts();
             // The shell completes file names itself.

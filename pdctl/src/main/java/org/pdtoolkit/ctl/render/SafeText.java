@@ -21,6 +21,11 @@ public final class SafeText {
         return escaped(text, false);
     }
 
+    /** Returns whether the text has no control characters, newlines or tabs. */
+    public static boolean isPrintable(String text) {
+        return text.chars().noneMatch(c -> isControl((char) c));
+    }
+
     private static String escaped(String text, boolean keepLayout) {
         StringBuilder safe = null;
         for (int i = 0; i < text.length(); i++) {

@@ -9,6 +9,7 @@ import org.jline.reader.LineReader;
 import org.jline.reader.ParsedLine;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.command.Completion;
+import org.pdtoolkit.ctl.render.SafeText;
 
 /** Supplies JLine with completion candidates from the command tree and the cluster. */
 final class ShellCompleter implements Completer {
@@ -44,7 +45,9 @@ final class ShellCompleter implements Completer {
         Function<CompletionSource, List<String>> known =
                 live ->
                         live == CompletionSource.FILES
-                                ? FileNames.of(begun, home)
+                                ? FileNames.of(begun, home).stream()
+                                        .filter(SafeText::isPrintable)
+                                        .toList()
                                 : names.apply(live);
         // List file names without their common directory.
         int folder = begun.lastIndexOf('/') + 1;
