@@ -56,9 +56,10 @@ class EventsTest {
             assertEquals(0, cli.exit(), cli.err());
             String[] lines = cli.out().split("\n");
             assertEquals(4, lines.length, cli.out());
-            assertTrue(lines[1].endsWith("Z,pd2 is now the PD leader"), cli.out());
-            assertTrue(lines[2].endsWith("Z,store 4 is Disconnected"), cli.out());
-            assertTrue(lines[3].endsWith("Z,region 5: merge {x} started"), cli.out());
+            assertEquals("time,event,kind,region,store,member", lines[0]);
+            assertTrue(lines[1].endsWith("Z,pd2 is now the PD leader,leader,,,pd2"), cli.out());
+            assertTrue(lines[2].endsWith("Z,store 4 is Disconnected,store,,4,"), cli.out());
+            assertTrue(lines[3].endsWith("Z,region 5: merge {x} started,operator,5,,"), cli.out());
         }
     }
 
@@ -78,7 +79,7 @@ class EventsTest {
             Cli cli = Cli.run("-u", pd.url(), "events", "-o", "csv");
 
             assertEquals(0, cli.exit(), cli.err());
-            String says = "Z,region 5: merge {x} finished after 356ms\n";
+            String says = "Z,region 5: merge {x} finished after 356ms,operator,5,,\n";
             assertTrue(cli.out().endsWith(says), cli.out());
         }
     }
@@ -102,10 +103,10 @@ class EventsTest {
             follows.interrupt();
 
             String text = out.toString(StandardCharsets.UTF_8);
-            assertTrue(text.contains("Z\tpd1 is the PD leader\n"), text);
-            assertTrue(text.contains("Z\tmembers: 3 healthy\n"), text);
-            assertTrue(text.contains("Z\tstores: 1 Up; regions: 1\n"), text);
-            assertTrue(text.contains("Z\tregion 5: merge {x} is running\n"), text);
+            assertTrue(text.contains("Z\tpd1 is the PD leader\tleader\t"), text);
+            assertTrue(text.contains("Z\tmembers: 3 healthy\tsummary\t"), text);
+            assertTrue(text.contains("Z\tstores: 1 Up; regions: 1\tsummary\t"), text);
+            assertTrue(text.contains("Z\tregion 5: merge {x} is running\toperator\t5\t"), text);
         }
     }
 
@@ -125,7 +126,27 @@ class EventsTest {
             pd.awaitRequest(API + "stores");
 
             String text = out.toString(StandardCharsets.UTF_8);
-            assertTrue(text.endsWith("Z\tpd1 is the PD leader\n"), text);
+            assertTrue(text.endsWith("Z\tpd1 is the PD leader\tleader\t\t\tpd1\n"), text);
+        }
+    }
+
+    @Test
+    void aLongEventWrapsBetweenWords() {
+        String move =
+                "balance-region {mv peer: store [1] to [4], then some more words}"
+                        + " (kind:a, region:6(1, 2), z)";
+        try (PdServer pd = quiet()) {
+            pd.on(API + "members", 200, Bodies.members("pd1"))
+                    .on(API + "stores", 200, stores("Up"))
+                    .on(API + "operators", 200, "[]")
+                    .on(API + "operators", 200, "[\"" + move + "\"]");
+
+            String out = Cli.onTerminal(80, "-u", pd.url(), "events").out();
+
+            assertEquals(
+                    "  region 6: balance-region {mv peer: store [1] to [4], then some"
+                            + " more\n          words} started\n",
+                    out.substring("12:00:00".length()));
         }
     }
 }

@@ -160,4 +160,16 @@ class FormatsTest {
                 expected.replace("\\n", "\n"),
                 Cli.run("-u", pd.url(), "store", "weight", "1", "1", "1", "-o", format).out());
     }
+
+    @Test
+    void controlCharactersAreEscapedInAPipe() {
+        pd.on("GET /pd/api/v1/health", 200, "[{\"name\":\"a\\u001b[31m\\u009b\\u202eb\\r\\nc\"}]");
+
+        assertEquals(
+                "name\n\"a\\u001b[31m\\u009b\\u202eb\r\nc\"\n",
+                Cli.run("-u", pd.url(), "health", "-o", "csv").out());
+        assertEquals(
+                "name\na\\u001b[31m\\u009b\\u202eb\\r\\nc\n",
+                Cli.run("-u", pd.url(), "health", "-o", "tsv").out());
+    }
 }

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.pdtoolkit.ctl.client.StoreLiveness;
 
 /** Tests the screen of {@code top}. */
 class TopTest {
@@ -64,7 +65,10 @@ class TopTest {
                         gate,
                         200,
                         "[\"merge-region {x} (kind:a, region:5(1, 2), z)\"]")
-                .on(API + "regions/count", gate, 200, "{\"count\":1234567}");
+                .on(API + "regions/count", gate, 200, "{\"count\":1234567}")
+                .on("GET " + StoreLiveness.PATH, 200, "{}")
+                .on(API + "config/schedule", 200, "{}")
+                .on(API + "schedulers", 200, "[]");
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.pdtoolkit.ctl.client.StoreLiveness;
 
 /** Tests the {@code wait} command. */
 class WaitTest {
@@ -33,7 +34,8 @@ class WaitTest {
 
     @Test
     void saysWhatIsMissingWhenTheTimeIsOver() {
-        pd.on("GET /pd/api/v1/operators", 200, "[\"x\",\"y\"]");
+        pd.on("GET /pd/api/v1/operators", 200, "[\"x\",\"y\"]")
+                .on("GET " + StoreLiveness.PATH, 200, "{}");
 
         Cli cli = Cli.run("-u", pd.url(), "wait", "idle", "--limit", "10ms");
 

@@ -73,12 +73,10 @@ public final class ColorScale {
             int full = (int) Math.round(bounded * width);
             return "#".repeat(full) + ".".repeat(width - full);
         }
-        int eighths = (int) Math.round(bounded * width * 8);
-        StringBuilder bar = new StringBuilder("█".repeat(eighths / 8));
-        if (eighths % 8 > 0) {
-            bar.append(" ▏▎▍▌▋▊▉".charAt(eighths % 8));
-        }
-        String blank = " ".repeat(width - bar.length());
-        return paint.as(Colors.Style.BAR, bar.toString()) + blank;
+        // Use a thick line instead of blocks, so that the bars of adjacent rows do not merge.
+        int halves = (int) Math.round(bounded * width * 2);
+        String bar = "━".repeat(halves / 2) + "╸".repeat(halves % 2);
+        return paint.as(Colors.Style.BAR, bar)
+                + paint.as(Colors.Style.FAINT, "·".repeat(width - bar.length()));
     }
 }

@@ -162,7 +162,7 @@ public final class Console {
         pager = other;
     }
 
-    private void write(String text) {
+    void write(String text) {
         try {
             out.write(text.getBytes(StandardCharsets.UTF_8));
             out.flush();
@@ -185,12 +185,17 @@ public final class Console {
      * Lines are overwritten in place to avoid flicker, and long lines are clipped.
      */
     public void redraw(String text, boolean first) {
-        if (!tty.out() || env("TERM").equals("dumb") || env("TERM").isEmpty()) {
+        if (!canRedraw()) {
             write(text + "\n");
             return;
         }
         String lines = text.replace("\n", "\033[K\n");
         write((first ? "\033[H\033[2J" : "\033[H") + "\033[?7l" + lines + "\033[J\033[?7h");
+    }
+
+    /** Returns whether standard output is a terminal that can move its cursor. */
+    public boolean canRedraw() {
+        return tty.out() && !env("TERM").equals("dumb") && !env("TERM").isEmpty();
     }
 
     /** Returns whether a prompt is possible: standard input and standard error are terminals. */

@@ -1,14 +1,18 @@
 package org.pdtoolkit.ctl.render;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.client.Json;
 
 /**
  * Writes records as CSV or TSV. To prevent formula injection, for example through a store label, a
- * cell that a spreadsheet would evaluate is prefixed with an apostrophe.
+ * cell that a spreadsheet would evaluate is prefixed with an apostrophe. Control characters are
+ * escaped also in a pipe, because tools such as {@code head} pass them on to the terminal.
  */
 final class CsvWriter {
     // The characters that start a formula, including the full-width forms that East Asian
@@ -28,14 +32,21 @@ final class CsvWriter {
     /**
      * Formats the records, one per line. A header line comes first, unless the header written by an
      * earlier call already names all fields of these records.
+     *
+     * @param extra returns the columns to append to an item
      */
-    String text(List<?> items) {
+    String text(List<?> items, Function<Object, Map<String, Object>> extra) {
         List<Map<String, Object>> records = new ArrayList<>();
         for (Object item : items) {
             records.add(Records.fields(item));
         }
         StringBuilder text = new StringBuilder();
         Set<String> now = Records.names(records);
+        for (int i = 0; i < items.size(); i++) {
+            Map<String, Object> more = extra.apply(items.get(i));
+            records.get(i).putAll(more);
+            now.addAll(more.keySet());
+        }
         if (!names.containsAll(now)) {
             if (headers) {
                 line(text, new ArrayList<>(now));
@@ -58,7 +69,8 @@ final class CsvWriter {
             String cell = Records.cell(value);
             boolean plain = value instanceof Json.Num || value instanceof Number;
             String safe = plain ? cell : escapeFormula(cell);
-            text.append(separator).append(tabs ? escaped(safe) : quoted(safe));
+            text.append(separator)
+                    .append(tabs ? SafeText.lines(escaped(safe)) : quoted(withoutControls(safe)));
             separator = tabs ? "\t" : ",";
         }
         text.append('\n');
@@ -77,6 +89,13 @@ final class CsvWriter {
             }
         }
         return cell;
+    }
+
+    /** Escapes control characters except tabs and line breaks, which CSV can represent. */
+    private static String withoutControls(String cell) {
+        return Arrays.stream(cell.split("\r", -1))
+                .map(SafeText::lines)
+                .collect(Collectors.joining("\r"));
     }
 
     /** Quotes a CSV cell if needed, following RFC 4180. */

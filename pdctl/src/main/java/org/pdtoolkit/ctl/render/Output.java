@@ -1,6 +1,7 @@
 package org.pdtoolkit.ctl.render;
 
 import java.util.List;
+import java.util.Map;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 
@@ -59,8 +60,8 @@ public final class Output {
             case JSON -> Json.pretty(view.tree());
             case JSONL -> lines(Records.of(view.tree()));
             case YAML -> yaml(view.tree());
-            case CSV -> cells(Records.of(view.tree()), false);
-            case TSV -> cells(Records.of(view.tree()), true);
+            case CSV -> sheet(false).text(Records.of(view.tree()), view::extraColumns);
+            case TSV -> sheet(true).text(Records.of(view.tree()), view::extraColumns);
             case TABLE -> throw new IllegalStateException("tables are rendered separately");
         };
     }
@@ -110,7 +111,11 @@ public final class Output {
     }
 
     private String cells(List<?> items, boolean tabs) {
+        return sheet(tabs).text(items, item -> Map.of());
+    }
+
+    private CsvWriter sheet(boolean tabs) {
         sheet = sheet == null ? new CsvWriter(tabs, headers) : sheet;
-        return sheet.text(items);
+        return sheet;
     }
 }

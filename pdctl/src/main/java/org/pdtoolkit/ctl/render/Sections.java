@@ -15,6 +15,7 @@ public final class Sections {
     private final Screen screen;
     private final Colors paint;
     private final List<String> head = new ArrayList<>();
+    private final List<String> foot = new ArrayList<>();
     private final List<Part> parts = new ArrayList<>();
 
     public Sections(Screen screen, Colors paint) {
@@ -27,8 +28,36 @@ public final class Sections {
         head.add(paint.as(Colors.Style.HEADING, cut(text)));
     }
 
+    /** Adds a header in the colour of an error, wrapped onto at most two lines. */
     public void alarm(String text) {
-        head.add(paint.as(Colors.Style.BAD, cut(paint.sanitize(text))));
+        notice(Colors.Style.BAD, text);
+    }
+
+    /** Like {@link #alarm}, in the colour of a warning. */
+    public void warning(String text) {
+        notice(Colors.Style.WARNING, text);
+    }
+
+    private void notice(Colors.Style style, String text) {
+        CellWrapping.folded(paint.sanitize(text), screen.width()).stream()
+                .limit(2)
+                .forEach(line -> head.add(paint.as(style, cut(line))));
+    }
+
+    /** Adds a line at the bottom of the screen. */
+    public void foot(String text) {
+        foot.add(paint.as(Colors.Style.FAINT, cut(text)));
+    }
+
+    /**
+     * Returns the number of rows that the content so far leaves empty; negative if it overflows.
+     */
+    public int freeRows() {
+        return rows() - total(parts.stream().mapToInt(part -> part.lines().size()).toArray());
+    }
+
+    private int rows() {
+        return screen.rows() - head.size() - foot.size();
     }
 
     /**
@@ -58,6 +87,10 @@ public final class Sections {
                 page.add(paint.as(Colors.Style.FAINT, "and " + left + " more"));
             }
         }
+        while (!foot.isEmpty() && page.size() + foot.size() < screen.rows()) {
+            page.add("");
+        }
+        page.addAll(foot);
         return String.join("\n", page) + "\n";
     }
 
@@ -67,7 +100,7 @@ public final class Sections {
      */
     private int[] linesOf(int count) {
         int[] shown = parts.stream().limit(count).mapToInt(part -> part.lines().size()).toArray();
-        while (total(shown) > screen.rows() - head.size()) {
+        while (total(shown) > rows()) {
             int longest = -1;
             for (int i = 0; i < count; i++) {
                 boolean longer = longest < 0 || share(shown, i) > share(shown, longest);

@@ -56,6 +56,15 @@ public record Table(List<String> headings, List<List<String>> rows) {
      * @param columns the screen width; 0 if unknown or unlimited
      */
     public String text(int columns, Colors paint) {
+        return text(columns, paint, !headings.isEmpty());
+    }
+
+    /** Like {@link #text}, but also wraps the cells of a table that has no headings. */
+    public String wrapped(int columns, Colors paint) {
+        return text(columns, paint, true);
+    }
+
+    private String text(int columns, Colors paint, boolean wrap) {
         List<List<String>> lines = new ArrayList<>();
         if (!headings.isEmpty()) {
             lines.add(headings);
@@ -68,10 +77,13 @@ public record Table(List<String> headings, List<List<String>> rows) {
             lines.add(line);
         }
         List<Integer> widths = widths(lines);
-        if (columns <= 0 || headings.isEmpty() || CellWrapping.total(widths) <= columns) {
+        if (columns <= 0 || !wrap || CellWrapping.total(widths) <= columns) {
             return aligned(lines, widths, paint);
         }
         List<Integer> narrower = CellWrapping.fitted(lines, widths, columns);
+        if (narrower == null && headings.isEmpty()) {
+            return aligned(lines, widths, paint);
+        }
         return narrower == null ? blocks(lines, paint) : aligned(lines, narrower, paint);
     }
 

@@ -22,6 +22,14 @@ public interface View {
         return table().text(screen.columns(), paint);
     }
 
+    /**
+     * Returns further CSV and TSV columns for one record of {@link #tree}. They follow all other
+     * columns, so that those keep their positions.
+     */
+    default Map<String, Object> extraColumns(Object record) {
+        return Map.of();
+    }
+
     /** Returns whether the table is the default format on a terminal. */
     default boolean defaultsToTable() {
         return false;

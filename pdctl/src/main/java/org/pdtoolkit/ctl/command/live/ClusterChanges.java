@@ -9,38 +9,44 @@ import java.util.Set;
 import org.pdtoolkit.ctl.cli.OperatorText;
 import org.pdtoolkit.ctl.client.ClusterState;
 
-/** Describes the differences between two cluster snapshots as event messages. */
+/** Describes the differences between two cluster snapshots as events. */
 final class ClusterChanges {
     private ClusterChanges() {}
 
-    static List<String> between(ClusterState before, ClusterState now) {
-        List<String> changes = new ArrayList<>();
+    static List<Event> between(ClusterState before, ClusterState now) {
+        List<Event> changes = new ArrayList<>();
         String led = before.members().leader();
         String leads = now.members().leader();
         if (!leads.equals(led)) {
             changes.add(
                     leads.isEmpty()
-                            ? led + " is no longer the PD leader"
-                            : leads + " is now the PD leader");
+                            ? Event.of("leader", led, led + " is no longer the PD leader")
+                            : Event.of("leader", leads, leads + " is now the PD leader"));
         }
-        compare(changes, "member ", members(before), members(now));
-        compare(changes, "store ", stores(before), stores(now));
+        compare(changes, "member", members(before), members(now));
+        compare(changes, "store", stores(before), stores(now));
         if (before.regions() != now.regions()) {
-            changes.add("region count changed from " + before.regions() + " to " + now.regions());
+            changes.add(
+                    Event.of(
+                            "regions",
+                            "",
+                            "region count changed from "
+                                    + before.regions()
+                                    + " to "
+                                    + now.regions()));
         }
         Set<String> known = new HashSet<>();
         before.operators().forEach(text -> known.add(OperatorText.of(text).brief()));
         for (String text : now.operators()) {
-            OperatorText operator = OperatorText.of(text);
-            if (!known.contains(operator.brief())) {
-                changes.add(operator.sentence("started"));
+            if (!known.contains(OperatorText.of(text).brief())) {
+                changes.add(Event.ofOperator(text, "started"));
             }
         }
         return changes;
     }
 
     private static void compare(
-            List<String> changes, String kind, Map<String, String> old, Map<String, String> now) {
+            List<Event> changes, String kind, Map<String, String> old, Map<String, String> now) {
         now.forEach(
                 (name, state) -> {
                     String last = old.get(name);
@@ -49,16 +55,20 @@ final class ClusterChanges {
                         // it as down.
                         boolean silent = state.equals("Down");
                         String how = silent ? "has not sent a heartbeat yet" : "is " + state;
-                        changes.add(kind + name + " has joined and " + how);
+                        changes.add(change(kind, name, "has joined and " + how));
                     } else if (!state.equals(last)) {
-                        changes.add(kind + name + " is " + state);
+                        changes.add(change(kind, name, "is " + state));
                     }
                 });
         for (String name : old.keySet()) {
             if (!now.containsKey(name)) {
-                changes.add(kind + name + " was removed");
+                changes.add(change(kind, name, "was removed"));
             }
         }
+    }
+
+    private static Event change(String kind, String name, String what) {
+        return Event.of(kind, name, kind + " " + name + " " + what);
     }
 
     private static Map<String, String> members(ClusterState state) {
@@ -76,15 +86,19 @@ final class ClusterChanges {
     }
 
     /** Returns the summary of the current state that {@code events --follow} prints first. */
-    static List<String> initialSummary(ClusterState now) {
-        List<String> lines = new ArrayList<>();
-        lines.add("members: " + tally(members(now).values()));
+    static List<Event> initialSummary(ClusterState now) {
+        List<Event> lines = new ArrayList<>();
+        lines.add(Event.of("summary", "", "members: " + tally(members(now).values())));
         if (now.stores().isEmpty()) {
-            lines.add("no store has joined yet");
+            lines.add(Event.of("summary", "", "no store has joined yet"));
             return lines;
         }
-        lines.add("stores: " + tally(stores(now).values()) + "; regions: " + now.regions());
-        now.operators().forEach(text -> lines.add(OperatorText.of(text).sentence("is running")));
+        lines.add(
+                Event.of(
+                        "summary",
+                        "",
+                        "stores: " + tally(stores(now).values()) + "; regions: " + now.regions()));
+        now.operators().forEach(text -> lines.add(Event.ofOperator(text, "is running")));
         return lines;
     }
 

@@ -1,8 +1,12 @@
 package org.pdtoolkit.ctl.command.live;
 
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.pdtoolkit.ctl.cli.OperatorText;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
@@ -16,7 +20,19 @@ import org.pdtoolkit.ctl.client.PdClient;
 final class EndedOperators {
     private static final String PATH = "/pd/api/v1/operators/records";
 
-    private Set<String> reported = Set.of();
+    /** A wall-clock time that is followed by a monotonic one, as in Go's format. */
+    private static final Pattern WALL_TIME =
+            Pattern.compile("\\d{4}-\\d\\d-\\d\\d [\\d:.]+ \\S+ \\S+ (?=m=)");
+
+    /** How long before the newest finish time a reported operator is still remembered. */
+    private static final long KEPT_SECONDS = 60;
+
+    /**
+     * The finish time of each reported operator, by its description without wall-clock times. PD
+     * may derive those again for each response, so they can differ by a millisecond.
+     */
+    private final Map<String, Long> reported = new HashMap<>();
+
     private long latest;
 
     /**
@@ -25,14 +41,21 @@ final class EndedOperators {
      */
     List<String> next(PdClient client) {
         List<String> fresh = new ArrayList<>();
-        List<String> all = read(client);
-        for (String text : all) {
-            if (!reported.contains(text)) {
+        Set<String> listed = new HashSet<>();
+        for (String text : read(client)) {
+            long end = OperatorText.endSecond(text);
+            String key = WALL_TIME.matcher(text).replaceAll("");
+            listed.add(key);
+            if (reported.put(key, end) == null) {
                 fresh.add(text);
             }
-            latest = Math.max(latest, OperatorText.endSecond(text));
+            latest = Math.max(latest, end);
         }
-        reported = Set.copyOf(all);
+        reported.entrySet()
+                .removeIf(
+                        old ->
+                                old.getValue() < latest - KEPT_SECONDS
+                                        && !listed.contains(old.getKey()));
         return fresh;
     }
 

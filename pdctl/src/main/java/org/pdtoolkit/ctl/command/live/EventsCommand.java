@@ -1,11 +1,6 @@
 package org.pdtoolkit.ctl.command.live;
 
-import java.time.Instant;
-import java.time.LocalTime;
-import java.time.temporal.ChronoUnit;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.OperatorText;
@@ -14,8 +9,6 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.render.Table;
-import org.pdtoolkit.ctl.render.View;
 
 /** {@code events}: prints one line for each change in the cluster. */
 public final class EventsCommand {
@@ -34,7 +27,7 @@ public final class EventsCommand {
                         "Reports leader changes, member and store state changes, and"
                                 + " operators that start or finish. Polls PD once a second."
                                 + " Without --follow, exits after the first change.")
-                .example("pdctl events -f", "pdctl events -f -o jsonl");
+                .example("pdctl events -f", "pdctl events -f --jq 'select(.kind == \"store\")'");
     }
 
     private static void run(Invocation call) {
@@ -44,16 +37,17 @@ public final class EventsCommand {
             // cluster state can be slow on a busy PD.
             String body = call.client().get("get the members", Members.PATH).body();
             String leader = Members.parse(body).leader();
-            printEvents(
-                    call,
-                    List.of(
+            call.show(
+                    Event.of(
+                            "leader",
+                            leader,
                             leader.isEmpty()
                                     ? "there is no PD leader"
                                     : leader + " is the PD leader"));
         }
         ClusterState before = ClusterState.read(call.client());
         if (call.flag(FOLLOW)) {
-            printEvents(call, ClusterChanges.initialSummary(before));
+            ClusterChanges.initialSummary(before).forEach(call::show);
         }
         if (!before.stores().isEmpty()) {
             ended.next(call.client());
@@ -63,18 +57,17 @@ public final class EventsCommand {
         boolean answers = true;
         while (true) {
             client.pause(PAUSE_MILLIS);
-            List<String> changes;
+            List<Event> changes;
             try {
                 ClusterState now = ClusterState.read(client);
                 changes = ClusterChanges.between(before, now);
                 if (!now.stores().isEmpty()) {
                     for (String text : ended.next(client)) {
-                        String how = OperatorText.outcome(text);
-                        changes.add(OperatorText.of(text).sentence(how));
+                        changes.add(Event.ofOperator(text, OperatorText.outcome(text)));
                     }
                 }
                 if (!answers) {
-                    changes.add(0, "PD is responding again");
+                    changes.add(0, Event.of("connection", "", "PD is responding again"));
                 }
                 answers = true;
                 before = now;
@@ -82,43 +75,20 @@ public final class EventsCommand {
                 if (e.exit() == ExitCode.INTERRUPTED) {
                     throw CtlException.alreadyReported(e.exit());
                 }
-                changes = answers ? List.of("PD is not responding: " + e.getMessage()) : List.of();
+                changes =
+                        answers
+                                ? List.of(
+                                        Event.of(
+                                                "connection",
+                                                "",
+                                                "PD is not responding: " + e.getMessage()))
+                                : List.of();
                 answers = false;
             }
-            printEvents(call, changes);
+            changes.forEach(call::show);
             if (!changes.isEmpty() && !call.flag(FOLLOW)) {
                 return;
             }
-        }
-    }
-
-    private static void printEvents(Invocation call, List<String> news) {
-        news.forEach(text -> call.show(new Event(Instant.now(), text)));
-    }
-
-    private record Event(Instant at, String text) implements View {
-        @Override
-        public String raw() {
-            return at.truncatedTo(ChronoUnit.SECONDS) + " " + text + "\n";
-        }
-
-        @Override
-        public Object tree() {
-            Map<String, Object> tree = new LinkedHashMap<>();
-            tree.put("time", at.truncatedTo(ChronoUnit.MILLIS).toString());
-            tree.put("event", text);
-            return tree;
-        }
-
-        @Override
-        public boolean defaultsToTable() {
-            return true;
-        }
-
-        @Override
-        public Table table() {
-            String time = LocalTime.now().truncatedTo(ChronoUnit.SECONDS).toString();
-            return new Table(List.of(), List.of(List.of(time, text)));
         }
     }
 }

@@ -1,26 +1,47 @@
 package org.pdtoolkit.ctl.command.live;
 
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Explanation;
+import org.pdtoolkit.ctl.client.Explanation.Finding;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.RegionQuorum;
+import org.pdtoolkit.ctl.render.SafeText;
 
 /** {@code wait idle} and {@code wait store}: wait for scheduling to finish. */
 final class SchedulingWaits {
     private static final List<String> STATES = List.of("Up", "Offline", "Tombstone");
+    private static final String API = "/pd/api/v1/";
+    private static final Duration REFRESH = Duration.ofSeconds(5);
+    private static final String RECOVER =
+            "start these stores; if their data is lost for good, run 'pdctl recover'";
+
+    private String subject = "";
+    private String diagnosis = "";
+    private long diagnosedAt;
+    private long leftBefore = -1;
 
     private SchedulingWaits() {}
 
     static CommandNode idleNode() {
         return WaitCommand.limited(
-                "idle",
-                "Waits until no operator runs and no peer is missing or down.",
-                call -> WaitCommand.await(call, SchedulingWaits::idle),
-                "pdctl wait idle --limit 1h");
+                        "idle",
+                        "Waits until no operator runs and no region needs repair.",
+                        call -> WaitCommand.await(call, new SchedulingWaits()::whyNotIdle),
+                        "pdctl wait idle --limit 1h")
+                .about(
+                        "A region needs repair if it has no quorum, or a peer that is"
+                                + " missing, down, surplus or on an Offline store. If PD cannot"
+                                + " repair it, the command prints why and keeps waiting.");
     }
 
     static CommandNode storeNode() {
@@ -29,6 +50,7 @@ final class SchedulingWaits {
                         "Waits until a store reaches a state.",
                         SchedulingWaits::store,
                         "pdctl store delete 4 && pdctl wait store 4 Tombstone")
+                .about("While a store is drained, prints what is left and why it is stuck.")
                 .argument("ID", "the store id", CompletionSource.STORES)
                 .argument("STATE", "Up, Offline or Tombstone", STATES);
     }
@@ -41,30 +63,176 @@ final class SchedulingWaits {
                     "'" + state + "' is not a valid state; expected Up, Offline or Tombstone",
                     "for example: pdctl wait store 4 Tombstone");
         }
-        WaitCommand.await(
-                call,
-                client -> {
-                    String path = "/pd/api/v1/store/" + id;
-                    Object store = Json.parse(client.get("get store " + id, path).body());
-                    String now = Json.text(Json.field(store, "store"), "state_name");
-                    return now.equals(state) ? "" : "store " + id + " is " + now;
-                });
+        SchedulingWaits waits = new SchedulingWaits();
+        WaitCommand.await(call, client -> waits.whyNotInState(client, id, state));
     }
 
-    private static String idle(PdClient client) {
-        String operators = client.get("get the operators", "/pd/api/v1/operators").body();
-        int busy = Json.parse(operators) instanceof List<?> list ? list.size() : 0;
-        if (busy > 0) {
-            return busy + " operators are running";
+    private String whyNotInState(PdClient client, String id, String wanted) {
+        Object store = Json.parse(client.get("get store " + id, API + "store/" + id).body());
+        String state = Json.text(Json.field(store, "store"), "state_name");
+        if (state.equals(wanted)) {
+            return "";
         }
-        for (String kind : List.of("miss-peer", "down-peer")) {
-            String path = "/pd/api/v1/regions/check/" + kind;
-            String count =
-                    Json.text(Json.parse(client.get("check the regions", path).body()), "count");
-            if (!count.isEmpty() && !count.equals("0")) {
-                return count + " regions have a " + kind;
+        String head = "store " + id + " is " + state;
+        return state.equals("Offline") && wanted.equals("Tombstone")
+                ? cached(head, () -> head + drain(client, id, Json.field(store, "status")))
+                : head;
+    }
+
+    /** Describes what is left on an Offline store, and why it does not move. */
+    private String drain(PdClient client, String id, Object status) {
+        long left = JsonNumbers.unsigned(status, "region_count");
+        boolean stalled = left == leftBefore;
+        leftBefore = left;
+        Explanation explanation = Explanation.read(client, "store", id);
+        List<Finding> remaining = explanation.withCause("remaining");
+        if (remaining.isEmpty()) {
+            return left == 0
+                    ? ""
+                    : ": " + count(left, "region") + " left" + lines(withoutExplain(client));
+        }
+        List<Finding> causes = explanation.blocking();
+        if (causes.isEmpty() && stalled) {
+            causes =
+                    explanation.findings().stream()
+                            .filter(finding -> finding.who().equals("drain"))
+                            .filter(finding -> !finding.cause().matches("remaining|moving"))
+                            .toList();
+        }
+        return ": " + remaining.get(0).reason() + lines(causes);
+    }
+
+    /** Returns the causes of a stuck drain that an original PD reveals. */
+    private static List<Finding> withoutExplain(PdClient client) {
+        List<Finding> causes = new ArrayList<>(SchedulingStops.inSettings(client));
+        RegionQuorum quorum = RegionQuorum.read(client);
+        if (quorum.lost() > 0) {
+            causes.add(new Finding("quorum", noQuorum(quorum), "", "no-quorum", true, RECOVER));
+        }
+        return causes;
+    }
+
+    private String whyNotIdle(PdClient client) {
+        int busy = Json.parse(get(client, "operators")) instanceof List<?> list ? list.size() : 0;
+        RegionQuorum quorum = RegionQuorum.read(client);
+        if (quorum.lost() > 0) {
+            return noQuorum(quorum) + "\n  next step: " + RECOVER;
+        }
+        if (busy > 0) {
+            return busy + (busy == 1 ? " operator is running" : " operators are running");
+        }
+        if (!quorum.settled()) {
+            return "the new PD leader has not received a heartbeat from every store yet";
+        }
+        List<Finding> stops = SchedulingStops.all(client, quorum.stores());
+        for (Finding stop : stops) {
+            if (stop.cause().equals(SchedulingStops.NOT_PREPARED)) {
+                return stop.reason();
             }
         }
-        return "";
+        String repair = pendingRepair(client, quorum, stops);
+        return repair.isEmpty() && !stops.isEmpty()
+                ? cached("misplaced", () -> misplaced(client, stops))
+                : repair;
+    }
+
+    /** Describes the first kind of repair that is due although no operator runs. */
+    private String pendingRepair(PdClient client, RegionQuorum quorum, List<Finding> stops) {
+        for (Object item : quorum.stores().stores().values()) {
+            Object store = Json.field(item, "store");
+            Object status = Json.field(item, "status");
+            if (Json.text(store, "state_name").equals("Offline")
+                    && JsonNumbers.unsigned(status, "region_count") > 0) {
+                String id = Json.text(store, "id");
+                String head = "store " + id + " is Offline";
+                return cached(head, () -> head + drain(client, id, status));
+            }
+        }
+        for (String kind : List.of("miss-peer", "down-peer", "extra-peer")) {
+            Object page = Json.parse(get(client, "regions/check/" + kind));
+            long count = JsonNumbers.unsigned(page, "count");
+            if (count > 0) {
+                String head = have(count) + (kind.startsWith("e") ? " an " : " a ") + kind;
+                return cached(
+                        head, () -> head + lines(stops.isEmpty() ? why(client, page) : stops));
+            }
+        }
+        return quorum.degraded() == 0
+                ? ""
+                : have(quorum.degraded())
+                        + " a peer on a store that sends no heartbeats"
+                        + lines(stops);
+    }
+
+    /** Returns why the first region of a list is not repaired. */
+    private static List<Finding> why(PdClient client, Object page) {
+        List<?> regions = Json.list(page, "regions");
+        return regions.isEmpty()
+                ? List.of()
+                : Explanation.read(client, "region", Json.text(regions.get(0), "id"))
+                        .findings()
+                        .stream()
+                        .filter(
+                                finding ->
+                                        finding.blocking()
+                                                || finding.cause().equals("store-silent"))
+                        .toList();
+    }
+
+    /**
+     * Checks for peers in the wrong role or on the wrong store. PD matches every region against its
+     * rules for this, so the check runs only while no operator could reveal such peers.
+     */
+    private static String misplaced(PdClient client, List<Finding> stops) {
+        return "REPLICATED".equals(Json.parse(get(client, "regions/replicated?startKey=&endKey=")))
+                ? ""
+                : "some regions do not satisfy their placement rules" + lines(stops);
+    }
+
+    /**
+     * Returns the result of a diagnosis, which is repeated only after {@link #REFRESH} or for
+     * another subject. This limits both the load on PD and the number of progress lines.
+     */
+    private String cached(String newSubject, Supplier<String> diagnose) {
+        if (!newSubject.equals(subject) || System.nanoTime() - diagnosedAt > REFRESH.toNanos()) {
+            diagnosis = diagnose.get();
+            subject = newSubject;
+            diagnosedAt = System.nanoTime();
+        }
+        return diagnosis;
+    }
+
+    /** Describes the regions without a quorum. */
+    static String noQuorum(RegionQuorum quorum) {
+        List<String> stores = quorum.failedStores().stream().map(Long::toUnsignedString).toList();
+        return have(quorum.lost())
+                + " no quorum: no heartbeat from "
+                + (stores.size() == 1 ? "store " : "stores ")
+                + String.join(", ", stores);
+    }
+
+    private static String lines(List<Finding> causes) {
+        StringBuilder text = new StringBuilder();
+        for (Finding cause : causes) {
+            text.append(cause.blocking() ? "\n  stuck: " : "\n  waiting: ");
+            text.append(SafeText.oneLine(cause.reason()));
+            if (!cause.nextStep().isEmpty()) {
+                text.append("\n  next step: ").append(SafeText.oneLine(cause.nextStep()));
+            }
+        }
+        return text.toString();
+    }
+
+    private static String get(PdClient client, String path) {
+        String what = path.equals("operators") ? "get the operators" : "check the regions";
+        return client.get(what, API + path).body();
+    }
+
+    private static String have(long regions) {
+        return count(regions, "region") + (regions == 1 ? " has" : " have");
+    }
+
+    private static String count(long count, String noun) {
+        return count + " " + noun + (count == 1 ? "" : "s");
     }
 }

@@ -1,19 +1,15 @@
 package org.pdtoolkit.ctl.command.live;
 
 import java.time.Duration;
-import java.time.LocalTime;
-import java.time.temporal.ChronoUnit;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Durations;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.client.ClusterState;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.client.TsoMeter;
 import org.pdtoolkit.ctl.render.Console;
+import org.pdtoolkit.ctl.render.FullScreen;
 
 /** {@code top}: a live dashboard of the cluster. */
 public final class TopCommand {
@@ -21,8 +17,11 @@ public final class TopCommand {
     private static final String ONCE = "--once";
     private static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(2);
     private static final Duration TIMEOUT_MAX = Duration.ofSeconds(3);
-    // How long the TSO rate is sampled before the first screen is drawn.
-    private static final long FIRST_COUNT_MILLIS = 250;
+    private static final long KEY_POLL_MILLIS = 50;
+    private static final Duration REDRAW = Duration.ofSeconds(1);
+
+    /** A poll that takes longer than this is announced, so that old data does not look current. */
+    private static final Duration SLOW_POLL = Duration.ofSeconds(2);
 
     private TopCommand() {}
 
@@ -33,7 +32,10 @@ public final class TopCommand {
                 .flag(ONCE, "print once and exit (the default in a pipe)")
                 .about(
                         "Shows the members, the leader and its TSO rate, the stores, hot"
-                                + " regions and running operators. Press Ctrl-C to exit.")
+                                + " regions and running operators. Warns of a lost quorum, halted"
+                                + " scheduling, stuck drains and leader evictions. A large"
+                                + " terminal adds history.")
+                .about("Keys: q quits, s sorts the stores, p pauses, ? shows help.")
                 .example("pdctl top", "pdctl top --interval 5s");
     }
 
@@ -41,59 +43,69 @@ public final class TopCommand {
         String interval = call.option(INTERVAL);
         Duration pause = interval == null ? DEFAULT_INTERVAL : Durations.parse(INTERVAL, interval);
         Console console = call.session().console();
-        Connection connection = withShortTimeout(call.settings().connection());
-        // Use a client that does not wait for a leader, so that the screen shows when there is
-        // none.
-        PdClient client = new PdClient(connection);
-        TsoMeter meter = new TsoMeter(connection);
-        boolean live = console.tty().out() && !call.flag(ONCE);
-        // A failure of the first poll ends the command. Later failures are shown on the screen.
-        ClusterState state = ClusterState.read(client);
-        rate(meter, state);
-        client.pause(FIRST_COUNT_MILLIS);
-        double rate = rate(meter, state);
-        String trouble = "";
-        for (boolean first = true; ; first = false) {
-            console.refreshSize();
-            TopPage page = new TopPage(call.settings(), state, rate, trouble);
-            String time = LocalTime.now().truncatedTo(ChronoUnit.SECONDS).toString();
-            String text = page.drawn(console.screen(), console.paint(), time);
-            if (!live) {
-                console.writeStyled(text);
-                return;
-            }
-            console.redraw(text, first);
-            try {
-                client.pause(Math.max(1, pause.toMillis()));
-                state = ClusterState.read(client);
-                rate = rate(meter, state);
-                trouble = "";
-            } catch (CtlException e) {
-                if (e.exit() == ExitCode.INTERRUPTED) {
-                    throw CtlException.alreadyReported(e.exit());
-                }
-                trouble = e.getMessage();
-            }
+        TopPoller poller = new TopPoller(withShortTimeout(call.settings().connection()));
+        TopSample first = poller.poll();
+        if (first.failure() != null
+                && (first.members().isEmpty() || first.failure().exit() == ExitCode.PERMISSION)) {
+            throw first.failure();
+        }
+        if (console.tty().out() && !call.flag(ONCE)) {
+            follow(call, poller, first, pause);
+            return;
+        }
+        console.refreshSize();
+        TopPage page = new TopPage(call.settings(), first, console.screen(), console.paint());
+        console.writeStyled(page.snapshot());
+        if (first.failure() != null) {
+            throw first.failure();
         }
     }
 
-    /** Caps the request timeout, so that the screen does not freeze for long. */
+    private static void follow(Invocation call, TopPoller poller, TopSample first, Duration pause) {
+        Console console = call.session().console();
+        PdClient sleeper = call.failFastClient();
+        TopControls controls = new TopControls();
+        TopHistory history = new TopHistory();
+        TopSample sample = first;
+        long sampledAt = System.nanoTime();
+        long drawnAt = sampledAt;
+        try (FullScreen screen = new FullScreen(console);
+                TopFeed feed = new TopFeed(poller, first, pause)) {
+            for (int key = screen.key(); ; key = screen.key()) {
+                controls.press(key);
+                if (controls.quit()) {
+                    return;
+                }
+                long now = System.nanoTime();
+                TopSample fresh = controls.paused() ? null : feed.take();
+                if (fresh != null) {
+                    if (now - sampledAt > pause.plus(SLOW_POLL).toNanos()) {
+                        history.addGap();
+                    }
+                    history.add(fresh);
+                    sample = fresh;
+                    sampledAt = now;
+                }
+                // The timed redraw follows a resize, and would only repeat the page on a dumb
+                // terminal.
+                boolean due = console.canRedraw() && now - drawnAt >= REDRAW.toNanos();
+                if (fresh != null || key != FullScreen.NO_KEY || due) {
+                    console.refreshSize();
+                    boolean late = now - sampledAt > pause.plus(SLOW_POLL).toNanos();
+                    TopPage page =
+                            new TopPage(call.settings(), sample, console.screen(), console.paint());
+                    screen.draw(page.live(controls, history, late, screen.hasKeys()));
+                    drawnAt = now;
+                }
+                sleeper.pause(key == FullScreen.NO_KEY ? KEY_POLL_MILLIS : 0);
+            }
+        } catch (CtlException e) {
+            throw e.exit() == ExitCode.INTERRUPTED ? CtlException.alreadyReported(e.exit()) : e;
+        }
+    }
+
+    /** Caps the request timeout, so that a failure shows within seconds. */
     private static Connection withShortTimeout(Connection to) {
         return to.timeout().compareTo(TIMEOUT_MAX) > 0 ? to.withTimeout(TIMEOUT_MAX) : to;
-    }
-
-    private static double rate(TsoMeter meter, ClusterState state) {
-        for (Members.Member member : state.members().members()) {
-            if (member.name().equals(state.members().leader()) && !member.clientUrls().isEmpty()) {
-                try {
-                    return meter.rate(member.clientUrls());
-                } catch (CtlException e) {
-                    // Show the TSO rate as unknown. The leader's URL may be reachable only from
-                    // inside the cluster's network.
-                    return -1;
-                }
-            }
-        }
-        return -1;
     }
 }

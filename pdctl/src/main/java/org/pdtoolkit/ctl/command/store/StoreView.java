@@ -5,7 +5,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.pdtoolkit.ctl.cli.Sizes;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.render.Colors;
+import org.pdtoolkit.ctl.render.SafeText;
+import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.View;
 
@@ -50,6 +54,56 @@ record StoreView(String body, Set<String> hidden) implements View {
     @Override
     public boolean defaultsToTable() {
         return true;
+    }
+
+    /** Adds the sizes as numbers. They have the precision of PD's text, about four digits. */
+    @Override
+    public Map<String, Object> extraColumns(Object record) {
+        Map<String, Object> columns = new LinkedHashMap<>();
+        for (String name : List.of("capacity", "available", "used_size")) {
+            String size = Json.text(Json.field(record, "status"), name);
+            if (!size.isEmpty()) {
+                columns.put("status." + name + "_bytes", Math.round(Sizes.bytes(size)));
+            }
+        }
+        return columns;
+    }
+
+    /** Moves the labels, and if necessary the address, to a second line on a narrow screen. */
+    @Override
+    public String render(Screen screen, Colors paint) {
+        Table all = table();
+        int count = all.headings().size();
+        for (int kept = count; kept >= count - 2 && screen.columns() > 0; kept--) {
+            int width = kept;
+            Table first =
+                    new Table(
+                            all.headings().subList(0, width),
+                            all.rows().stream().map(row -> row.subList(0, width)).toList());
+            if (first.text(0, Colors.NONE)
+                    .lines()
+                    .allMatch(line -> SafeText.width(line) <= screen.columns())) {
+                return twoLines(all, first, screen, paint);
+            }
+        }
+        return all.text(screen.columns(), paint);
+    }
+
+    private static String twoLines(Table all, Table first, Screen screen, Colors paint) {
+        List<String> lines = first.text(0, paint).lines().toList();
+        StringBuilder text = new StringBuilder(lines.get(0)).append('\n');
+        for (int i = 0; i < all.rows().size(); i++) {
+            List<String> row = all.rows().get(i);
+            String rest =
+                    String.join("  ", row.subList(first.headings().size(), row.size())).strip();
+            text.append(lines.get(i + 1)).append('\n');
+            if (!rest.isEmpty()) {
+                text.append(
+                        new Table(List.of(), List.of(List.of("", "", rest)))
+                                .wrapped(screen.columns(), paint));
+            }
+        }
+        return text.toString();
     }
 
     @Override

@@ -1,0 +1,71 @@
+package org.pdtoolkit.ctl.command.live;
+
+import java.time.Instant;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.pdtoolkit.ctl.cli.OperatorText;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.render.Colors;
+import org.pdtoolkit.ctl.render.Screen;
+import org.pdtoolkit.ctl.render.Table;
+import org.pdtoolkit.ctl.render.View;
+
+/**
+ * One line of {@code events}. Every event has all fields, so that CSV has a single header.
+ *
+ * @param kind leader, member, store, operator, regions, connection or summary
+ * @param subject the member name, store id or region id, depending on the kind; may be empty
+ */
+record Event(Instant at, String kind, String subject, String text) implements View {
+    static Event of(String kind, String subject, String text) {
+        return new Event(Instant.now(), kind, subject, text);
+    }
+
+    /** Returns the event for PD's description of an operator. */
+    static Event ofOperator(String description, String what) {
+        OperatorText operator = OperatorText.of(description);
+        return of("operator", operator.region(), operator.sentence(what));
+    }
+
+    @Override
+    public String raw() {
+        return at.truncatedTo(ChronoUnit.SECONDS) + " " + text + "\n";
+    }
+
+    @Override
+    public Object tree() {
+        Json.Num id = subject.matches("\\d+") ? new Json.Num(subject) : null;
+        boolean member = (kind.equals("member") || kind.equals("leader")) && !subject.isEmpty();
+        Map<String, Object> tree = new LinkedHashMap<>();
+        tree.put("time", at.truncatedTo(ChronoUnit.MILLIS).toString());
+        tree.put("event", text);
+        tree.put("kind", kind);
+        tree.put("region", kind.equals("operator") ? id : null);
+        tree.put("store", kind.equals("store") ? id : null);
+        tree.put("member", member ? subject : null);
+        return tree;
+    }
+
+    @Override
+    public boolean defaultsToTable() {
+        return true;
+    }
+
+    @Override
+    public Table table() {
+        LocalTime time =
+                LocalTime.ofInstant(at, ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS);
+        return new Table(
+                List.of(), List.of(List.of(DateTimeFormatter.ISO_LOCAL_TIME.format(time), text)));
+    }
+
+    @Override
+    public String render(Screen screen, Colors paint) {
+        return table().wrapped(screen.columns(), paint);
+    }
+}

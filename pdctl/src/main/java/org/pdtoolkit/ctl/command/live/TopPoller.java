@@ -1,0 +1,220 @@
+package org.pdtoolkit.ctl.command.live;
+
+import java.time.LocalTime;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.pdtoolkit.ctl.client.Cancellation;
+import org.pdtoolkit.ctl.client.ClusterNames;
+import org.pdtoolkit.ctl.client.ClusterState;
+import org.pdtoolkit.ctl.client.Connection;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Endpoint;
+import org.pdtoolkit.ctl.client.Explanation;
+import org.pdtoolkit.ctl.client.LeaderEvictions;
+import org.pdtoolkit.ctl.client.MemberStates;
+import org.pdtoolkit.ctl.client.Members;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.RegionQuorum;
+import org.pdtoolkit.ctl.client.StoreLiveness;
+import org.pdtoolkit.ctl.client.TsoMeter;
+import org.pdtoolkit.ctl.command.live.TopSample.Alert;
+import org.pdtoolkit.ctl.command.live.TopSample.MemberRow;
+
+/**
+ * Reads the samples of {@code top}. If the PD leader does not respond, asks each member instead.
+ *
+ * <p>Not thread-safe.
+ */
+final class TopPoller {
+    // How long the TSO rate is sampled before the first screen is drawn.
+    private static final long FIRST_COUNT_MILLIS = 250;
+    private static final int DRAINS_MAX = 3;
+
+    private final Connection connection;
+
+    /** Does not wait for a leader, so that the screen shows when there is none. */
+    private final PdClient client;
+
+    private final TsoMeter meter;
+    private List<MemberRow> known = List.of();
+
+    TopPoller(Connection connection) {
+        this.connection = connection;
+        client = new PdClient(connection);
+        meter = new TsoMeter(connection);
+    }
+
+    /** Returns a sample, also if no member responds. Throws only if the poll is cancelled. */
+    TopSample poll() {
+        ClusterState state;
+        try {
+            state = ClusterState.read(client);
+        } catch (CtlException e) {
+            Cancellation.check();
+            return withoutLeader(e);
+        }
+        if (known.isEmpty()) {
+            rate(state);
+            client.pause(FIRST_COUNT_MILLIS);
+        }
+        double rate = rate(state);
+        known = members(state);
+        List<Alert> alerts = new ArrayList<>();
+        Set<String> evicted = new HashSet<>();
+        try {
+            if (!state.stores().isEmpty()) {
+                addSchedulingAlerts(state, alerts);
+                addEvictions(alerts, evicted);
+            }
+        } catch (CtlException e) {
+            Cancellation.check();
+            alerts.add(new Alert(false, "alerts may be missing: " + e.getMessage()));
+        }
+        return new TopSample(now(), state, null, known, rate, alerts, evicted);
+    }
+
+    private static LocalTime now() {
+        return LocalTime.now().truncatedTo(ChronoUnit.SECONDS);
+    }
+
+    private static List<MemberRow> members(ClusterState state) {
+        List<MemberRow> rows = new ArrayList<>();
+        for (Members.Member member : state.members().members()) {
+            boolean healthy = !state.unhealthy().contains(member.name());
+            boolean leads =
+                    !member.name().isEmpty() && member.name().equals(state.members().leader());
+            rows.add(
+                    new MemberRow(
+                            member.name().isEmpty() ? "(not started)" : member.name(),
+                            healthy ? TopSample.HEALTHY : "UNHEALTHY",
+                            leads ? "leader" : healthy ? "follower" : "-",
+                            Long.toString(member.leaderPriority()),
+                            member.clientUrls()));
+        }
+        rows.sort(Comparator.comparing(MemberRow::name));
+        return rows;
+    }
+
+    private void addSchedulingAlerts(ClusterState state, List<Alert> alerts) {
+        StoreLiveness stores = StoreLiveness.read(client);
+        RegionQuorum quorum = RegionQuorum.read(client, stores);
+        if (quorum.lost() > 0) {
+            alerts.add(new Alert(true, SchedulingWaits.noQuorum(quorum) + "; run 'pdctl recover'"));
+        }
+        for (Explanation.Finding stop : SchedulingStops.all(client, stores)) {
+            alerts.add(new Alert(false, stop.reason()));
+        }
+        if (!alerts.isEmpty()) {
+            // These conditions also stop every drain.
+            return;
+        }
+        state.stores().stream()
+                .filter(store -> store.state().equals("Offline"))
+                .map(ClusterState.Store::id)
+                .limit(DRAINS_MAX)
+                .filter(id -> !Explanation.read(client, "store", id).blocking().isEmpty())
+                .map("the drain of store %1$s is stuck; run 'pdctl explain store %1$s'"::formatted)
+                .forEach(text -> alerts.add(new Alert(false, text)));
+    }
+
+    private void addEvictions(List<Alert> alerts, Set<String> evicted) {
+        Map<String, List<String>> byCause = new LinkedHashMap<>();
+        for (LeaderEvictions.Eviction each :
+                LeaderEvictions.read(client, ClusterNames.schedulers(client))) {
+            evicted.add(each.store());
+            byCause.computeIfAbsent(
+                            each.scheduler() + " (" + each.cause() + ")", key -> new ArrayList<>())
+                    .add(each.store());
+        }
+        byCause.forEach(
+                (cause, stores) -> {
+                    String which =
+                            (stores.size() == 1 ? "store " : "stores ") + String.join(", ", stores);
+                    alerts.add(new Alert(false, which + ": leaders evicted by " + cause));
+                });
+    }
+
+    private TopSample withoutLeader(CtlException failure) {
+        List<Alert> alerts = new ArrayList<>();
+        List<MemberRow> rows;
+        try {
+            MemberStates states = MemberStates.read(connection.withEndpoints(allEndpoints()));
+            rows = states.members().stream().map(TopPoller::row).toList();
+            if (!states.majorityReachable()) {
+                long alive =
+                        states.voters().stream().filter(MemberStates.Member::reachable).count();
+                String text =
+                        "PD HAS NO QUORUM: %s of %s voting members reachable; run 'pdctl recover'"
+                                .formatted(alive, states.voters().size());
+                // A member that follows a leader has a quorum, even if pdctl cannot reach it.
+                boolean led =
+                        states.members().stream()
+                                .anyMatch(member -> member.role() == MemberStates.Role.FOLLOWER);
+                if (!led) {
+                    alerts.add(new Alert(true, text));
+                }
+            }
+            known = rows.isEmpty() ? known : rows;
+        } catch (CtlException e) {
+            Cancellation.check();
+            rows =
+                    known.stream()
+                            .map(row -> new MemberRow(row.name(), "UNKNOWN", "-", "-", row.urls()))
+                            .toList();
+        }
+        alerts.add(new Alert(true, "stores and regions are unknown: " + failure.getMessage()));
+        return new TopSample(now(), null, failure, rows, -1, alerts, Set.of());
+    }
+
+    /** Returns the given endpoints and those of the known members, in case the former are down. */
+    private List<Endpoint> allEndpoints() {
+        Set<Endpoint> all = new LinkedHashSet<>(connection.endpoints());
+        for (MemberRow member : known) {
+            try {
+                all.addAll(Endpoint.parseList(String.join(",", member.urls())));
+            } catch (CtlException e) {
+                // The member has no URL that pdctl can dial.
+            }
+        }
+        return List.copyOf(all);
+    }
+
+    private static MemberRow row(MemberStates.Member member) {
+        String state =
+                switch (member.role()) {
+                    case UNREACHABLE -> "NO REPLY";
+                    case LEADERLESS -> "NO LEADER";
+                    default -> TopSample.RESPONDS;
+                };
+        String role =
+                switch (member.role()) {
+                    case LEADER -> "leader";
+                    case FOLLOWER -> "follower";
+                    case LEARNER -> "learner";
+                    default -> "-";
+                };
+        return new MemberRow(member.label(), state, role, "-", member.clientUrls());
+    }
+
+    private double rate(ClusterState state) {
+        for (Members.Member member : state.members().members()) {
+            if (member.name().equals(state.members().leader()) && !member.clientUrls().isEmpty()) {
+                try {
+                    return meter.rate(member.clientUrls());
+                } catch (CtlException e) {
+                    // Show the TSO rate as unknown. The leader's URL may be reachable only from
+                    // inside the cluster's network.
+                    return -1;
+                }
+            }
+        }
+        return -1;
+    }
+}

@@ -1,0 +1,51 @@
+package org.pdtoolkit.ctl.command.schedule;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.LeaderEvictions;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.render.Table;
+import org.pdtoolkit.ctl.render.View;
+
+/**
+ * The list of schedulers. The table also shows pauses and evicted stores, and only the table sends
+ * the further requests for them.
+ */
+record SchedulerList(PdClient client, String raw) implements View {
+    private static final String PATH = "/pd/api/v1/schedulers";
+
+    static SchedulerList read(PdClient client) {
+        return new SchedulerList(client, client.get("get the schedulers", PATH).body() + "\n");
+    }
+
+    @Override
+    public Object tree() {
+        return Json.parse(raw);
+    }
+
+    @Override
+    public Table table() {
+        List<String> names = names(tree());
+        List<String> paused =
+                names(Json.parse(client.get("get the schedulers", PATH + "?status=paused").body()));
+        List<LeaderEvictions.Eviction> evictions = LeaderEvictions.read(client, names);
+        List<List<String>> rows = new ArrayList<>();
+        for (String name : names) {
+            String stores =
+                    evictions.stream()
+                            .filter(eviction -> eviction.scheduler().equals(name))
+                            .map(eviction -> eviction.store() + " (" + eviction.cause() + ")")
+                            .collect(Collectors.joining(", "));
+            rows.add(List.of(name, paused.contains(name) ? "paused" : "running", stores));
+        }
+        return new Table(List.of("SCHEDULER", "STATE", "EVICTED STORES"), rows);
+    }
+
+    private static List<String> names(Object tree) {
+        return tree instanceof List<?> list
+                ? list.stream().map(String::valueOf).toList()
+                : List.of();
+    }
+}

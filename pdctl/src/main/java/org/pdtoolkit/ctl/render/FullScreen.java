@@ -1,0 +1,125 @@
+package org.pdtoolkit.ctl.render;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.pdtoolkit.ctl.client.CtlException;
+
+/**
+ * The terminal's alternate screen, with keys that arrive without Enter. Closing it, or a signal
+ * that ends the JVM, restores the terminal.
+ *
+ * <p>The terminal mode is set with {@code stty}. JLine's timed reads would leave a thread blocked
+ * on standard input, which takes the first key of whatever reads next.
+ */
+public final class FullScreen implements AutoCloseable {
+    /** Returned by {@link #key} if no key was pressed. */
+    public static final int NO_KEY = -1;
+
+    private static final int ESCAPE = 0x1b;
+    private static final String ENTER = "\033[?1049h\033[?25l";
+    private static final String LEAVE = "\033[?25h\033[?1049l";
+
+    private final Console console;
+    private final Thread hook = new Thread(this::restore, "pdctl-restore");
+
+    /** The terminal mode to restore; empty if keys cannot be read. */
+    private final String savedMode;
+
+    private boolean drawn;
+    private boolean restored;
+
+    public FullScreen(Console console) {
+        this.console = console;
+        savedMode = console.tty().in() && console.canRedraw() ? stty("-g") : "";
+        Runtime.getRuntime().addShutdownHook(hook);
+        start();
+    }
+
+    private synchronized void start() {
+        if (hasKeys() && !restored) {
+            // Disable Ctrl-Z, because a stopped JVM cannot restore the terminal.
+            stty("-icanon", "-echo", "min", "1", "time", "0", "susp", "undef");
+        }
+    }
+
+    public boolean hasKeys() {
+        return !savedMode.isEmpty();
+    }
+
+    /** Returns the next key without blocking. Escape sequences, as of cursor keys, are dropped. */
+    public int key() {
+        try {
+            int key = hasKeys() && console.in().available() > 0 ? console.in().read() : NO_KEY;
+            if (key != ESCAPE) {
+                return key;
+            }
+            console.in().readNBytes(console.in().available());
+            return NO_KEY;
+        } catch (IOException e) {
+            // The terminal has hung up. The next draw fails and ends the command.
+            return NO_KEY;
+        }
+    }
+
+    /** Replaces the screen's content; see {@link Console#redraw}. */
+    public synchronized void draw(String text) {
+        if (restored) {
+            return;
+        }
+        boolean first = !drawn;
+        drawn = true;
+        if (first && console.canRedraw()) {
+            console.write(ENTER);
+        }
+        console.redraw(text, first);
+    }
+
+    @Override
+    public void close() {
+        restore();
+        try {
+            Runtime.getRuntime().removeShutdownHook(hook);
+        } catch (IllegalStateException e) {
+            // The JVM is already shutting down.
+        }
+    }
+
+    private synchronized void restore() {
+        if (restored) {
+            return;
+        }
+        restored = true;
+        if (hasKeys()) {
+            stty(savedMode);
+        }
+        try {
+            if (drawn && console.canRedraw()) {
+                console.write(LEAVE);
+            }
+        } catch (CtlException e) {
+            // The terminal is gone, so there is nothing to restore.
+        }
+    }
+
+    /** Runs stty on standard input. Returns its output, or an empty string if it fails. */
+    private static String stty(String... arguments) {
+        List<String> command = new ArrayList<>(List.of("stty"));
+        command.addAll(List.of(arguments));
+        try {
+            Process stty =
+                    new ProcessBuilder(command)
+                            .redirectInput(ProcessBuilder.Redirect.INHERIT)
+                            .redirectError(ProcessBuilder.Redirect.DISCARD)
+                            .start();
+            byte[] output = stty.getInputStream().readAllBytes();
+            return stty.waitFor() == 0 ? new String(output, StandardCharsets.US_ASCII).strip() : "";
+        } catch (IOException e) {
+            return "";
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return "";
+        }
+    }
+}
