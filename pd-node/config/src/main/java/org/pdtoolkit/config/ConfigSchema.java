@@ -525,6 +525,7 @@ public final class ConfigSchema {
 
     static {
         LIST.addAll(TlsKeys.ROWS);
+        LIST.addAll(RoleKeys.ROWS);
     }
 
     public static final ConfigKey<String> AUTH_TOKEN =

@@ -97,6 +97,11 @@ final class ConfigValidator {
             checkLocalTsoZone();
         }
         new SecurityValidator(config, given, broken, problems, warnings).check();
+        if (RoleKeys.ROWS.stream().noneMatch(broken::contains)
+                && TlsKeys.ROWS.stream().noneMatch(broken::contains)
+                && allParsed(ConfigSchema.CLIENT_URLS, ConfigSchema.PEER_URLS)) {
+            new RoleValidator(config, problems, warnings).check();
+        }
         if (allParsed(ConfigSchema.LOG_FILE, ConfigSchema.DATA_DIR)) {
             logFile();
             if (config.find(ConfigSchema.CONFIG_CHECK).orElse(false)) {

@@ -56,6 +56,8 @@ record ClientListeners(List<ClientPort> ports, LocalServices local, Optional<PdS
                                                         () ->
                                                                 ServerInterceptors.intercept(
                                                                         service, before))));
+        List<ServerInterceptor> guards = wiring.collect(Wiring::guards);
+        services.replaceAll(service -> () -> ServerInterceptors.intercept(service, guards));
         RpcMetrics calls = new RpcMetrics(services, node.metrics());
         LocalServices local = LocalServices.open(services, List.of(calls));
         Optional<TlsFiles> httpTls = NodeAddresses.portTls(config, config.clientHttpUrls());

@@ -2,10 +2,12 @@ package org.pdtoolkit.server;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.config.NodeConfig;
+import org.pdtoolkit.config.RoleKeys;
 import org.pdtoolkit.server.observe.Logging;
 import org.pdtoolkit.server.settings.FileSettings;
 
@@ -16,15 +18,26 @@ final class ConfigReloader implements Runnable {
     private final String[] args;
     private final Map<String, String> environment;
     private final NodeConfig running;
+    private final Supplier<AutoCloseable> node;
 
     /**
      * @param args the command line of the running process
      * @param running the configuration that the process started with
+     * @param node supplies the running node, or null while it starts
      */
-    ConfigReloader(String[] args, Map<String, String> environment, NodeConfig running) {
+    ConfigReloader(
+            String[] args,
+            Map<String, String> environment,
+            NodeConfig running,
+            Supplier<AutoCloseable> node) {
         this.args = args.clone();
         this.environment = environment;
         this.running = running;
+        this.node = node;
+    }
+
+    ConfigReloader(String[] args, Map<String, String> environment, NodeConfig running) {
+        this(args, environment, running, () -> null);
     }
 
     @Override
@@ -36,6 +49,13 @@ final class ConfigReloader implements Runnable {
             return;
         }
         Logging.setLevel(read.config().logLevel());
+        read.warnings().forEach(warning -> LOG.warn("configuration: {}", warning));
+        if (node.get() instanceof PdNode member) {
+            member.reload(read.config());
+        } else if (node.get() == null
+                && !RoleKeys.grants(read.config()).equals(RoleKeys.grants(running))) {
+            LOG.warn("roles not reloaded, because the node is still starting: reload again later");
+        }
         List<String> waiting = running.changesRequiringRestart(read.config());
         LOG.info(
                 "configuration reloaded: log-level={}{}",

@@ -20,6 +20,7 @@ import org.pdtoolkit.member.loop.Timings;
 import org.pdtoolkit.member.peer.PeerTraffic;
 import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.member.start.RuntimeOptions;
+import org.pdtoolkit.net.auth.BasicAuthTokens;
 import org.pdtoolkit.net.auth.JwtTokens;
 import org.pdtoolkit.net.auth.PasswordHasher;
 import org.pdtoolkit.net.auth.SimpleTokens;
@@ -45,6 +46,7 @@ final class EtcdWiring implements Wiring {
     /** Concurrent streams on one etcd client connection. Most of them are watches. */
     private static final int STREAMS_MAX = 100_000;
 
+    private final EtcdAccess access;
     private final EtcdServices etcd;
     private final HealthChecks checks;
     private final EtcdEndpoints endpoints;
@@ -52,6 +54,7 @@ final class EtcdWiring implements Wiring {
     EtcdWiring(NodeContext node) {
         NodeRuntime runtime = node.runtime();
         registerMetrics(node.metrics(), node.config(), runtime);
+        access = access(node.config(), runtime);
         etcd =
                 new EtcdServices(
                         backend(node.config(), runtime), node.threads().timer(), node.tls());
@@ -61,6 +64,11 @@ final class EtcdWiring implements Wiring {
                         runtime.kv(),
                         () -> alarmNames(runtime.alarms().local()));
         endpoints = new EtcdEndpoints(checks, node.metrics());
+    }
+
+    /** Returns the service that verifies the tokens and passwords of etcd users. */
+    TokenService tokens() {
+        return access.tokens();
     }
 
     HealthChecks checks() {
@@ -130,7 +138,7 @@ final class EtcdWiring implements Wiring {
         return alarms.stream().map(alarm -> alarm.type().name()).collect(Collectors.toSet());
     }
 
-    private static EtcdBackend backend(NodeConfig config, NodeRuntime runtime) {
+    private EtcdBackend backend(NodeConfig config, NodeRuntime runtime) {
         RuntimeOptions tuning = runtime.options();
         return new EtcdBackend(
                 runtime.etcd(),
@@ -143,14 +151,14 @@ final class EtcdWiring implements Wiring {
                 Duration.ofMillis(tuning.requestTimeoutMillis()),
                 config.watchProgressInterval(),
                 runtime.quotaBytes(),
-                access(config, runtime),
+                access,
                 runtime.alarms());
     }
 
     private static EtcdAccess access(NodeConfig config, NodeRuntime runtime) {
         NodeConfig.Auth settings = config.auth();
         AuthControl auth = runtime.auth();
-        TokenService tokens =
+        TokenService issued =
                 settings.token().signed()
                         ? signedTokens(settings.token())
                         : new SimpleTokens(
@@ -159,12 +167,10 @@ final class EtcdWiring implements Wiring {
                                 () -> auth.local().revision(),
                                 runtime::appliedIndex,
                                 runtime::awaitApplied);
+        PasswordHasher passwords = new PasswordHasher(settings.bcryptCost());
+        TokenService tokens = new BasicAuthTokens(issued, auth::local, passwords);
         runtime.onAuthChange(tokens);
-        return new EtcdAccess(
-                auth,
-                tokens,
-                new PasswordHasher(settings.bcryptCost()),
-                settings.certificateNames());
+        return new EtcdAccess(auth, tokens, passwords, settings.certificateNames());
     }
 
     private static TokenService signedTokens(AuthToken token) {

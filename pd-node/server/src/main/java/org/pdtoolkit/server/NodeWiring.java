@@ -38,7 +38,7 @@ record NodeWiring(List<Wiring> all, Optional<PlacementWiring> placement) {
                         new OperatorWiring(node, placement, cluster),
                         new DryRunWiring(node, placement, cluster),
                         new ReplicationWiring(node, placement, cluster),
-                        new AccessWiring(node, placement, cluster),
+                        new AccessWiring(node, placement, etcd.tokens()),
                         new MaintenanceWiring(placement, cluster, etcd.checks()),
                         new KeyspaceWiring(node, placement, cluster),
                         new GcWiring(placement, cluster),

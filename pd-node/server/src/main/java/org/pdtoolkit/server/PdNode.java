@@ -214,6 +214,11 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
         }
     }
 
+    /** Applies the settings that can change at run time. */
+    void reload(NodeConfig config) {
+        wiring.all().forEach(part -> part.reload(config));
+    }
+
     @Override
     public String state() {
         Consensus group = runtime.consensus();

@@ -3,6 +3,7 @@ package org.pdtoolkit.server;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
 import java.util.List;
+import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
 
@@ -15,7 +16,7 @@ import org.pdtoolkit.pdapi.grpc.PdCalls;
  * #stop} and {@link #close}, both in reverse start order. If the node fails to start, {@link
  * #close} is called without {@link #start} and {@link #stop}.
  *
- * <p>All methods are called by the thread that starts or stops the node.
+ * <p>All methods except {@link #reload} are called by the thread that starts or stops the node.
  */
 interface Wiring extends AutoCloseable {
     /**
@@ -39,12 +40,20 @@ interface Wiring extends AutoCloseable {
         return List.of();
     }
 
+    /** Returns interceptors that run first for every gRPC service, including etcd's. */
+    default List<ServerInterceptor> guards() {
+        return List.of();
+    }
+
     default List<HttpEndpoints> endpoints() {
         return List.of();
     }
 
     /** Starts background work. The ports are open and the Raft member is running. */
     default void start() {}
+
+    /** Applies the settings that can change at run time. Called on SIGHUP. */
+    default void reload(NodeConfig config) {}
 
     /** Resigns any leadership while the Raft member is still running. Blocks for a bounded time. */
     default void stop() {}

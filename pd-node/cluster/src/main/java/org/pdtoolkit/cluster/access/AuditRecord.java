@@ -6,21 +6,25 @@ import java.util.Map;
 import org.pdtoolkit.wire.JsonTree;
 
 /**
- * An audited HTTP request and its outcome.
+ * An audited request and its outcome.
  *
- * @param status the HTTP status; 0 if the request is recorded before it runs
+ * @param status the HTTP status, or a gRPC status's equivalent; 0 if the request is recorded before
+ *     it runs
  * @param result the beginning of the response body
- * @param note the reason why the list of changed fields is incomplete; empty if it is complete
+ * @param note why this record is incomplete, or the number of denials that were skipped before it
  */
 public record AuditRecord(
         Request request, long status, String result, List<FieldChange> changes, String note) {
     /**
-     * The audited HTTP request and its caller.
+     * The audited request and its caller.
      *
      * @param member the PD member that served the request
+     * @param user the name that the caller claims; not verified
+     * @param etcdUser the etcd user whose password or token was verified
+     * @param roles the caller's roles, separated by commas
      * @param certificate the name in the caller's TLS certificate
-     * @param via the address and certificate name of the member that forwarded the request; empty
-     *     if it was not forwarded
+     * @param via the address and certificate name of the member or proxy that forwarded the
+     *     request; empty if it was not forwarded
      * @param target the path and query of the request URL
      * @param body the beginning of the request body
      */
@@ -29,6 +33,8 @@ public record AuditRecord(
             String member,
             String user,
             String program,
+            String etcdUser,
+            String roles,
             String certificate,
             String address,
             String via,
@@ -61,6 +67,12 @@ public record AuditRecord(
         json.put("member", request.member());
         json.put("user", request.user());
         json.put("program", request.program());
+        if (!request.etcdUser().isEmpty()) {
+            json.put("etcd_user", request.etcdUser());
+        }
+        if (!request.roles().isEmpty()) {
+            json.put("roles", request.roles());
+        }
         json.put("certificate", request.certificate());
         json.put("address", request.address());
         json.put("via", request.via());

@@ -134,6 +134,10 @@ public final class AuditStore {
          * @return true if the record is stored, false if the caller should retry; never fails
          */
         public CompletableFuture<Boolean> attempt() {
+            if (headKey().equals(new KeyPath(0).of(KeyPath.AUDIT_HEAD))) {
+                // The key contains the cluster id, which this member does not know yet.
+                return CompletableFuture.completedFuture(false);
+            }
             CompletableFuture<Op.Txn> next =
                     sent != null
                             ? CompletableFuture.completedFuture(sent)

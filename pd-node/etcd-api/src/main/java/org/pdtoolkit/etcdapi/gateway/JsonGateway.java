@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.pdtoolkit.etcdapi.gateway.JsonMessages.BadBodyException;
+import org.pdtoolkit.net.port.ForwardedChain;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpField;
 import org.pdtoolkit.net.port.HttpHandler;
@@ -115,6 +116,8 @@ public final class JsonGateway implements HttpHandler {
                 put(metadata, name.substring(METADATA_PREFIX.length()), field.value());
             }
         }
+        // Replaces any chain that came with the metadata prefix.
+        ForwardedChain.of(call).writeTo(metadata);
         return metadata;
     }
 

@@ -1,15 +1,18 @@
 package org.pdtoolkit.etcdapi.gateway;
 
+import io.grpc.Attributes;
 import io.grpc.BindableService;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.ServerStreamTracer;
+import io.grpc.ServerTransportFilter;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Executor;
+import org.pdtoolkit.net.port.ForwardedChain;
 import org.pdtoolkit.net.work.BackgroundPool;
 
 /**
@@ -39,6 +42,13 @@ public final class LocalServices implements AutoCloseable {
         BackgroundPool threads = new BackgroundPool("json-gateway", THREADS, Integer.MAX_VALUE);
         String name = InProcessServerBuilder.generateName();
         InProcessServerBuilder builder = InProcessServerBuilder.forName(name).directExecutor();
+        builder.addTransportFilter(
+                new ServerTransportFilter() {
+                    @Override
+                    public Attributes transportReady(Attributes attributes) {
+                        return attributes.toBuilder().set(ForwardedChain.IN_PROCESS, true).build();
+                    }
+                });
         services.forEach(builder::addService);
         tracers.forEach(builder::addStreamTracerFactory);
         Server server = builder.build();

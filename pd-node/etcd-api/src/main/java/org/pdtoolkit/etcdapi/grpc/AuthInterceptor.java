@@ -7,17 +7,17 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLSession;
 import org.pdtoolkit.kv.AuthControl;
 import org.pdtoolkit.kv.AuthView;
 import org.pdtoolkit.kv.Caller;
 import org.pdtoolkit.kv.Identity;
 import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.net.auth.Credentials;
 import org.pdtoolkit.net.auth.TokenService;
+import org.pdtoolkit.net.port.DelayedListener;
+import org.pdtoolkit.net.port.VerifiedCaller;
 import org.pdtoolkit.net.tls.CommonName;
 import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
 import org.pdtoolkit.wire.etcdserverpb.MaintenanceGrpc;
@@ -26,9 +26,8 @@ import org.pdtoolkit.wire.etcdserverpb.MaintenanceGrpc;
  * Identifies the caller, and authorizes the cluster and maintenance calls that require root or any
  * authenticated user. The store checks all other permissions, using {@link CallIdentity}.
  *
- * <p>A token takes precedence over the certificate's common name. Source: etcd's {@code
- * server/auth/store.go}. Runs on the event loops, or on the apply thread if the call had to wait
- * for its login to be applied.
+ * <p>A token or password takes precedence over the certificate's common name. Source: etcd's {@code
+ * server/auth/store.go}. Runs on the event loops.
  */
 final class AuthInterceptor implements ServerInterceptor {
     private enum RequiredRole {
@@ -54,10 +53,6 @@ final class AuthInterceptor implements ServerInterceptor {
                     MaintenanceGrpc.getMoveLeaderMethod().getFullMethodName(), RequiredRole.ROOT,
                     MaintenanceGrpc.getDowngradeMethod().getFullMethodName(), RequiredRole.ROOT);
 
-    private static final Metadata.Key<String> TOKEN = text("token");
-    private static final Metadata.Key<String> AUTHORIZATION = text("authorization");
-    private static final String BEARER = "Bearer ";
-
     /**
      * The header that marks a call from a JSON gateway. A gateway connects with the server's own
      * certificate, so the certificate of such a call must not be used as the user's identity.
@@ -82,16 +77,13 @@ final class AuthInterceptor implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
-        String token = token(metadata);
+        String token = Credentials.of(metadata).orElse(null);
         Context context = CallIdentity.with(identity(call, metadata, token));
         if (token != null && auth.local().enabled()) {
-            CompletableFuture<Void> settled = tokens.awaitLoginApplied(token);
-            if (!settled.isDone()) {
-                Delayed<Q> delayed = new Delayed<>();
-                settled.whenComplete(
-                        (done, failure) -> delayed.start(start(context, call, metadata, next)));
-                return delayed;
-            }
+            return DelayedListener.after(
+                    tokens.awaitLoginApplied(token),
+                    call,
+                    () -> start(context, call, metadata, next));
         }
         return start(context, call, metadata, next);
     }
@@ -126,9 +118,17 @@ final class AuthInterceptor implements ServerInterceptor {
         if (token != null) {
             return () -> tokens.authenticate(token);
         }
-        boolean ownCertificate =
-                !metadata.containsKey(GATEWAY) && !ForwardedCallInterceptor.isForwarded(metadata);
-        if (certificateNames && ownCertificate) {
+        if (!certificateNames || metadata.containsKey(GATEWAY)) {
+            return Identity.ANONYMOUS;
+        }
+        // With roles on, the original caller of a forwarded call is known.
+        VerifiedCaller verified = VerifiedCaller.CURRENT.get();
+        if (verified != null) {
+            return verified.certificate().isEmpty()
+                    ? Identity.ANONYMOUS
+                    : () -> new Caller(verified.certificate(), auth.local().revision());
+        }
+        if (!ForwardedCallInterceptor.isForwarded(metadata)) {
             SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
             if (session != null) {
                 return () -> new Caller(CommonName.ofPeer(session), auth.local().revision());
@@ -137,63 +137,7 @@ final class AuthInterceptor implements ServerInterceptor {
         return Identity.ANONYMOUS;
     }
 
-    private static String token(Metadata metadata) {
-        String token = metadata.get(TOKEN);
-        if (token == null) {
-            token = metadata.get(AUTHORIZATION);
-        }
-        return token != null && token.startsWith(BEARER) ? token.substring(BEARER.length()) : token;
-    }
-
     private static Metadata.Key<String> text(String name) {
         return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
-    }
-
-    /**
-     * Buffers the events, such as cancellation or readiness, that arrive before the call is
-     * started.
-     */
-    private static final class Delayed<Q> extends ServerCall.Listener<Q> {
-        private final List<Runnable> early = new ArrayList<>();
-        private ServerCall.Listener<Q> service;
-
-        synchronized void start(ServerCall.Listener<Q> listener) {
-            service = listener;
-            early.forEach(Runnable::run);
-            early.clear();
-        }
-
-        @Override
-        public void onMessage(Q message) {
-            orLater(() -> service.onMessage(message));
-        }
-
-        @Override
-        public void onHalfClose() {
-            orLater(() -> service.onHalfClose());
-        }
-
-        @Override
-        public void onCancel() {
-            orLater(() -> service.onCancel());
-        }
-
-        @Override
-        public void onComplete() {
-            orLater(() -> service.onComplete());
-        }
-
-        @Override
-        public void onReady() {
-            orLater(() -> service.onReady());
-        }
-
-        private synchronized void orLater(Runnable event) {
-            if (service == null) {
-                early.add(event);
-            } else {
-                event.run();
-            }
-        }
     }
 }

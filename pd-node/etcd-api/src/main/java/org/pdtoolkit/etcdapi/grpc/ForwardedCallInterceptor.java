@@ -13,23 +13,24 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import org.pdtoolkit.kv.group.Consensus;
+import org.pdtoolkit.net.auth.Credentials;
+import org.pdtoolkit.net.port.ForwardedChain;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
 /**
  * Ensures that a call is forwarded to the leader at most once. A member that is not the leader
- * rejects a forwarded call, and the sender looks up the leader again. The caller's token is
- * forwarded with the call.
+ * rejects a forwarded call, and the sender looks up the leader again. The caller's credentials and
+ * {@link ForwardedChain} are forwarded with the call.
  *
  * <p>Runs on the event loops.
  */
 final class ForwardedCallInterceptor implements ServerInterceptor {
     private static final Metadata.Key<String> MARK =
             Metadata.Key.of("pd-for-leader", Metadata.ASCII_STRING_MARSHALLER);
-    private static final Metadata.Key<String> TOKEN =
-            Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
-    private static final Metadata.Key<String> AUTHORIZATION =
-            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
-    private static final Context.Key<Metadata> CALLER = Context.key("etcd-caller");
+    private static final Context.Key<Incoming> CALLER = Context.key("etcd-caller");
+
+    /** The call on whose behalf this member calls the leader. */
+    private record Incoming(ServerCall<?, ?> call, Metadata metadata) {}
 
     private final Consensus consensus;
 
@@ -43,10 +44,7 @@ final class ForwardedCallInterceptor implements ServerInterceptor {
         if (metadata.containsKey(MARK) && consensus.leaderId() != consensus.memberId()) {
             return EtcdErrors.refuse(call, ErrorCatalogue.ETCD_NOT_LEADER.status());
         }
-        if (!metadata.containsKey(TOKEN) && !metadata.containsKey(AUTHORIZATION)) {
-            return next.startCall(call, metadata);
-        }
-        Context context = Context.current().withValue(CALLER, metadata);
+        Context context = Context.current().withValue(CALLER, new Incoming(call, metadata));
         return Contexts.interceptCall(context, call, metadata, next);
     }
 
@@ -58,9 +56,7 @@ final class ForwardedCallInterceptor implements ServerInterceptor {
         return metadata.containsKey(MARK);
     }
 
-    /**
-     * Returns an interceptor that marks a call as forwarded and adds the current caller's token.
-     */
+    /** Returns an interceptor that marks a call as forwarded and identifies the current caller. */
     static ClientInterceptor mark() {
         return Marking.INSTANCE;
     }
@@ -71,25 +67,18 @@ final class ForwardedCallInterceptor implements ServerInterceptor {
         @Override
         public <Q, A> ClientCall<Q, A> interceptCall(
                 MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
-            Metadata caller = CALLER.get();
+            Incoming caller = CALLER.get();
             return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
                 @Override
                 public void start(Listener<A> listener, Metadata metadata) {
                     metadata.put(MARK, "1");
                     if (caller != null) {
-                        pass(TOKEN, caller, metadata);
-                        pass(AUTHORIZATION, caller, metadata);
+                        Credentials.copy(caller.metadata(), metadata);
+                        ForwardedChain.of(caller.call(), caller.metadata()).writeTo(metadata);
                     }
                     super.start(listener, metadata);
                 }
             };
-        }
-
-        private static void pass(Metadata.Key<String> key, Metadata from, Metadata to) {
-            String value = from.get(key);
-            if (value != null) {
-                to.put(key, value);
-            }
         }
     }
 }

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletionStage;
  * @param certificateName common name of the client certificate, or empty if there is none
  * @param disconnected completes on the event loop if the client disconnects before the response, so
  *     that the handler can cancel its work
+ * @param caller the original caller, once the role check has identified it
  */
 public record HttpCall(
         String method,
@@ -23,9 +24,22 @@ public record HttpCall(
         byte[] body,
         InetSocketAddress client,
         String certificateName,
-        CompletionStage<Void> disconnected) {
+        CompletionStage<Void> disconnected,
+        Optional<VerifiedCaller> caller) {
     public HttpCall {
         fields = List.copyOf(fields);
+    }
+
+    /** Creates a request as it was received. */
+    public HttpCall(
+            String method,
+            String target,
+            List<HttpField> fields,
+            byte[] body,
+            InetSocketAddress client,
+            String certificateName,
+            CompletionStage<Void> gone) {
+        this(method, target, fields, body, client, certificateName, gone, Optional.empty());
     }
 
     /** Creates a request without a client certificate. */
@@ -41,7 +55,21 @@ public record HttpCall(
 
     /** Returns a copy with a different path and query. */
     public HttpCall withTarget(String other) {
-        return new HttpCall(method, other, fields, body, client, certificateName, disconnected);
+        return new HttpCall(
+                method, other, fields, body, client, certificateName, disconnected, caller);
+    }
+
+    /** Returns a copy with an identified caller. */
+    public HttpCall withCaller(VerifiedCaller identified) {
+        return new HttpCall(
+                method,
+                target,
+                fields,
+                body,
+                client,
+                certificateName,
+                disconnected,
+                Optional.of(identified));
     }
 
     /** Returns the path without the query, still percent-encoded. */

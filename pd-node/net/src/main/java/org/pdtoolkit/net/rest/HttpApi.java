@@ -12,8 +12,8 @@ import org.pdtoolkit.net.port.HttpReply;
  * The top-level handler for HTTP/1.1 requests on the client port.
  *
  * <p>It applies the access rules, handles OPTIONS, and redirects non-canonical paths, in that
- * order. Paths under {@code /v3} then go to the JSON gateway and all others to the router. Requests
- * under {@code /pd} may be forwarded to the PD leader.
+ * order. Paths under {@code /v3} then go to the JSON gateway and all others through the router's
+ * guard to the router. Requests under {@code /pd} may be forwarded to the PD leader.
  *
  * <p>Thread-safe and non-blocking.
  */
@@ -89,6 +89,11 @@ public final class HttpApi implements HttpHandler {
         if (path.startsWith("/v3/")) {
             return gateway.handle(call);
         }
+        return router.guarded(call, this::route);
+    }
+
+    private CompletionStage<HttpReply> route(HttpCall call) {
+        String path = call.rawPath();
         if (!path.startsWith("/pd/") && !path.startsWith(Router.RESOURCE_ROOT)) {
             return router.route(call, path);
         }

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.pdtoolkit.net.port.HttpCall;
+import org.pdtoolkit.net.port.HttpHandler;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.wire.ApiException;
 
@@ -38,7 +39,14 @@ public final class Router {
         boolean asSent() {
             return segments.get(segments.size() - 1).startsWith(AS_SENT);
         }
+
+        String template() {
+            return String.join("/", segments);
+        }
     }
+
+    /** A route whose template matches a path, and the values of its placeholders. */
+    private record Match(Route route, List<String> variables) {}
 
     /** A filter that runs before every endpoint and may respond instead of it. */
     public interface Filter {
@@ -52,10 +60,16 @@ public final class Router {
                 HttpCall call, String route, Supplier<CompletionStage<HttpReply>> endpoint);
     }
 
+    /** A check that runs before a request is routed or forwarded, and may respond instead. */
+    public interface Guard {
+        CompletionStage<HttpReply> apply(HttpCall call, HttpHandler next);
+    }
+
     private static final Filter OPEN = (call, route, endpoint) -> endpoint.get();
 
     private final List<Route> routes = new ArrayList<>();
     private Filter gate = OPEN;
+    private Guard guard = (call, next) -> next.handle(call);
 
     /**
      * Adds a route.
@@ -71,6 +85,28 @@ public final class Router {
     public Router withFilter(Filter wanted) {
         gate = wanted;
         return this;
+    }
+
+    public Router withGuard(Guard wanted) {
+        guard = wanted;
+        return this;
+    }
+
+    /** Passes a request through the guard to {@code next}. */
+    CompletionStage<HttpReply> guarded(HttpCall call, HttpHandler next) {
+        return guard.apply(call, next);
+    }
+
+    /** Returns the path template of the route that would serve a request. */
+    public Optional<String> template(HttpCall call) {
+        try {
+            return matches(call.rawPath()).stream()
+                    .filter(found -> takes(found.route(), call))
+                    .findFirst()
+                    .map(found -> found.route().template());
+        } catch (ApiException undecodable) {
+            return Optional.empty();
+        }
     }
 
     /**
@@ -100,38 +136,49 @@ public final class Router {
 
     /** Returns every route as "METHOD path". */
     public List<String> routes() {
-        return routes.stream()
-                .map(route -> route.method() + " " + String.join("/", route.segments()))
-                .toList();
+        return routes.stream().map(route -> route.method() + " " + route.template()).toList();
+    }
+
+    /**
+     * Returns the routes of any method that match a path, in the order in which they were added.
+     *
+     * @throws ApiException if the path cannot be decoded
+     */
+    private List<Match> matches(String path) {
+        List<String> sent = List.of(path.split("/", -1));
+        List<String> decoded = decoded(path);
+        List<Match> found = new ArrayList<>(2);
+        for (Route route : routes) {
+            match(route.segments(), route.asSent() ? sent : decoded)
+                    .ifPresent(variables -> found.add(new Match(route, variables)));
+        }
+        return found;
+    }
+
+    private static List<String> decoded(String path) {
+        return List.of(PathDecoder.decode(path).split("/", -1));
     }
 
     private CompletionStage<HttpReply> route(HttpCall call, String path, Filter through) {
-        List<String> sent = List.of(path.split("/", -1));
-        List<String> decoded;
+        List<Match> matches;
         try {
-            decoded = List.of(PathDecoder.decode(path).split("/", -1));
+            matches = matches(path);
         } catch (ApiException e) {
             return CompletableFuture.completedFuture(HttpResponses.plain(400, "400 Bad Request"));
         }
-        boolean known = false;
-        for (Route route : routes) {
-            Optional<List<String>> variables =
-                    match(route.segments(), route.asSent() ? sent : decoded);
-            if (variables.isEmpty()) {
-                continue;
-            }
+        for (Match found : matches) {
+            Route route = found.route();
             if (takes(route, call)) {
                 return through.apply(
                         call,
-                        String.join("/", route.segments()),
-                        () -> route.endpoint().handle(call, variables.get()));
+                        route.template(),
+                        () -> route.endpoint().handle(call, found.variables()));
             }
-            known = true;
         }
         return CompletableFuture.completedFuture(
-                known && !path.startsWith(Router.V2_ROOT)
+                !matches.isEmpty() && !path.startsWith(Router.V2_ROOT)
                         ? HttpReply.empty(405)
-                        : trailingSlashRedirect(call, path, decoded)
+                        : trailingSlashRedirect(call, path, decoded(path))
                                 .orElseGet(() -> HttpResponses.notFound(path)));
     }
 

@@ -66,11 +66,11 @@ public record ApiRoute(
                 .replaceAll(found -> Matcher.quoteReplacement(values.apply(found.group(1))));
     }
 
-    private static String fullPath(String path) {
+    static String fullPath(String path) {
         return path.startsWith("/") ? path : ROOTS.get(path.substring(0, 2)) + path.substring(2);
     }
 
-    private static String key(String method, String path) {
+    static String key(String method, String path) {
         return method + " " + PLACEHOLDER.matcher(path).replaceAll("{}");
     }
 

@@ -7,11 +7,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -19,6 +21,7 @@ import org.pdtoolkit.cluster.access.AuditRecord;
 import org.pdtoolkit.cluster.access.AuditRecord.FieldChange;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.port.VerifiedCaller;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.net.work.BackgroundPool;
 import org.pdtoolkit.pdapi.errors.FailureReplies;
@@ -126,7 +129,7 @@ public final class Audit {
             this.call = call;
             this.route = route;
             subject = route.details().getOrDefault("changes", "").split(" ");
-            request = describe(call);
+            request = describe(call, beginning(call.body()));
         }
 
         CompletionStage<HttpReply> run(Supplier<CompletionStage<HttpReply>> endpoint) {
@@ -168,9 +171,7 @@ public final class Audit {
         }
 
         private CompletionStage<Void> store(long status, String result, List<FieldChange> changes) {
-            AuditRecord record =
-                    new AuditRecord(request, status, cut(result, TEXT_CHARS_MAX), changes, note);
-            return log.append(record).completeOnTimeout(null, WAIT_MILLIS, TimeUnit.MILLISECONDS);
+            return Audit.this.store(request, status, result, changes, note);
         }
 
         /**
@@ -275,33 +276,77 @@ public final class Audit {
         }
     }
 
+    /** Stores a record. The future completes when it is stored, or after {@link #WAIT_MILLIS}. */
+    CompletableFuture<Void> store(
+            AuditRecord.Request request,
+            long status,
+            String result,
+            List<FieldChange> changes,
+            String note) {
+        AuditRecord record =
+                new AuditRecord(request, status, cut(result, TEXT_CHARS_MAX), changes, note);
+        return log.append(record).completeOnTimeout(null, WAIT_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    AuditRecord.Request describe(HttpCall call, String body) {
+        return describe(
+                call.caller().orElseGet(() -> claimedCaller(call)),
+                call::field,
+                call.method(),
+                call.target(),
+                body);
+    }
+
     /**
-     * Describes the caller. Any client can claim to be forwarding a request, so the address of the
-     * actual connection is always recorded too.
+     * Describes the caller while roles are off. Any client can claim to be forwarding a request, so
+     * the address of the actual connection is always recorded too.
      */
-    private AuditRecord.Request describe(HttpCall call) {
+    private static VerifiedCaller claimedCaller(HttpCall call) {
         String address = call.client().getHostString();
-        boolean forwarded = call.field(REDIRECTOR).isPresent();
+        return call.field(REDIRECTOR).isPresent()
+                ? new VerifiedCaller(
+                        "",
+                        decoded(call.field(FORWARDED_NAME)),
+                        decoded(call.field("X-Forwarded-For")),
+                        (address + " " + call.certificateName()).strip(),
+                        "")
+                : new VerifiedCaller("", call.certificateName(), address, "", "");
+    }
+
+    /** Describes a request of either protocol, given a function that looks up its headers. */
+    AuditRecord.Request describe(
+            VerifiedCaller caller,
+            Function<String, Optional<String>> headers,
+            String method,
+            String target,
+            String body) {
         return new AuditRecord.Request(
                 Instant.ofEpochMilli(wallMillis.getAsLong()).toString(),
                 member,
-                field(call, "X-Caller-User"),
-                field(call, call.field("X-Caller-ID").isPresent() ? "X-Caller-ID" : "User-Agent"),
-                forwarded ? field(call, FORWARDED_NAME) : call.certificateName(),
-                forwarded ? field(call, "X-Forwarded-For") : address,
-                forwarded ? (address + " " + call.certificateName()).strip() : "",
-                call.method(),
-                cut(call.target(), TEXT_CHARS_MAX),
-                beginning(call.body()));
+                decoded(headers.apply("X-Caller-User")),
+                decoded(headers.apply("X-Caller-ID").or(() -> headers.apply("User-Agent"))),
+                name(caller.user()),
+                caller.roles(),
+                name(caller.certificate()),
+                name(caller.address()),
+                caller.via(),
+                method,
+                cut(target, TEXT_CHARS_MAX),
+                body);
     }
 
-    private static String field(HttpCall call, String name) {
-        String value = call.field(name).orElse("");
+    private static String decoded(Optional<String> header) {
+        String value = header.orElse("");
         try {
-            return cut(URLDecoder.decode(value, StandardCharsets.UTF_8), NAME_CHARS_MAX);
+            return name(URLDecoder.decode(value, StandardCharsets.UTF_8));
         } catch (IllegalArgumentException notEncoded) {
-            return cut(value, NAME_CHARS_MAX);
+            return name(value);
         }
+    }
+
+    /** Truncates a name that a client supplied. */
+    static String name(String name) {
+        return cut(name, NAME_CHARS_MAX);
     }
 
     private static String text(Object value) {
@@ -309,7 +354,7 @@ public final class Audit {
     }
 
     /** Decodes the start of a body as text, up to the length that an audit record keeps. */
-    private static String beginning(byte[] body) {
+    static String beginning(byte[] body) {
         int length = Math.min(body.length, 4 * (TEXT_CHARS_MAX + 1));
         return cut(new String(body, 0, length, StandardCharsets.UTF_8), TEXT_CHARS_MAX);
     }

@@ -1,7 +1,8 @@
 /**
- * The HTTP route table and the features built on it: rate limiting, auditing and the OpenAPI
- * description. Their replicated state is stored by {@code cluster.access}.
+ * Roles, rate limits, auditing and the OpenAPI description, and the tables of routes and roles that
+ * drive them. The role policy and the replicated state are in {@code cluster.access}.
  *
- * <p>Start with {@link org.pdtoolkit.pdapi.access.ApiRoute}.
+ * <p>Start with {@link org.pdtoolkit.pdapi.access.ApiRoute} or {@link
+ * org.pdtoolkit.pdapi.access.Authorizer}.
  */
 package org.pdtoolkit.pdapi.access;

@@ -11,8 +11,10 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import java.util.Optional;
 import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.net.auth.Credentials;
 import org.pdtoolkit.net.grpc.MemberChannels;
 import org.pdtoolkit.net.port.ForwardedCall;
+import org.pdtoolkit.net.port.ForwardedChain;
 import org.pdtoolkit.placement.PdLeadership;
 import org.pdtoolkit.wire.ErrorCatalogue;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
@@ -65,10 +67,11 @@ final class Forwarding implements ServerInterceptor {
         if (leader.get().id() == memberId) {
             return next.startCall(call, headers);
         }
-        return forward(call, url.get());
+        return forward(call, headers, url.get());
     }
 
-    private <Q, A> ServerCall.Listener<Q> forward(ServerCall<Q, A> call, String url) {
+    private <Q, A> ServerCall.Listener<Q> forward(
+            ServerCall<Q, A> call, Metadata headers, String url) {
         CallOptions options = CallOptions.DEFAULT;
         Deadline deadline = Context.current().getDeadline();
         if (deadline != null) {
@@ -82,6 +85,8 @@ final class Forwarding implements ServerInterceptor {
         }
         Metadata metadata = new Metadata();
         metadata.put(HOST, "");
+        Credentials.copy(headers, metadata);
+        ForwardedChain.of(call, headers).writeTo(metadata);
         return ForwardedCall.start(call, upstream, metadata);
     }
 

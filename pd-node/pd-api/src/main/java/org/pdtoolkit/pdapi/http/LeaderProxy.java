@@ -15,6 +15,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.net.port.EndToEndHeaders;
+import org.pdtoolkit.net.port.ForwardedChain;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpField;
 import org.pdtoolkit.net.port.HttpReply;
@@ -46,6 +47,7 @@ final class LeaderProxy {
                     "content-length",
                     "expect",
                     "host",
+                    ForwardedChain.HEADER,
                     "x-forwarded-certificate-name",
                     "x-forwarded-for",
                     "x-forwarded-port");
@@ -145,6 +147,7 @@ final class LeaderProxy {
             request.header(Audit.FORWARDED_NAME, PdApi.headerValue(call.certificateName()));
         }
         return request.header("X-Forwarded-Port", String.valueOf(call.client().getPort()))
+                .header(ForwardedChain.HEADER, ForwardedChain.of(call).headerValue())
                 .header(Audit.REDIRECTOR, ownName);
     }
 

@@ -68,7 +68,8 @@ class AuditTest {
 
     private static AuditRecord record(long status) {
         AuditRecord.Request request =
-                new AuditRecord.Request("t", "m", "u", "p", "c", "a", "v", "POST", "/x", "b");
+                new AuditRecord.Request(
+                        "t", "m", "u", "p", "", "", "c", "a", "v", "POST", "/x", "b");
         return new AuditRecord(
                 request, status, "r", List.of(new AuditRecord.FieldChange("f", null, 1L)), "n");
     }

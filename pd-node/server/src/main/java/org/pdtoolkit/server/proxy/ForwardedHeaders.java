@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.pdtoolkit.net.port.EndToEndHeaders;
+import org.pdtoolkit.net.port.ForwardedChain;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpField;
 
@@ -11,8 +12,9 @@ import org.pdtoolkit.net.port.HttpField;
 final class ForwardedHeaders {
     static final String FOR = "X-Forwarded-For";
 
-    /** Request headers that the HTTP client sets itself. */
-    private static final Set<String> REQUEST_ONLY = Set.of("content-length", "expect", "host");
+    /** Request headers that the HTTP client or this class sets. */
+    private static final Set<String> REQUEST_ONLY =
+            Set.of("content-length", "expect", "host", ForwardedChain.HEADER);
 
     /** Response headers that the client port sets itself. */
     private static final Set<String> RESPONSE_ONLY = Set.of("content-length", "date");
@@ -21,7 +23,7 @@ final class ForwardedHeaders {
 
     /**
      * Returns the request headers to forward, with the client's address appended to {@code
-     * X-Forwarded-For}.
+     * X-Forwarded-For} and its connection to the {@link ForwardedChain}.
      */
     static List<HttpField> request(HttpCall call) {
         List<HttpField> fields = new ArrayList<>();
@@ -34,6 +36,7 @@ final class ForwardedHeaders {
             }
         }
         fields.add(new HttpField(FOR, came + call.client().getAddress().getHostAddress()));
+        fields.add(new HttpField(ForwardedChain.HEADER, ForwardedChain.of(call).headerValue()));
         return fields;
     }
 

@@ -18,6 +18,7 @@ import io.netty.channel.ChannelOption;
 import java.net.URI;
 import java.util.concurrent.TimeUnit;
 import org.pdtoolkit.net.port.ForwardedCall;
+import org.pdtoolkit.net.port.ForwardedChain;
 import org.pdtoolkit.net.port.RawBytesMarshaller;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.server.proxy.RpcTable.Kind;
@@ -200,6 +201,7 @@ final class GrpcForwarder extends HandlerRegistry {
         if (deadline != null) {
             options = options.withDeadline(deadline);
         }
+        ForwardedChain.of(call, headers).writeTo(headers);
         ManagedChannel upstream = call.getAttributes().get(UPSTREAM).channel();
         return ForwardedCall.start(
                 call, upstream.newCall(call.getMethodDescriptor(), options), headers);

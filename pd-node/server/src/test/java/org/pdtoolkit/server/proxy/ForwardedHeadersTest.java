@@ -26,7 +26,8 @@ class ForwardedHeadersTest {
         assertEquals(
                 List.of(
                         new HttpField("Authorization", "token"),
-                        new HttpField("X-Forwarded-For", "10.0.0.7")),
+                        new HttpField("X-Forwarded-For", "10.0.0.7"),
+                        new HttpField("pd-forwarded-chain", "@10.0.0.7")),
                 onward(
                         new HttpField("Connection", "close, X-Mine"),
                         new HttpField("x-mine", "1"),
@@ -43,7 +44,9 @@ class ForwardedHeadersTest {
     @Test
     void theClientIsAppendedToXForwardedFor() {
         assertEquals(
-                List.of(new HttpField("X-Forwarded-For", "1.1.1.1, 2.2.2.2, 10.0.0.7")),
+                List.of(
+                        new HttpField("X-Forwarded-For", "1.1.1.1, 2.2.2.2, 10.0.0.7"),
+                        new HttpField("pd-forwarded-chain", "@10.0.0.7")),
                 onward(
                         new HttpField("x-forwarded-for", "1.1.1.1"),
                         new HttpField("X-Forwarded-For", "2.2.2.2")));

@@ -13,6 +13,9 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor.DiscardPolicy;
 import java.util.concurrent.TimeUnit;
 import org.pdtoolkit.net.grpc.MemberChannels;
+import org.pdtoolkit.net.tls.TlsContexts;
+import org.pdtoolkit.net.tls.TlsFileException;
+import org.pdtoolkit.net.tls.TlsFiles;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -46,6 +49,21 @@ public final class StoresCommand implements Runnable {
             defaultValue = "http://127.0.0.1:2379",
             description = "Client URLs of PD (default: ${DEFAULT-VALUE}).")
     private List<String> urls;
+
+    @Option(
+            names = "--cacert",
+            paramLabel = "FILE",
+            description = "CA certificates for https URLs.")
+    private Path caCert;
+
+    @Option(
+            names = "--cert",
+            paramLabel = "FILE",
+            description = "Client certificate of the stores.")
+    private Path cert;
+
+    @Option(names = "--key", paramLabel = "FILE", description = "Private key of --cert.")
+    private Path key;
 
     @Option(
             names = "--stores",
@@ -192,12 +210,12 @@ public final class StoresCommand implements Runnable {
         check(
                 !leadersOnFirst || stores - empty >= 2,
                 "--leaders-on-first requires at least two stores that start with regions");
+        Optional<TlsFiles> tls = tls();
         // Discard responses that arrive from PD after shutdown.
         ScheduledExecutorService thread =
                 new ScheduledThreadPoolExecutor(
                         1, task -> new Thread(task, "stores"), new DiscardPolicy());
-        try (PdSession pd =
-                new PdSession(urls, new MemberChannels(Optional.empty()), thread::execute)) {
+        try (PdSession pd = new PdSession(urls, new MemberChannels(tls), thread::execute)) {
             Run run = new Run(pd);
             thread.scheduleWithFixedDelay(run::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS).get();
         } catch (ExecutionException ended) {
@@ -211,6 +229,20 @@ public final class StoresCommand implements Runnable {
         } finally {
             thread.shutdownNow();
         }
+    }
+
+    private Optional<TlsFiles> tls() {
+        if (caCert == null && cert == null && key == null) {
+            return Optional.empty();
+        }
+        check(cert != null && key != null, "TLS requires both --cert and --key");
+        TlsFiles files = new TlsFiles(cert, key, Optional.ofNullable(caCert));
+        try {
+            TlsContexts.check(files);
+        } catch (TlsFileException e) {
+            throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+        }
+        return Optional.of(files);
     }
 
     private void check(boolean fine, String otherwise) {

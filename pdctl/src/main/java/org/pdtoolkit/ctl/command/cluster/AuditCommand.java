@@ -34,8 +34,9 @@ public final class AuditCommand {
                         "number of records, default 20",
                         List.of("20", "100", "2000"))
                 .about(
-                        "pd-node records the last 2,000 HTTP write requests, including"
-                                + " rejected ones. pd-node/docs/HTTP-API.md describes the fields"
+                        "pd-node records the last 2,000 HTTP writes, administrative gRPC calls"
+                                + " and denied requests. pd-node/docs/HTTP-API.md describes the"
+                                + " fields"
                                 + " and limits.")
                 .example(EXAMPLE)
                 .with(
@@ -114,15 +115,19 @@ public final class AuditCommand {
         List<List<String>> rows = new ArrayList<>();
         for (Object record : (List<?>) records) {
             String who =
-                    Stream.of("certificate", "user", "address")
+                    Stream.of("etcd_user", "certificate", "user", "address")
                             .map(name -> Json.text(record, name))
                             .filter(name -> !name.isEmpty())
                             .findFirst()
                             .orElse("");
+            // The name of an RPC is enough; an HTTP request needs its method too.
+            String target = Json.text(record, "target");
+            String method = Json.text(record, "method");
             String request =
-                    Json.text(record, "method")
+                    method
                             + " "
-                            + Json.text(record, "target").replaceFirst("^/[a-z-]+/api/v./", "");
+                            + target.replaceFirst(
+                                    method.equals("gRPC") ? "^.*/" : "^/[a-z-]+/api/v./", "");
             String status = Json.text(record, "status");
             rows.add(
                     List.of(
@@ -133,7 +138,9 @@ public final class AuditCommand {
                                     ? request.substring(0, REQUEST_CHARS_MAX - 3) + "..."
                                     : request,
                             intact(record)
-                                    ? Map.of("200", "ok", "0", "started")
+                                    ? Map.of(
+                                                    "200", "ok", "0", "started", "401", "denied",
+                                                    "403", "denied")
                                             .getOrDefault(status, status)
                                     : "ALTERED"));
         }
