@@ -3,12 +3,9 @@ package org.pdtoolkit.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.util.JsonFormat;
 import io.grpc.Status;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,11 +18,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.pdtoolkit.etcdapi.gateway.GatewayRoute;
 import org.pdtoolkit.net.support.RawCall;
 import org.pdtoolkit.net.support.RawHttp;
 import org.pdtoolkit.pdapi.access.ApiRoute;
-import org.pdtoolkit.server.GuardedNode.Response;
+import org.pdtoolkit.pdapi.access.RoleTable;
+import org.pdtoolkit.server.ApiClient.Response;
+import org.pdtoolkit.server.GuardRows.Row;
 
 /**
  * Checks that every RPC and HTTP route of a real node enforces authentication, the quota and the
@@ -42,39 +40,14 @@ class ApiGuardsTest {
 
     @TempDir private Path directory;
 
-    private final List<Row> setup = new ArrayList<>();
-    private final List<Row> rows = new ArrayList<>();
+    private final List<Row> setup;
+    private final List<Row> rows;
     private final List<String> wrong = new ArrayList<>();
 
-    /**
-     * A row of {@code api-guards.txt}: an endpoint, and its expected behavior with authentication
-     * enabled and with a full store.
-     *
-     * @param endpoint an RPC name, or an HTTP method and path with example values in its
-     *     placeholders
-     */
-    private record Row(String auth, String full, String endpoint, String request) {
-        String target() {
-            return endpoint.replaceAll("[{}]", "");
-        }
-
-        boolean isRpc() {
-            return !endpoint.contains(" ");
-        }
-    }
-
     ApiGuardsTest() throws IOException {
-        try (InputStream in = getClass().getResourceAsStream("api-guards.txt")) {
-            for (String line : new String(in.readAllBytes(), StandardCharsets.UTF_8).split("\n")) {
-                if (!line.isBlank() && !line.startsWith("#")) {
-                    String[] parts = line.split(" <- ", 2);
-                    String[] words = parts[0].split(" +", 3);
-                    Row row =
-                            new Row(words[0], words[1], words[2], parts.length > 1 ? parts[1] : "");
-                    (row.auth().equals("setup") ? setup : rows).add(row);
-                }
-            }
-        }
+        GuardRows table = new GuardRows();
+        setup = table.setup;
+        rows = table.rows;
     }
 
     private GuardedNode start() {
@@ -83,22 +56,6 @@ class ApiGuardsTest {
             node.require(row.target(), row.request());
         }
         return node;
-    }
-
-    /** Returns a row and, for an RPC, the same row for each of its paths in the JSON gateway. */
-    private static List<Row> withGateway(Row row, GuardedNode node) throws IOException {
-        List<Row> all = new ArrayList<>(List.of(row));
-        for (GatewayRoute route : GatewayRoute.ROUTES) {
-            if (route.method().getFullMethodName().equals(row.endpoint())) {
-                String json =
-                        JsonFormat.printer().print(node.message(row.endpoint(), row.request()));
-                // This request can succeed only once, and the gRPC row has already sent it. Do not
-                // require success when it is repeated through the JSON gateway.
-                String full = row.full().equals("once") ? "read" : row.full();
-                all.add(new Row(row.auth(), full, "POST " + route.path(), json));
-            }
-        }
-        return all;
     }
 
     private void expect(boolean holds, Row row, String expected, Object actual) {
@@ -139,8 +96,18 @@ class ApiGuardsTest {
                     List.of(),
                     listed.stream().filter(name -> !served.contains(name)).toList(),
                     "rows without an endpoint");
+            Set<String> withRole = new TreeSet<>();
+            RoleTable.endpoints().forEach(name -> withRole.add(name.replace("*", "GET")));
+            assertEquals(
+                    List.of(),
+                    served.stream().filter(name -> !withRole.contains(name)).toList(),
+                    "add a row to roles.txt");
+            assertEquals(
+                    List.of(),
+                    withRole.stream().filter(name -> !served.contains(name)).toList(),
+                    "rows of roles.txt without an endpoint");
             for (Row listedRow : rows) {
-                for (Row row : withGateway(listedRow, node)) {
+                for (Row row : GuardRows.withGateway(listedRow, node.client())) {
                     checkSizeLimit(row, node);
                 }
             }
@@ -183,7 +150,7 @@ class ApiGuardsTest {
                     "etcdserverpb.Maintenance/Alarm",
                     "action: ACTIVATE alarm: NOSPACE memberID: 1");
             for (Row listed : rows) {
-                for (Row row : withGateway(listed, node)) {
+                for (Row row : GuardRows.withGateway(listed, node.client())) {
                     long keys = countKeys(node);
                     Response response = node.call(row.target(), row.request());
                     boolean refused = response.text().contains(GuardedNode.NO_SPACE);
@@ -236,8 +203,14 @@ class ApiGuardsTest {
     private void checkAccess(GuardedNode node, String token, Set<String> denied, List<Row> checked)
             throws IOException {
         for (Row listed : checked) {
-            for (Row row : withGateway(listed, node)) {
-                Response response = node.call(row.target(), row.request(), token);
+            for (Row row : GuardRows.withGateway(listed, node.client())) {
+                String header = row.isRpc() ? "token" : "Authorization";
+                Response response =
+                        node.client()
+                                .call(
+                                        row.target(),
+                                        row.request(),
+                                        token.isEmpty() ? Map.of() : Map.of(header, token));
                 boolean expected = denied.contains(row.auth());
                 expect(
                         DENIED.matcher(response.text()).find() == expected,

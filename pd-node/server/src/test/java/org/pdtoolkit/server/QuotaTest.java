@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.pdtoolkit.server.GuardedNode.Response;
+import org.pdtoolkit.server.ApiClient.Response;
 
 /** Tests the storage quota on a real node whose KV store is filled through PD's own APIs. */
 @Tag("slow")

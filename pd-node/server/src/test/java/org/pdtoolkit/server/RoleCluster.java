@@ -1,0 +1,245 @@
+package org.pdtoolkit.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.pdtoolkit.server.GuardedNode.await;
+
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.pdtoolkit.config.ConfigLoader;
+import org.pdtoolkit.config.LoadResult;
+import org.pdtoolkit.config.NodeConfig;
+import org.pdtoolkit.member.peer.Loopback;
+import org.pdtoolkit.net.tls.TlsFiles;
+import org.pdtoolkit.server.ApiClient.Response;
+import org.pdtoolkit.server.proxy.ProxyNode;
+import org.pdtoolkit.tools.certs.CertsCommand;
+
+/**
+ * Two real members and a proxy in this process, bootstrapped and with roles on.
+ *
+ * <p>For each of {@link #ROLES} there is an etcd user of that name with the password {@link
+ * #PASSWORD} and, with TLS, a certificate of that name. The user and the certificate {@code
+ * stranger} have no role.
+ */
+final class RoleCluster implements AutoCloseable {
+    static final List<String> ROLES = List.of("reader", "store", "operator", "admin");
+    static final String PASSWORD = "hunter2:é";
+
+    private final Path directory;
+    private final boolean tls;
+    private final Map<String, Integer> ports = new HashMap<>();
+    private final Map<String, PdNode> members = new HashMap<>();
+    private final Map<String, ApiClient> clients = new HashMap<>();
+    private ProxyNode proxy;
+    private String clusterId = "0";
+
+    RoleCluster(Path directory, boolean tls) {
+        this.directory = directory;
+        this.tls = tls;
+    }
+
+    void start() {
+        if (tls) {
+            issueCertificates(directory);
+        }
+        String peers = "--initial-cluster=pd1=" + url("pd1-peer") + ",pd2=" + url("pd2-peer");
+        List.of("pd1", "pd2").forEach(name -> startMember(name, List.of(peers)));
+        ApiClient first = withCertificate("pd1", "admin");
+        await(() -> first.call("pdpb.PD/GetMembers", "").text().contains(" leader {"));
+        clusterId = first.call("pdpb.PD/GetMembers", "").field("cluster_id");
+        eventually(
+                "pdpb.PD/Bootstrap",
+                "store { id: 1 address: 'mock://1' version: '8.5.0' }"
+                        + " region { id: 100 peers { id: 101 store_id: 1 } }");
+        eventually("pdpb.PD/GetStore", "store_id: 1");
+        eventually("POST /pd/api/v1/config", "{\"keyspace.wait-region-split\":false}");
+        for (String user : List.of("stranger", "reader", "store", "operator", "admin")) {
+            eventually(
+                    "etcdserverpb.Auth/UserAdd",
+                    "name: '" + user + "' password: '" + PASSWORD + "'");
+        }
+        for (String member : members.keySet()) {
+            withCertificate(member, "admin").require("etcdserverpb.Auth/UserList", "");
+        }
+        members.keySet().forEach(name -> reload(name, grants()));
+        // Without certificates, a proxy has no role, so it reads the members from a peer port.
+        String source = tls ? "--endpoints=" + url("pd1") : peers;
+        proxy = ProxyLauncher.start(config("proxy", List.of("--proxy=on", source)));
+        await(() -> withCertificate("proxy", "admin").call("GET /pd/api/v1/ping", "").ok());
+    }
+
+    static void issueCertificates(Path directory) {
+        List<String> args = new ArrayList<>(List.of("init", directory.resolve("tls").toString()));
+        for (String name : List.of("pd1", "pd2", "pd3", "proxy")) {
+            args.add("--member=" + name + "=127.0.0.1");
+        }
+        ROLES.forEach(name -> args.add("--client=" + name));
+        args.add("--client=stranger");
+        PrintStream quiet =
+                new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8);
+        assertEquals(0, CertsCommand.run(args.toArray(String[]::new), quiet, System.err));
+    }
+
+    /** Returns the flags that grant the usual roles. */
+    List<String> grants() {
+        List<String> flags = new ArrayList<>();
+        for (String role : ROLES) {
+            flags.add("--role-" + role + "=user:" + role + (tls ? ",cert:" + role : ""));
+        }
+        if (tls) {
+            flags.add("--role-member=cert:pd1,cert:pd2,cert:pd3");
+            flags.add("--role-proxy=cert:proxy");
+        }
+        return flags;
+    }
+
+    void startMember(String name, List<String> flags) {
+        members.put(name, PdNode.start(config(name, flags), failure -> {}));
+    }
+
+    List<String> members() {
+        return List.copyOf(members.keySet());
+    }
+
+    void stopMember(String name) {
+        members.remove(name).close();
+    }
+
+    /** Replaces the roles of a member, as SIGHUP does. */
+    void reload(String member, List<String> grants) {
+        members.get(member).reload(config(member, grants));
+    }
+
+    private NodeConfig config(String name, List<String> more) {
+        List<String> flags = new ArrayList<>(more);
+        flags.add("--name=" + name);
+        flags.add("--data-dir=" + directory.resolve(name));
+        flags.add("--client-urls=" + url(name));
+        flags.add("--peer-urls=" + url(name + "-peer"));
+        flags.add("--lease=60");
+        flags.add("--leader-priority-check-interval=1h");
+        flags.add("--bcrypt-cost=4");
+        flags.add("--warm-up=false");
+        if (tls) {
+            flags.addAll(tlsFlags(directory, name));
+            flags.add("--client-cert-auth");
+        }
+        LoadResult loaded = ConfigLoader.load(flags.toArray(String[]::new), Map.of());
+        return assertInstanceOf(LoadResult.Start.class, loaded, loaded.toString()).config();
+    }
+
+    static List<String> tlsFlags(Path directory, String name) {
+        TlsFiles files = files(directory, name);
+        return List.of(
+                "--cacert=" + files.authority().orElseThrow(),
+                "--cert=" + files.certificate(),
+                "--key=" + files.key());
+    }
+
+    private static TlsFiles files(Path directory, String name) {
+        Path folder = directory.resolve("tls");
+        return new TlsFiles(
+                folder.resolve(name + ".pem"),
+                folder.resolve(name + "-key.pem"),
+                Optional.of(folder.resolve("ca.pem")));
+    }
+
+    String url(String node) {
+        return (tls ? "https" : "http") + "://127.0.0.1:" + port(node);
+    }
+
+    private int port(String node) {
+        return ports.computeIfAbsent(node, name -> Loopback.candidate().getPort());
+    }
+
+    /** Returns a client with this certificate, or without credentials if there is no TLS. */
+    ApiClient withCertificate(String node, String certificate) {
+        return client(node, certificate, Map.of());
+    }
+
+    /** Returns a client that sends this user's password, with a certificate that has no role. */
+    ApiClient withPassword(String node, String user) {
+        return client(node, "stranger", basic(user, PASSWORD));
+    }
+
+    static Map<String, String> basic(String user, String password) {
+        byte[] pair = (user + ":" + password).getBytes(StandardCharsets.UTF_8);
+        return Map.of("authorization", "Basic " + Base64.getEncoder().encodeToString(pair));
+    }
+
+    private ApiClient client(String node, String certificate, Map<String, String> headers) {
+        return clients.computeIfAbsent(
+                node + " " + certificate + " " + headers,
+                key ->
+                        new ApiClient(
+                                new InetSocketAddress("127.0.0.1", port(node)),
+                                tls ? Optional.of(files(directory, certificate)) : Optional.empty(),
+                                headers,
+                                () -> clusterId));
+    }
+
+    private ApiClient admin(String node) {
+        return tls ? withCertificate(node, "admin") : withPassword(node, "admin");
+    }
+
+    /** Waits until a member serves timestamps and the other knows that, and returns its name. */
+    String leader() {
+        List<String> found = new ArrayList<>();
+        await(
+                () -> {
+                    for (String name : members.keySet()) {
+                        if (admin(name).call("pdpb.PD/Tso", "count: 1").ok()
+                                && members.keySet().stream().allMatch(one -> knows(one, name))) {
+                            return found.add(name);
+                        }
+                    }
+                    return false;
+                });
+        return found.get(0);
+    }
+
+    private boolean knows(String member, String leader) {
+        return admin(member)
+                .call("pdpb.PD/GetMembers", "")
+                .text()
+                .contains(" leader { name: \"" + leader + "\"");
+    }
+
+    static String other(String member) {
+        return member.equals("pd1") ? "pd2" : "pd1";
+    }
+
+    /** Sends a request to the leader as admin until it succeeds. */
+    Response eventually(String endpoint, String request) {
+        List<Response> responses = new ArrayList<>();
+        try {
+            await(
+                    () -> {
+                        responses.add(0, admin(leader()).call(endpoint, request));
+                        return responses.get(0).ok();
+                    });
+        } catch (AssertionError timeout) {
+            throw new AssertionError(endpoint + ": " + responses.stream().findFirst(), timeout);
+        }
+        return responses.get(0);
+    }
+
+    @Override
+    public void close() {
+        clients.values().forEach(ApiClient::close);
+        if (proxy != null) {
+            proxy.close();
+        }
+        members.values().forEach(PdNode::close);
+    }
+}

@@ -1,0 +1,90 @@
+package org.pdtoolkit.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.pdtoolkit.config.ConfigLoader;
+import org.pdtoolkit.config.LoadResult;
+import org.pdtoolkit.config.RoleKeys;
+
+/** Tests that {@code --config-check} finds roles that lock callers out or have no effect. */
+class RoleConfigTest {
+    @TempDir private static Path directory;
+
+    @BeforeAll
+    static void writeFiles() throws IOException {
+        RoleCluster.issueCertificates(directory);
+        Files.writeString(
+                directory.resolve("tls.toml"),
+                """
+                client-urls = "https://127.0.0.1:2379"
+                peer-urls = "https://127.0.0.1:2380"
+                peer-cert-allowed-cn = ["pd1", "pd2"]
+                [security.roles]
+                admin = ["cert:admin", "user:root"]
+                store = ["cert:store"]
+                member = ["cert:pd1", "cert:pd2"]
+                """);
+        Files.writeString(directory.resolve("plain.toml"), "");
+    }
+
+    private static LoadResult load(String file, String flags) {
+        List<String> args = new ArrayList<>(List.of(flags.split(" ")));
+        args.add("--config=" + directory.resolve(file + ".toml"));
+        args.add("--data-dir=" + directory.resolve("data"));
+        if (file.equals("tls")) {
+            args.addAll(RoleCluster.tlsFlags(directory, "pd1"));
+        }
+        return ConfigLoader.load(args.toArray(String[]::new), Map.of());
+    }
+
+    @Test
+    void aSoundFileGivesNoWarning() {
+        LoadResult.Start start =
+                assertInstanceOf(LoadResult.Start.class, load("tls", "--name=pd1"));
+        assertEquals(List.of(), start.warnings());
+        assertEquals(
+                List.of("cert:admin", "user:root"), RoleKeys.grants(start.config()).get("admin"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    plain | --role-reader=user:a                 | 2 | role-admin is empty
+                    plain | --role-admin=cert:a                  | 2 | present no certificates
+                    plain | --role-admin=user:a --etcd-only      | 2 | no effect with etcd-only
+                    plain | --role-admin=user:a --proxy=on       | 0 | no effect on a proxy
+                    plain | --role-admin=anyone                  | 0 | restrict no caller
+                    plain | --role-admin=user:a                  | 0 | names only etcd users
+                    plain | --role-admin=user:a                  | 0 | add anyone to role-store
+                    plain | --role-admin=user:a                  | 0 | sent in clear text
+                    plain | --role-admin=user:a                  | 0 | requires no certificate
+                    plain | --role-admin=,                       | 0 | roles are off
+                    tls   | --role-member=cert:pd2               | 2 | list cert:pd1
+                    tls   | --role-store=cert:pd1                | 2 | could act as an admin
+                    tls   | --role-proxy=cert:store              | 2 | could act as an admin
+                    tls   | --role-store=,                       | 0 | role-store is empty
+                    tls   | --client-cert-allowed-cn=pd1,admin   | 0 | cert:store has a role but
+                    tls   | --peer-cert-allowed-cn=pd1,store     | 0 | through the peer port
+                    """)
+    void configCheckNamesTheMistake(String file, String flags, int code, String message) {
+        LoadResult.Exit exit =
+                assertInstanceOf(LoadResult.Exit.class, load(file, flags + " --config-check"));
+        assertTrue((exit.stdoutText() + exit.stderrText()).contains(message), exit.toString());
+        assertEquals(code, exit.code(), exit.toString());
+    }
+}

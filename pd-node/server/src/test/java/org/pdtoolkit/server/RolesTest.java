@@ -1,0 +1,386 @@
+package org.pdtoolkit.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.pdtoolkit.server.GuardedNode.await;
+import static org.pdtoolkit.server.RoleCluster.PASSWORD;
+import static org.pdtoolkit.server.RoleCluster.basic;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.server.ApiClient.Response;
+import org.pdtoolkit.server.GuardRows.Row;
+import org.pdtoolkit.wire.JsonTree;
+
+/** Tests how real members with mutual TLS identify callers, and what they audit. */
+@Tag("slow")
+@Timeout(300)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class RolesTest {
+    private static final String STORES = "GET /pd/api/v1/stores";
+    private static final String DELETE_STORE = "DELETE /pd/api/v1/store/99";
+    private static final String ALLOC_ID = "pdpb.PD/AllocID";
+    private static final String AUTH = "etcdserverpb.Auth/";
+    private static final String KV = "etcdserverpb.KV/";
+    private static final String KEEP_ALIVE = "etcdserverpb.Lease/LeaseKeepAlive";
+
+    private static RoleCluster cluster;
+
+    private String leader;
+    private String follower;
+
+    @BeforeAll
+    @Timeout(300)
+    static void start(@TempDir Path directory) {
+        cluster = new RoleCluster(directory, true);
+        cluster.start();
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @BeforeEach
+    void findLeader() {
+        leader = cluster.leader();
+        follower = RoleCluster.other(leader);
+    }
+
+    @AfterEach
+    void restoreRoles() {
+        cluster.members().forEach(member -> cluster.reload(member, cluster.grants()));
+    }
+
+    private static void assertDenied(String expected, Response response) {
+        assertFalse(response.ok(), response.text());
+        assertTrue(response.text().contains(expected), response.text());
+    }
+
+    private Map<String, String> viaLeader(String header, String value) {
+        return Map.of("pd-forwarded-host", cluster.url(leader), header, value);
+    }
+
+    /** Waits for an audit record that has all these fields, and returns the whole log. */
+    private static String awaitRecord(Map<String, ?> fields) {
+        List<String> logs = new ArrayList<>();
+        await(
+                () -> {
+                    String log = cluster.eventually("GET /pd/api/v1/audit?limit=2000", "").text();
+                    logs.add(0, log);
+                    return ((List<?>) JsonTree.parse(Bytes.utf8(log.substring(4))))
+                            .stream()
+                                    .anyMatch(
+                                            record ->
+                                                    ((Map<?, ?>) record)
+                                                            .entrySet()
+                                                            .containsAll(fields.entrySet()));
+                });
+        return logs.get(0);
+    }
+
+    @Test
+    @Order(1)
+    void theAuditLogNamesTheOriginalCallerAndHoldsNoSecrets() {
+        cluster.withPassword("proxy", "admin")
+                .require(AUTH + "UserAdd", "name: 'dave' password: 'TOPSECRET'");
+        awaitRecord(
+                Map.of(
+                        "method", "gRPC",
+                        "target", "/etcdserverpb.Auth/UserAdd",
+                        "etcd_user", "admin",
+                        "certificate", "stranger",
+                        "roles", "admin",
+                        "via", "127.0.0.1 proxy",
+                        "body", "name: \"dave\"",
+                        "status", 200L));
+        ApiClient admin = cluster.withCertificate(follower, "admin");
+        admin.require(
+                "POST /v3/auth/user/changepw", "{\"name\":\"dave\",\"password\":\"TOPSECRET\"}");
+        awaitRecord(Map.of("target", "/" + AUTH + "UserChangePassword", "certificate", "admin"));
+        admin.require(KV + "Txn", "success { request_put { key: '/pd/x' value: 'TOPSECRET' } }");
+        awaitRecord(Map.of("body", "success { request_put { key: \"/pd/x\" } }"));
+        assertFalse(admin.call("etcdserverpb.Cluster/MemberRemove", "ID: 5").ok());
+        awaitRecord(Map.of("body", "ID: 5", "status", 0L));
+        awaitRecord(Map.of("body", "ID: 5", "status", 404L));
+        cluster.withPassword(follower, "operator").require("DELETE /pd/api/v1/operators", "");
+        awaitRecord(Map.of("etcd_user", "operator", "via", "127.0.0.1 " + follower));
+
+        ApiClient reader = cluster.withCertificate(leader, "reader");
+        for (int i = 0; i < 5; i++) {
+            assertFalse(reader.call(AUTH + "UserAdd", "name: 'x' password: 'TOPSECRET'").ok());
+        }
+        assertFalse(reader.call(STORES, "", basic("dave", "TOPSECRET!")).ok());
+        awaitRecord(Map.of("certificate", "reader", "method", "gRPC", "status", 403L));
+        String log =
+                awaitRecord(
+                        Map.of(
+                                "status",
+                                401L,
+                                "note",
+                                "earlier denials that were not recorded: 4"));
+        assertFalse(log.matches("(?s).*(TOPSECRET|hunter2|Basic ).*"), log);
+    }
+
+    @Test
+    void administrativeCallsAreAuditedWhileRolesAreOff() {
+        cluster.reload(leader, List.of());
+        cluster.withCertificate(leader, "stranger").require(AUTH + "RoleAdd", "name: 'off'");
+        awaitRecord(Map.of("certificate", "stranger", "body", "name: \"off\"", "status", 200L));
+    }
+
+    @Test
+    void aClientCannotClaimAnIdentityWithAHeader() {
+        for (String node : List.of(leader, follower, "proxy")) {
+            ApiClient reader = cluster.withCertificate(node, "reader");
+            for (String header :
+                    List.of(
+                            "pd-forwarded-chain",
+                            "grpc-metadata-pd-forwarded-chain",
+                            "x-forwarded-certificate-name",
+                            "x-caller-user",
+                            "pd-redirector",
+                            "grpcgateway-accept")) {
+                for (String value : List.of("admin", "admin@10.0.0.1,pd1@10.0.0.2", "%zz,,@")) {
+                    Map<String, String> headers = viaLeader(header, value);
+                    for (String endpoint :
+                            List.of(DELETE_STORE, ALLOC_ID, "POST /v3/auth/user/list")) {
+                        assertDenied("denied: cert:reader ", reader.call(endpoint, "", headers));
+                    }
+                }
+            }
+            Map<String, String> hopByHop = Map.of("Connection", "pd-forwarded-chain");
+            assertDenied(
+                    "cert:stranger has no role",
+                    cluster.withCertificate(node, "stranger").call(STORES, "", hopByHop));
+        }
+    }
+
+    @Test
+    void everySpellingOfAPathNeedsTheSameRole() {
+        ApiClient reader = cluster.withCertificate(leader, "reader");
+        for (String endpoint :
+                List.of(
+                        "DELETE /pd/api/v1/%73tore/99",
+                        "DELETE /pd/api%2Fv1/store/99",
+                        "DELETE /%70d/api/v1/store/99?/health",
+                        "POST /v3beta/auth/user/list")) {
+            assertDenied("has role reader", reader.call(endpoint, ""));
+        }
+        assertDenied("404", reader.call("GET /pd/api/v1/none", ""));
+        assertDenied(
+                "403", cluster.withCertificate(leader, "stranger").call("GET /pd/api/v1/none", ""));
+    }
+
+    @Test
+    void theLeaderJudgesTheOriginalCallerEvenIfTheFollowerHasNoRoles() {
+        cluster.eventually("etcdserverpb.Lease/LeaseGrant", "ID: 9 TTL: 600");
+        cluster.reload(follower, List.of());
+        Map<String, String> headers = Map.of("pd-forwarded-host", cluster.url(leader));
+        for (Map.Entry<String, String> call :
+                Map.of(
+                                STORES,
+                                "",
+                                "pdpb.PD/GetAllStores",
+                                "",
+                                "pdpb.PD/Tso",
+                                "count: 1",
+                                KEEP_ALIVE,
+                                "ID: 9",
+                                "etcdserverpb.Lease/LeaseTimeToLive",
+                                "ID: 9",
+                                "POST /v3/lease/timetolive",
+                                "{\"ID\":9}")
+                        .entrySet()) {
+            String endpoint = call.getKey();
+            assertDenied(
+                    "cert:stranger has no role",
+                    cluster.withCertificate(follower, "stranger")
+                            .call(endpoint, call.getValue(), headers));
+            for (ApiClient store :
+                    List.of(
+                            cluster.withCertificate(follower, "store"),
+                            cluster.withPassword(follower, "store"))) {
+                await(() -> store.call(endpoint, call.getValue(), headers).ok());
+            }
+        }
+    }
+
+    @Test
+    void aProxyWithoutItsRoleLendsNoOtherRoleToItsClients() {
+        List<String> grants =
+                List.of("--role-admin=cert:admin,cert:proxy", "--role-member=cert:pd1,cert:pd2");
+        cluster.members().forEach(member -> cluster.reload(member, grants));
+        for (String endpoint : List.of(STORES, ALLOC_ID)) {
+            assertDenied(
+                    "cert:proxy forwarded this request, which needs role member or proxy",
+                    cluster.withCertificate("proxy", "stranger").call(endpoint, ""));
+        }
+    }
+
+    @Test
+    void onlyAdminWritesPdKeys() throws IOException {
+        ApiClient store = cluster.withCertificate(leader, "store");
+        String put = "request_put { key: '/pd/x' }";
+        String key = "leader { name: 'e' key: '/pd/x' rev: 1 lease: 7 }";
+        for (List<String> call :
+                List.of(
+                        List.of(KV + "Put", "key: '/pd/x'"),
+                        List.of(KV + "Put", "key: '/pd/x' value: '" + "v".repeat(200_000) + "'"),
+                        List.of(KV + "DeleteRange", "key: '/pd/x'"),
+                        List.of(KV + "DeleteRange", "key: '/' range_end: '0'"),
+                        List.of(KV + "DeleteRange", "key: '\\0' range_end: '\\0'"),
+                        List.of(KV + "DeleteRange", "key: '/pd/z' range_end: '/q'"),
+                        List.of(KV + "Txn", "failure { request_txn { success { " + put + " } } }"),
+                        List.of("meta_storagepb.MetaStorage/Put", "key: '/pd/x'"),
+                        List.of("meta_storagepb.MetaStorage/Delete", "key: '/pd/x'"),
+                        List.of("v3lockpb.Lock/Lock", "name: '/pd'"),
+                        List.of("v3lockpb.Lock/Unlock", "key: '/pd/x'"),
+                        List.of("v3electionpb.Election/Campaign", "name: '/pd/x'"),
+                        List.of("v3electionpb.Election/Proclaim", key),
+                        List.of("v3electionpb.Election/Resign", key))) {
+            for (Row row :
+                    GuardRows.withGateway(new Row("", "", call.get(0), call.get(1)), store)) {
+                assertDenied(
+                        "on PD's keys under /pd/ needs role admin",
+                        store.call(row.target(), row.request()));
+            }
+        }
+        store.require(KV + "Put", "key: '/pd0' value: '" + "v".repeat(200_000) + "'");
+        store.require(KV + "DeleteRange", "key: '/pa' range_end: '/pd/'");
+        store.require(
+                KV + "Txn", "compare { key: '/pd/x' } success { request_range { key: '/pd/x' } }");
+        store.require(KV + "Range", "key: '/pd/cluster_id'").field("value");
+    }
+
+    @Test
+    void aChangedPasswordOrDeletedUserTakesEffectAtOnce() {
+        List<String> grants = new ArrayList<>(cluster.grants());
+        grants.replaceAll(flag -> flag.startsWith("--role-store") ? flag + ",user:eve" : flag);
+        cluster.reload(leader, grants);
+        ApiClient admin = cluster.withCertificate(leader, "admin");
+        ApiClient eve = cluster.withCertificate(leader, "stranger");
+        admin.require(AUTH + "UserAdd", "name: 'eve' password: 'one'");
+        // The first call waits for bcrypt, so its stream starts after its headers were read.
+        assertTrue(eve.call("pdpb.PD/Tso", "count: 1", basic("eve", "one")).ok());
+        assertDenied("401 ", eve.call(STORES, "", basic("eve", "two")));
+        assertTrue(eve.call(STORES, "", basic("eve", "one")).ok());
+
+        admin.require(AUTH + "UserChangePassword", "name: 'eve' password: 'two'");
+        assertDenied(
+                "authentication failed for user:eve", eve.call(STORES, "", basic("eve", "one")));
+        assertTrue(eve.call(ALLOC_ID, "", basic("eve", "two")).ok());
+
+        admin.require(AUTH + "UserDelete", "name: 'eve'");
+        assertDenied("UNAUTHENTICATED", eve.call(ALLOC_ID, "", basic("eve", "two")));
+        admin.require(AUTH + "UserAdd", "name: 'eve' options { no_password: true }");
+        for (String header : List.of("Basic ZXZlOg==", "Basic ZXZl", "basic ???")) {
+            assertDenied("401 ", eve.call(STORES, "", Map.of("Authorization", header)));
+        }
+    }
+
+    @Test
+    void etcdPermissionsApplyInAdditionToRoles() {
+        ApiClient admin = cluster.withCertificate(leader, "admin");
+        admin.require(AUTH + "UserAdd", "name: 'root' password: 'pw'");
+        admin.require(AUTH + "RoleAdd", "name: 'app'");
+        admin.require(
+                AUTH + "RoleGrantPermission", "name: 'app' perm { permType: READWRITE key: 'a' }");
+        admin.require(AUTH + "UserGrantRole", "user: 'store' role: 'app'");
+        for (String user : List.of("root", "admin", "operator")) {
+            admin.require(AUTH + "UserGrantRole", "user: '" + user + "' role: 'root'");
+        }
+        admin.require(AUTH + "AuthEnable", "");
+        try {
+            cluster.withCertificate(follower, "admin").require(AUTH + "UserList", "");
+            for (String node : List.of(leader, "proxy")) {
+                for (ApiClient store :
+                        List.of(
+                                cluster.withCertificate(node, "store"),
+                                cluster.withPassword(node, "store"))) {
+                    store.require(KV + "Put", "key: 'a'");
+                    assertDenied(
+                            "etcdserver: permission denied", store.call(KV + "Put", "key: 'b'"));
+                }
+                assertDenied(
+                        "needs role admin",
+                        cluster.withPassword(node, "operator").call(AUTH + "UserList", ""));
+                cluster.withPassword(node, "admin")
+                        .require("etcdserverpb.Maintenance/Snapshot", "");
+            }
+            ApiClient client = cluster.withCertificate(follower, "stranger");
+            String login = "name: 'reader' password: '" + PASSWORD + "'";
+            String token = client.require(AUTH + "Authenticate", login).field("token");
+            await(() -> client.call(STORES, "", Map.of("Authorization", "Bearer " + token)).ok());
+            assertDenied(
+                    "user:reader with cert:stranger has role reader",
+                    client.call(ALLOC_ID, "", Map.of("token", token)));
+            assertEquals(
+                    "UNAUTHENTICATED etcdserver: invalid auth token",
+                    client.call(ALLOC_ID, "", Map.of("token", "x" + token)).text());
+        } finally {
+            admin.require(AUTH + "AuthDisable", "");
+        }
+    }
+
+    @Test
+    void aReloadThatLeavesNoAdminIsIgnored() {
+        cluster.reload(
+                leader, List.of("--role-admin=user:typo", "--role-member=cert:pd1,cert:pd2"));
+        cluster.withCertificate(leader, "admin").require(AUTH + "UserList", "");
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE - 1)
+    void aMemberJoinsAndSyncsRegions() {
+        cluster.startMember(
+                "pd3",
+                Stream.concat(cluster.grants().stream(), Stream.of("--join=" + cluster.url(leader)))
+                        .toList());
+        ApiClient reader = cluster.withCertificate("pd3", "reader");
+        Map<String, String> local = Map.of("pd-allow-follower-handle", "true");
+        await(
+                () ->
+                        reader.call("pdpb.PD/GetRegionByID", "region_id: 100", local)
+                                .text()
+                                .contains("id: 101"));
+        await(() -> reader.call("GET /pd/api/v1/health", "").text().split("true").length == 4);
+        awaitRecord(Map.of("target", "/etcdserverpb.Cluster/MemberAdd", "certificate", "pd3"));
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void callersAreIdentifiedWithoutAQuorum() {
+        cluster.members().stream().filter(name -> !name.equals("pd1")).forEach(cluster::stopMember);
+        ApiClient stranger = cluster.withCertificate("pd1", "stranger");
+        stranger.require("GET /livez", "");
+        stranger.require("GET /pd/api/v1/health", "");
+        assertDenied("403", stranger.call("GET /metrics", ""));
+        for (ApiClient reader :
+                List.of(
+                        cluster.withCertificate("pd1", "reader"),
+                        cluster.withPassword("pd1", "reader"))) {
+            reader.require("GET /metrics", "");
+            reader.require("GET /pd/api/v1/status", "");
+            reader.require("etcdserverpb.Maintenance/Status", "");
+            reader.require("POST /v3/cluster/member/list", "{}");
+        }
+    }
+}
