@@ -104,7 +104,7 @@ public final class Main {
                 .addShutdownHook(
                         new Thread(
                                 () -> stop(log, manager, Optional.ofNullable(node.get())), "stop"));
-        manager.onReload(new ConfigReloader(args, System.getenv(), start.config()));
+        manager.onReload(new ConfigReloader(args, System.getenv(), start.config(), node::get));
         try {
             AutoCloseable started = start(start.config(), manager);
             node.set(started);
