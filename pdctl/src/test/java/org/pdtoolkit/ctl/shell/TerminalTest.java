@@ -123,6 +123,33 @@ class TerminalTest {
     }
 
     @Test
+    void topHasKeysAndRestoresTheTerminal() throws Exception {
+        pd.on("GET /pd/api/v1/stores", 500, "\"[PD:cluster:ErrNotBootstrapped]not bootstrapped\"");
+        // Let top read the leader's metrics from the mock too.
+        pd.on(
+                "GET /pd/api/v1/members",
+                200,
+                Bodies.members("pd2").replaceAll("http://[^\"]*", pd.url()));
+        type("member", "Enter");
+        await("PRIO");
+        type("top", "Enter");
+        await("q quit  s sort: id  p pause");
+        type("s", "p");
+        await("s sort: leaders  p resume");
+        type("?");
+        await("show or hide this help");
+        type("q");
+        assertFalse(await("> top").contains("q quit"));
+
+        for (String[] exit : new String[][] {{"q", "exit 0"}, {"C-c", "exit 130"}}) {
+            run(List.of("respawn-window", "-k"), "top");
+            await("q quit");
+            type(exit[0]);
+            assertFalse(await(exit[1] + ", terminal as before").contains("q quit"));
+        }
+    }
+
+    @Test
     void ctrlCBreaksOffACommandAndCtrlDLeaves() throws Exception {
         type("scheduler show", "Enter");
         pd.awaitRequest("GET /pd/api/v1/schedulers");

@@ -115,6 +115,7 @@ public final class SchedulerCommand {
     }
 
     private static void show(Invocation call) {
+<<<<<<< ours
         String query = "";
         String status = call.option("--status");
         if (status != null && !status.isEmpty()) {
@@ -126,7 +127,14 @@ public final class SchedulerCommand {
             }
             query = "?status=" + status;
             query += call.flag("--timestamp") ? "&timestamp=true" : "";
+=======
+        if (call.option("--status") == null) {
+            call.show(SchedulerList.read(call.client()));
+            return;
+>>>>>>> theirs
         }
+        String query = "?status=" + ApiCommands.segment(call.option("--status"));
+        query += call.flag("--timestamp") ? "&timestamp=true" : "";
         plain(call, SCHEDULERS + query);
     }
 
