@@ -36,10 +36,6 @@ final class ConfigReloader implements Runnable {
         this.node = node;
     }
 
-    ConfigReloader(String[] args, Map<String, String> environment, NodeConfig running) {
-        this(args, environment, running, () -> null);
-    }
-
     @Override
     public void run() {
         LoadResult result = FileSettings.load(args, environment);

@@ -115,26 +115,18 @@ public final class SchedulerCommand {
     }
 
     private static void show(Invocation call) {
-<<<<<<< ours
-        String query = "";
         String status = call.option("--status");
-        if (status != null && !status.isEmpty()) {
-            if (!status.equals("paused") && !status.equals("disabled")) {
-                // PD would list every scheduler, as if all of them had this status.
-                throw CtlException.usage(
-                        "'" + status + "' is not a valid status; expected paused or disabled",
-                        "for example: pdctl scheduler show --status paused");
-            }
-            query = "?status=" + status;
-            query += call.flag("--timestamp") ? "&timestamp=true" : "";
-=======
-        if (call.option("--status") == null) {
+        if (status == null || status.isEmpty()) {
             call.show(SchedulerList.read(call.client()));
             return;
->>>>>>> theirs
         }
-        String query = "?status=" + ApiCommands.segment(call.option("--status"));
-        query += call.flag("--timestamp") ? "&timestamp=true" : "";
+        if (!status.equals("paused") && !status.equals("disabled")) {
+            // PD would list every scheduler, as if all of them had this status.
+            throw CtlException.usage(
+                    "'" + status + "' is not a valid status; expected paused or disabled",
+                    "for example: pdctl scheduler show --status paused");
+        }
+        String query = "?status=" + status + (call.flag("--timestamp") ? "&timestamp=true" : "");
         plain(call, SCHEDULERS + query);
     }
 
