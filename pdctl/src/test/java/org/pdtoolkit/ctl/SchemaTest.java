@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.ctl.client.ExitCode;
@@ -78,6 +79,7 @@ class SchemaTest {
         lines.put("tso allocators", "tso allocators");
         TreeSet<String> tried = new TreeSet<>(lines.keySet());
         tried.addAll(List.of("gc-state all", "gc-state keyspace", "label isolation"));
+        tried.addAll(List.of("log", "member add", "member list", "snapshot save", "tso now"));
         assertEquals(schemas.keySet(), tried);
 
         lines.forEach(this::assertFits);
@@ -96,6 +98,30 @@ class SchemaTest {
         return "{\"regions\":[{\"id\":7,\"end_key\":\""
                 + TableKeysTest.CUT
                 + "\"},{\"id\":8,\"end_key\":\"\"}]}";
+    }
+
+    @Test
+    void memberCommandsMatchTheSchema(@TempDir Path directory) throws IOException {
+        try (EtcdServer member = SnapshotSaveTest.member(7, true)) {
+            MemberChangesTest.cluster(member, "vvl");
+            member.on(
+                    "Snapshot",
+                    call -> SnapshotSaveTest.stream(call, SnapshotSaveTest.snapshot(512)));
+            Map.of(
+                            "log",
+                            "",
+                            "member add",
+                            " pd4 http://h4:2380",
+                            "member list",
+                            "",
+                            "snapshot save",
+                            " " + directory.resolve("file"),
+                            "tso now",
+                            "")
+                    .forEach(
+                            (name, arguments) ->
+                                    assertFits(name, name + arguments + " -u " + member.url()));
+        }
     }
 
     @Test
