@@ -36,7 +36,8 @@ class FailingCallsTest {
      * Runs one failing command.
      *
      * @param call the request that PD rejects; {@code null} if no request may be sent
-     * @param says the expected error: PD's, or pdctl's if no request is sent
+     * @param says the expected error: PD's, or pdctl's if no request is sent; after {@code =>}, the
+     *     words in which pdctl shows PD's error
      */
     @ParameterizedTest
     @CsvFileSource(
@@ -45,6 +46,8 @@ class FailingCallsTest {
             delimiter = '|')
     void aFailureHasItsExitCodeAndItsWords(
             String line, int exit, Integer status, String call, String says) {
+        String[] texts = says.split(" => ", -1);
+        String shown = texts[texts.length - 1].replaceFirst("^\\[PD:\\w+:(\\w+)](.*)", "$2 ($1)");
         BEFORE.forEach(
                 (page, answer) -> {
                     if (!page.equals(call)) {
@@ -52,14 +55,14 @@ class FailingCallsTest {
                     }
                 });
         if (call != null) {
-            pd.on(call, status, says);
+            pd.on(call, status, texts[0]);
         }
 
         Cli cli = Cli.run(ShellWords.split("-u " + pd.url() + " " + line));
 
         assertEquals(exit, cli.exit(), cli.err());
         assertEquals("", cli.out());
-        assertTrue(cli.err().startsWith("pdctl: ") && cli.err().contains(says), cli.err());
+        assertTrue(cli.err().startsWith("pdctl: ") && cli.err().contains(shown), cli.err());
         assertTrue(cli.err().contains("\nhint: "), cli.err());
         assertFalse(cli.err().contains("\tat ") || cli.err().contains("Exception"), cli.err());
         boolean sent = pd.requests().stream().anyMatch(request -> request.startsWith("" + call));

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 
 /** Maps failed requests to an exit code, a message and a hint. */
@@ -17,12 +16,6 @@ final class Failures {
     private static final String CHECK_ADDRESS =
             "check that PD is running there, or pass its client URL with -u or PD_ADDR";
     private static final int QUOTED_CHARS_MAX = 500;
-
-    /**
-     * Matches PD's "not found" error codes. The HTTP status is not enough, because PD returns 400
-     * or 500 for some missing objects.
-     */
-    private static final Pattern MISSING = Pattern.compile("^\\[PD:\\w+:Err\\w*Not(Found|Exist)]");
 
     /** A failed request to one member. */
     record Failure(ExitCode exit, Endpoint endpoint, String why, String hint, Throwable cause) {
@@ -130,7 +123,7 @@ final class Failures {
         String said = answer.message();
         String why = "returned [" + answer.status() + "]";
         if (!said.isEmpty()) {
-            why += " " + shortened(said);
+            why += " " + shortened(ServerErrors.readable(said));
         }
         ExitCode exit = exitOf(answer.status(), said);
         return new Failure(exit, answer.from(), why, hintOf(exit, answer.status(), said), null);
@@ -141,7 +134,9 @@ final class Failures {
         String why =
                 "returned gRPC status "
                         + status
-                        + (message.isEmpty() ? "" : ": " + shortened(message));
+                        + (message.isEmpty()
+                                ? ""
+                                : ": " + shortened(ServerErrors.readable(message)));
         if (status == GrpcStatus.UNIMPLEMENTED) {
             String hint = "this server does not implement " + method + "; use a newer PD version";
             return new Failure(ExitCode.FAILED, endpoint, why, hint, null);
@@ -166,7 +161,7 @@ final class Failures {
                 || said.contains("context deadline exceeded")) {
             return ExitCode.UNKNOWN_OUTCOME;
         }
-        if (said.contains("etcdserver: member not found") || MISSING.matcher(said).find()) {
+        if (ServerErrors.isNotFound(said)) {
             return ExitCode.NOT_FOUND;
         }
         if (isUnsafeChange(said)) {
@@ -206,12 +201,9 @@ final class Failures {
                     "a majority of members must be up; check 'pdctl health' and retry"
                             + " after a leader is elected";
             case UNKNOWN_OUTCOME -> "check whether the command took effect before you retry";
-            case PERMISSION -> "check the client certificate given with --cert and --key";
-            case FAILED ->
-                    status >= 500
-                            ? "see the log of the PD member that returned the error"
-                            : ListCommandHints.hint(said);
-            default -> ListCommandHints.hint(said);
+            case PERMISSION ->
+                    "use a certificate (--cert, --key) or a user (--user) that has this permission";
+            default -> ServerErrors.hint(status, said);
         };
     }
 
