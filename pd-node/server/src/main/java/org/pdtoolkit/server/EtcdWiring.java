@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.pdtoolkit.config.AuthToken;
 import org.pdtoolkit.config.NodeConfig;
+import org.pdtoolkit.config.TlsSettings;
 import org.pdtoolkit.etcdapi.grpc.EtcdAccess;
 import org.pdtoolkit.etcdapi.grpc.EtcdBackend;
 import org.pdtoolkit.etcdapi.grpc.EtcdServices;
@@ -16,8 +17,6 @@ import org.pdtoolkit.etcdapi.http.EtcdEndpoints;
 import org.pdtoolkit.kv.Alarm;
 import org.pdtoolkit.kv.AuthControl;
 import org.pdtoolkit.member.NodeRuntime;
-import org.pdtoolkit.member.loop.Timings;
-import org.pdtoolkit.member.peer.PeerTraffic;
 import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.member.start.RuntimeOptions;
 import org.pdtoolkit.net.auth.BasicAuthTokens;
@@ -26,12 +25,12 @@ import org.pdtoolkit.net.auth.PasswordHasher;
 import org.pdtoolkit.net.auth.SimpleTokens;
 import org.pdtoolkit.net.auth.TokenService;
 import org.pdtoolkit.net.observe.HealthChecks;
-import org.pdtoolkit.net.observe.Histogram;
 import org.pdtoolkit.net.observe.MetricRegistry;
 import org.pdtoolkit.net.port.PortLimits;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.pdapi.grpc.metastorage.AuthenticatedKv;
 import org.pdtoolkit.server.observe.NodeMetrics;
+import org.pdtoolkit.server.observe.PeerMetrics;
 import org.pdtoolkit.wire.Version;
 
 /** Wires up etcd's services, endpoints and metrics, which every node has. */
@@ -89,23 +88,17 @@ final class EtcdWiring implements Wiring {
         NodeMetrics.registerStore(metrics, runtime.maintenance(), runtime.quotaBytes());
         NodeMetrics.registerLog(
                 metrics, () -> runtime.lastLogEntry().term(), () -> runtime.lastLogEntry().index());
-        PeerTraffic traffic = runtime.peerTraffic();
-        NodeMetrics.registerPeers(
+        NodeMetrics.registerTimings(metrics, runtime.timings());
+        PeerMetrics.register(
                 metrics,
-                traffic::sentBytes,
-                traffic::receivedBytes,
-                traffic::failures,
-                histogram(runtime.timings().roundTrips()));
-        NodeMetrics.registerDisk(
-                metrics,
-                histogram(runtime.timings().logWrites()),
-                histogram(runtime.timings().commits()));
-    }
-
-    private static Histogram histogram(Timings.Timing timing) {
-        Histogram times = new Histogram();
-        timing.reportTo(times::record);
-        return times;
+                runtime.peerTraffic(),
+                runtime.consensus().memberId(),
+                (long) config.tickMillis() * config.heartbeatTicks());
+        NodeAddresses.portTls(config)
+                .ifPresent(files -> NodeMetrics.registerCertificate(metrics, "client", files));
+        TlsSettings.peers(config)
+                .filter(files -> NodeAddresses.secure(config.peerUrls()))
+                .ifPresent(files -> NodeMetrics.registerCertificate(metrics, "peer", files));
     }
 
     /** Returns the limits of a port that serves only etcd clients. */

@@ -27,6 +27,7 @@ import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.member.start.RuntimeOptions;
 import org.pdtoolkit.member.start.StoreBounds;
 import org.pdtoolkit.net.observe.MetricRegistry;
+import org.pdtoolkit.net.tls.OwnCertificate;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.server.observe.DataDirMetrics;
@@ -171,17 +172,19 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
                 new ReconfigurationRules(config.strictReconfigCheck(), config.maxLearners()),
                 config.forceNewCluster(),
                 tuning,
-                TlsSettings.peers(config)
-                        .filter(files -> NodeAddresses.secure(config.peerUrls()))
+                TlsSettings.peerCertificate(config)
+                        .filter(certificate -> NodeAddresses.secure(config.peerUrls()))
                         .map(PdNode::peerTls)
                         .orElse(null));
     }
 
-    private static PeerTransport.PeerTls peerTls(TlsFiles files) {
+    private static PeerTransport.PeerTls peerTls(OwnCertificate certificate) {
+        TlsFiles files = certificate.files();
         return new PeerTransport.PeerTls(
                 TlsContexts.peerPort(files),
                 TlsContexts.toPeers(files),
-                TlsContexts.jdkClient(files).getSocketFactory());
+                TlsContexts.jdkClient(files).getSocketFactory(),
+                certificate::explain);
     }
 
     private static CompactionPolicy compaction(AutoCompaction wanted) {

@@ -190,9 +190,9 @@ class PdNodeTest {
                         "etcd_server_slow_apply_total",
                         "etcd_debugging_mvcc_current_revision",
                         "etcd_debugging_mvcc_compact_revision",
-                        "etcd_network_peer_sent_bytes_total",
-                        "etcd_network_peer_received_bytes_total",
-                        "etcd_network_peer_sent_failures_total",
+                        "etcd_server_is_learner",
+                        "etcd_server_heartbeat_send_failures_total",
+                        "etcd_server_read_indexes_failed_total",
                         "etcd_network_peer_round_trip_time_seconds_count")) {
             assertTrue(page.contains("\n" + name + " "), name);
         }

@@ -523,7 +523,9 @@ public final class ApplyLoop implements Worker {
     }
 
     private void syncAndCompactLog() {
+        long started = context.now();
         store.sync();
+        context.timings().snapshots().record(context.now() - started);
         cutAtIndex = applied.index();
         long keepFrom = store.durableIndex() - options.catchUpEntries();
         if (keepFrom > 0) {

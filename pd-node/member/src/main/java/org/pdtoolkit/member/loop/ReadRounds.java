@@ -81,10 +81,26 @@ final class ReadRounds {
                             if (now - round.sentNanos() < timeout) {
                                 return false;
                             }
+                            countStale(round);
                             round.waiting().stream().filter(w -> !w.isDone()).forEach(again::add);
                             return true;
                         });
         reads.addAll(again);
+    }
+
+    private void countStale(Round round) {
+        if (!round.waiting().isEmpty()) {
+            context.timings().slowReadIndexes().increment();
+            context.timings()
+                    .failedReads()
+                    .add(
+                            round.waiting().stream()
+                                    .filter(
+                                            read ->
+                                                    read.isCompletedExceptionally()
+                                                            && !read.isCancelled())
+                                    .count());
+        }
     }
 
     /**

@@ -38,6 +38,7 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
     private final LogLimiter limiter;
     private final PeerTransport.Timeouts timeouts;
     private final PeerTransport.PeerTls tls;
+    private final PeerTraffic traffic;
     private final Consumer<Hello> strangers;
     private Hello hello;
 
@@ -61,6 +62,7 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
             LogLimiter limiter,
             PeerTransport.Timeouts timeouts,
             PeerTransport.PeerTls tls,
+            PeerTraffic traffic,
             Consumer<Hello> strangers) {
         super(false);
         this.strangers = strangers;
@@ -70,6 +72,7 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
         this.limiter = limiter;
         this.timeouts = timeouts;
         this.tls = tls;
+        this.traffic = traffic;
     }
 
     @Override
@@ -148,11 +151,12 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
             // member was down, and the unknown member may even be the leader.
             strangers.accept(caller);
         }
+        context.pipeline().get(PeerTraffic.Meter.class).identify(caller.from());
         handler.onPromise(caller.from(), caller.promiseMillis());
         if (caller.stream() == PeerFrame.Stream.SNAPSHOT) {
             context.pipeline()
                     .addLast(new ReadTimeoutHandler(SNAPSHOT_SILENCE_SECONDS))
-                    .addLast(new SnapshotReceiver(handler, caller, snapshotExecutor));
+                    .addLast(new SnapshotReceiver(handler, caller, snapshotExecutor, traffic));
         }
         int flags = handler.hasPublished(caller.from()) ? 1 : 0;
         ChannelFuture welcomed =

@@ -13,6 +13,7 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
+import java.net.SocketException;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -24,6 +25,7 @@ import javax.net.ssl.SSLException;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.kv.group.MemberUrl;
+import org.pdtoolkit.member.peer.PeerTraffic.Count;
 import org.pdtoolkit.raft.Message;
 
 /**
@@ -240,11 +242,11 @@ final class PeerLink {
         } else {
             SslHandler ssl = channel.pipeline().get(SslHandler.class);
             boolean secured = ssl != null && ssl.handshakeFuture().isSuccess();
+            String why = cause == null ? CLOSED : failure;
+            boolean hungUp = !secured && (cause == null || cause instanceof SocketException);
             logUnreachable(
                     url,
-                    secured
-                            ? failure
-                            : failure + "; check that it listens with " + url.getScheme() + "://");
+                    hungUp ? why + "; check that it listens with " + url.getScheme() + "://" : why);
             return;
         }
         if (!closed && stream == PeerFrame.Stream.CONTROL && limiter.allow("tls-" + peer)) {
@@ -261,6 +263,10 @@ final class PeerLink {
         ready = null;
         if (closed) {
             return;
+        }
+        if (wasUp && stream == PeerFrame.Stream.CONTROL) {
+            traffic.setConnected(peer, false);
+            traffic.add(peer, Count.DISCONNECTS, 1);
         }
         if (wasUp) {
             handler.onUnreachable(peer);
@@ -279,6 +285,9 @@ final class PeerLink {
         readyNanos = System.nanoTime();
         ready = channel;
         failure = CLOSED;
+        if (stream == PeerFrame.Stream.CONTROL) {
+            traffic.setConnected(peer, true);
+        }
         if (stream == PeerFrame.Stream.CONTROL && logNextConnect) {
             dialFailures.clear();
             LOG.info("peer connected: peer={} url={}", handler.nameOf(peer), url);
@@ -320,7 +329,7 @@ final class PeerLink {
                                         .newHandler(channel.alloc(), place.host(), place.port()));
             }
             channel.pipeline()
-                    .addFirst(traffic, keepAlive)
+                    .addFirst(traffic.new Meter(peer), keepAlive)
                     .addLast(new PeerFrameDecoder())
                     .addLast(new Caller(url, keepAlive));
         }

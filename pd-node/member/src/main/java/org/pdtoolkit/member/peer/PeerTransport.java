@@ -40,6 +40,7 @@ import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.group.MemberUrl;
+import org.pdtoolkit.member.peer.PeerTraffic.Count;
 import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.MessageType;
 
@@ -144,7 +145,8 @@ public final class PeerTransport implements PeerNetwork {
                         peer -> hello(PeerFrame.Stream.SNAPSHOT, peer),
                         sockets(),
                         timeouts.snapshotMillis(),
-                        group);
+                        group,
+                        traffic);
         this.names = new NameLookup(names);
         Bootstrap template =
                 new Bootstrap()
@@ -196,7 +198,7 @@ public final class PeerTransport implements PeerNetwork {
             }
             channel.closeFuture().addListener(done -> accepted.decrementAndGet());
             callers.add(channel);
-            channel.pipeline().addLast(traffic);
+            channel.pipeline().addLast(traffic.new Meter(0));
             if (tls != null) {
                 channel.pipeline().addLast(tls.server().newHandler(channel.alloc()));
             }
@@ -210,6 +212,7 @@ public final class PeerTransport implements PeerNetwork {
                                     limiter,
                                     timeouts,
                                     tls,
+                                    traffic,
                                     PeerTransport.this::onUnknownPeer));
         }
     }
@@ -250,6 +253,7 @@ public final class PeerTransport implements PeerNetwork {
                     && peers.remove(known.getKey()) != null) {
                 known.getValue().control().close();
                 known.getValue().bulk().close();
+                traffic.close(known.getKey());
             }
         }
         members.forEach(
@@ -276,6 +280,7 @@ public final class PeerTransport implements PeerNetwork {
         PeerLink control =
                 new PeerLink(PeerFrame.Stream.CONTROL, self, id, handler, dialler, limiter);
         PeerLink bulk = new PeerLink(PeerFrame.Stream.BULK, self, id, handler, dialler, limiter);
+        traffic.open(id);
         control.open(urls);
         bulk.open(urls);
         return new Peer(urls, control, bulk);
@@ -335,10 +340,13 @@ public final class PeerTransport implements PeerNetwork {
         if (peer == null) {
             return;
         }
+        if (message.type() == MessageType.HEARTBEAT) {
+            traffic.onHeartbeat(message.to(), message.term());
+        }
         boolean bulk = !message.entries().isEmpty();
         boolean sent = (bulk ? peer.bulk() : peer.control()).send(message);
         if (!sent) {
-            traffic.failed();
+            traffic.add(message.to(), Count.SEND_FAILURES, 1);
         }
         if (!sent && message.type() == MessageType.APP) {
             handler.onUnreachable(message.to());

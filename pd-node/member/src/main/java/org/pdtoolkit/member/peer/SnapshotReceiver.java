@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.concurrent.Executor;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.member.peer.PeerTraffic.Count;
 import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.MessageType;
 
@@ -22,6 +23,8 @@ final class SnapshotReceiver extends SimpleChannelInboundHandler<PeerFrame> {
     private final PeerHandler handler;
     private final Hello hello;
     private final Executor executor;
+    private final PeerTraffic traffic;
+    private final long startedNanos = System.nanoTime();
 
     /** Stores the incoming snapshot. Accessed only on the executor's thread. */
     private PeerHandler.SnapshotSink sink;
@@ -29,11 +32,12 @@ final class SnapshotReceiver extends SimpleChannelInboundHandler<PeerFrame> {
     /** Whether the transfer has completed or failed. Remaining frames are then ignored. */
     private boolean ended;
 
-    SnapshotReceiver(PeerHandler handler, Hello hello, Executor executor) {
+    SnapshotReceiver(PeerHandler handler, Hello hello, Executor executor, PeerTraffic traffic) {
         super(false);
         this.handler = handler;
         this.hello = hello;
         this.executor = executor;
+        this.traffic = traffic;
     }
 
     @Override
@@ -47,7 +51,7 @@ final class SnapshotReceiver extends SimpleChannelInboundHandler<PeerFrame> {
                         }
                         context.channel().config().setAutoRead(true);
                     } catch (IOException | RuntimeException e) {
-                        end();
+                        abandon();
                         fail(context, e);
                     } finally {
                         frame.payload().release();
@@ -93,13 +97,21 @@ final class SnapshotReceiver extends SimpleChannelInboundHandler<PeerFrame> {
         }
         sink.complete();
         end();
+        traffic.onSnapshotReceived(hello.from(), System.nanoTime() - startedNanos);
         context.writeAndFlush(PeerFrame.empty(context.alloc(), PeerFrame.Type.ACCEPTED));
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        executor.execute(this::end);
+        executor.execute(this::abandon);
         context.fireChannelInactive();
+    }
+
+    private void abandon() {
+        if (!ended) {
+            traffic.add(hello.from(), Count.SNAPSHOT_RECEIVE_FAILURES, 1);
+        }
+        end();
     }
 
     private void end() {

@@ -16,6 +16,7 @@ import java.util.function.LongFunction;
 import javax.net.ssl.SSLSocketFactory;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.member.peer.PeerTraffic.Count;
 import org.pdtoolkit.raft.Message;
 
 /** Sends snapshots one at a time, each on its own connection. */
@@ -27,6 +28,7 @@ final class SnapshotSender {
     private final SSLSocketFactory tls;
     private final int patienceMillis;
     private final ScheduledExecutorService clock;
+    private final PeerTraffic traffic;
     private final ExecutorService thread =
             Executors.newSingleThreadExecutor(new DefaultThreadFactory("snapshot-out", true));
     private final Set<PeerCall> calls = ConcurrentHashMap.newKeySet();
@@ -43,12 +45,14 @@ final class SnapshotSender {
             LongFunction<Hello> greeting,
             SSLSocketFactory tls,
             int patienceMillis,
-            ScheduledExecutorService clock) {
+            ScheduledExecutorService clock,
+            PeerTraffic traffic) {
         this.handler = handler;
         this.greeting = greeting;
         this.tls = tls;
         this.patienceMillis = patienceMillis;
         this.clock = clock;
+        this.traffic = traffic;
     }
 
     /**
@@ -72,10 +76,12 @@ final class SnapshotSender {
                 byte[] content = piece;
                 bytes += content.length;
                 call.send(PeerFrame.Type.CHUNK, out -> out.writeBytes(content));
+                traffic.add(message.to(), Count.SENT_BYTES, content.length);
             }
             call.send(PeerFrame.Type.END, out -> {});
             call.flush();
             call.receive(PeerFrame.Type.ACCEPTED);
+            traffic.onSnapshotSent(message.to(), System.nanoTime() - started);
             LOG.info(
                     "snapshot sent: peer={} index={} bytes={} took_ms={}",
                     handler.nameOf(message.to()),
@@ -84,6 +90,7 @@ final class SnapshotSender {
                     TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - started));
             return true;
         } catch (IOException | RuntimeException e) {
+            traffic.add(message.to(), Count.SNAPSHOT_SEND_FAILURES, 1);
             LOG.warn(
                     "failed to send a snapshot: peer={} cause=\"{}\"",
                     handler.nameOf(message.to()),

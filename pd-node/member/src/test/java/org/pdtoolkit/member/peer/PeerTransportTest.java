@@ -400,9 +400,24 @@ class PeerTransportTest {
                                             })
                                     .iterator();
             one.connect(two);
+            two.connect(one);
             one.send(snapshot(1, 2));
             assertEquals(new SnapshotReport(2, false), TestPeer.next(one.reports));
             assertFalse(TestPeer.next(two.snapshots).complete());
+            assertEquals(
+                    1,
+                    one.transport
+                            .traffic()
+                            .peers()
+                            .get(2L)
+                            .get(PeerTraffic.Count.SNAPSHOT_SEND_FAILURES));
+            assertEquals(
+                    1,
+                    two.transport
+                            .traffic()
+                            .peers()
+                            .get(1L)
+                            .get(PeerTraffic.Count.SNAPSHOT_RECEIVE_FAILURES));
         }
     }
 

@@ -1,11 +1,16 @@
 package org.pdtoolkit.server.observe;
 
+import java.time.Instant;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.pdtoolkit.kv.Maintenance;
 import org.pdtoolkit.kv.group.Consensus;
+import org.pdtoolkit.member.loop.Timings;
 import org.pdtoolkit.net.observe.Histogram;
 import org.pdtoolkit.net.observe.MetricRegistry;
+import org.pdtoolkit.net.tls.TlsContexts;
+import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.placement.PdLeadership;
 
 /**
@@ -178,43 +183,50 @@ public final class NodeMetrics {
                         () -> store.counts().leasesRevoked());
     }
 
-    /** Registers the disk latency histograms, under etcd's names. */
-    public static void registerDisk(
-            MetricRegistry metrics, Histogram logWrites, Histogram commits) {
+    /** Registers the disk, peer and read-index latencies, under etcd's names. */
+    public static void registerTimings(MetricRegistry metrics, Timings timings) {
         metrics.histogram(
                         "etcd_disk_wal_fsync_duration_seconds",
                         "Duration of Raft log writes, including the fsync.",
-                        logWrites)
+                        histogram(timings.logWrites()))
                 .histogram(
                         "etcd_disk_backend_commit_duration_seconds",
                         "Duration of commits to the storage backend. Commits do not"
                                 + " include an fsync.",
-                        commits);
-    }
-
-    /** Registers the peer traffic metrics, under etcd's names. */
-    public static void registerPeers(
-            MetricRegistry metrics,
-            LongSupplier sentBytes,
-            LongSupplier receivedBytes,
-            LongSupplier sendFailures,
-            Histogram roundTrips) {
-        metrics.counter(
-                        "etcd_network_peer_sent_bytes_total",
-                        "Bytes sent to other members, excluding snapshots.",
-                        sentBytes::getAsLong)
-                .counter(
-                        "etcd_network_peer_received_bytes_total",
-                        "Bytes received from other members.",
-                        receivedBytes::getAsLong)
-                .counter(
-                        "etcd_network_peer_sent_failures_total",
-                        "Number of messages to other members that could not be sent.",
-                        sendFailures::getAsLong)
+                        histogram(timings.commits()))
+                .histogram(
+                        "etcd_debugging_snap_save_total_duration_seconds",
+                        "Duration of syncing the store before the Raft log is compacted.",
+                        histogram(timings.snapshots()))
                 .histogram(
                         "etcd_network_peer_round_trip_time_seconds",
                         "Round-trip time of heartbeats to other members.",
-                        roundTrips);
+                        histogram(timings.roundTrips()))
+                .counter(
+                        "etcd_server_slow_read_indexes_total",
+                        "Number of read-index requests without a response in half an"
+                                + " election timeout.",
+                        timings.slowReadIndexes()::sum)
+                .counter(
+                        "etcd_server_read_indexes_failed_total",
+                        "Number of linearizable reads that timed out without a read index.",
+                        timings.failedReads()::sum);
+    }
+
+    private static Histogram histogram(Timings.Timing timing) {
+        Histogram times = new Histogram();
+        timing.reportTo(times::record);
+        return times;
+    }
+
+    /** Registers the expiry of the certificate that a port uses. */
+    public static void registerCertificate(MetricRegistry metrics, String port, TlsFiles files) {
+        Supplier<Instant> expiry = TlsContexts.expiry(files);
+        metrics.gauge(
+                "pd_tls_certificate_expiry_timestamp_seconds",
+                "Unix time at which the certificate of a TLS port, or one of its issuers, expires.",
+                Map.of("port", port),
+                () -> (double) expiry.get().getEpochSecond());
     }
 
     private static boolean isLearner(Consensus consensus) {
