@@ -22,7 +22,7 @@ public record Settings(
         boolean debug,
         Context context,
         Set<String> switches) {
-    static final List<Endpoint> DEFAULT_ENDPOINTS = Endpoint.parseList("http://127.0.0.1:2379");
+    static final List<Endpoint> DEFAULT_ENDPOINTS = Endpoint.parseList("127.0.0.1:2379");
     // The default request timeout. A PD follower waits up to 3 s for a leader before it returns an
     // error, and this timeout leaves room for two such waits.
     static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);

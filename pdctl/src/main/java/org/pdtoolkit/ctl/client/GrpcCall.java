@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLException;
 import org.apache.hc.core5.http2.hpack.HPackEncoder;
 import org.apache.hc.core5.util.ByteArrayBuffer;
 
@@ -152,9 +153,12 @@ public final class GrpcCall {
             Endpoint endpoint, String method, byte[] message, Consumer<ProtoMessage> reader)
             throws IOException {
         long deadline = nextDeadline();
-        try (Socket socket = new Dialer(connection).open(endpoint, deadline, "h2")) {
+        Dialer dialer = new Dialer(connection);
+        try (Socket socket = dialer.open(endpoint, deadline, "h2")) {
             socket.getOutputStream().write(request(endpoint, method, message));
             return readResponse(socket, deadline, reader);
+        } catch (SSLException e) {
+            throw dialer.explain(endpoint, e);
         } catch (EOFException e) {
             throw new IOException("connection closed", e);
         }
