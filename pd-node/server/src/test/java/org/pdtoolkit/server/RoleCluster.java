@@ -126,7 +126,9 @@ final class RoleCluster implements AutoCloseable {
         flags.add("--data-dir=" + directory.resolve(name));
         flags.add("--client-urls=" + url(name));
         flags.add("--peer-urls=" + url(name + "-peer"));
-        flags.add("--lease=60");
+        // Long timeouts keep the leader in place on a busy machine.
+        flags.add("--lease=20");
+        flags.add("--election-interval=5s");
         flags.add("--leader-priority-check-interval=1h");
         flags.add("--bcrypt-cost=4");
         flags.add("--warm-up=false");

@@ -31,7 +31,8 @@ import org.pdtoolkit.server.GuardRows.Row;
 @Timeout(900)
 class RoleMatrixTest {
     private static final String NO_CREDENTIALS = "";
-    private static final Pattern DENIAL = Pattern.compile("permission denied|authentication fail");
+    private static final Pattern DENIAL =
+            Pattern.compile("401 |403 |UNAUTHENTICATED|PERMISSION_DENIED");
     private static final Pattern READS =
             Pattern.compile(
                     "(GET|\\*) .*|.*/(Get|Is|Load|Watch|Query|Scan|BatchScan|List)\\w*"
@@ -121,6 +122,10 @@ class RoleMatrixTest {
             boolean allowed = rule.isPublic() || allows(role, needed);
             for (Row row : GuardRows.withGateway(listed, clients.apply(leader))) {
                 for (String way : List.of("leader", "follower", "proxy")) {
+                    if (way.equals("proxy") && row.endpoint().equals("GET /metrics")) {
+                        // A proxy serves its own metrics.
+                        continue;
+                    }
                     String node =
                             Map.of("leader", leader, "follower", RoleCluster.other(leader))
                                     .getOrDefault(way, way);
@@ -132,9 +137,7 @@ class RoleMatrixTest {
                                             Map.of("pd-forwarded-host", cluster.url(leader)));
                     boolean holds =
                             allowed
-                                    ? !DENIAL.matcher(response.text()).find()
-                                            || row.endpoint().matches(".*(/audit|uthenticate)")
-                                                    && !response.text().matches("40[13] (?s).*")
+                                    ? !DENIAL.matcher(response.text()).lookingAt()
                                     : isDenial(response.text(), caller, role, needed);
                     if (!holds) {
                         wrong.add(
