@@ -27,6 +27,7 @@ public final class ScaleBench {
     private static final int SAMPLE_SHARE = 10;
 
     private static final int BATCH = 1_000;
+    private static final int FIRST_STORE = 10;
 
     /** The number of placement rules whose ranges cover any given key. */
     private static final int OVERLAP = 100;
@@ -55,7 +56,7 @@ public final class ScaleBench {
                                 "v2/keyspaces", from, until, i -> "{\"name\":\"k" + i + "\"}");
                 case STORES -> {
                     for (int i = from; i < until; i++) {
-                        client.putStore(10 + i);
+                        client.putStore(FIRST_STORE + i);
                     }
                 }
             }
@@ -141,6 +142,7 @@ public final class ScaleBench {
             ScaleClient client = new ScaleClient(cluster);
             client.call("POST", "v1/config", "{\"keyspace.wait-region-split\":false}");
 
+            client.awaitGauges(1);
             double emptyMib = liveMib(cluster);
             double start = cpuSeconds(cluster);
             for (int from = 0; from < count - sample; from += BATCH) {
@@ -151,6 +153,10 @@ public final class ScaleBench {
                 kind.add(client, i, i + 1);
             }
             double end = cpuSeconds(cluster);
+            if (kind == Kind.STORES) {
+                // The gauges are a large part of the heap that a store takes.
+                client.awaitGauges(FIRST_STORE + count - 1);
+            }
             double heapMib = liveMib(cluster) - emptyMib;
             client.restart();
             return new Cost(

@@ -99,6 +99,15 @@ public final class ScaleClient {
         require(pd().storeHeartbeat(beat.build()).getHeader());
     }
 
+    /** Waits until the member's gauges, which it samples every ten seconds, include the store. */
+    void awaitGauges(long store) {
+        String line = "pd_scheduler_store_status{address=\"" + store(store).getAddress() + "\"";
+        LocalCluster.await(
+                "gauges of store " + store,
+                PATIENCE,
+                () -> exchange("GET", "/metrics", "").body().contains(line));
+    }
+
     private static void require(ResponseHeader response) {
         if (response.hasError()) {
             throw new IllegalStateException("request failed: " + response.getError());
@@ -143,8 +152,12 @@ public final class ScaleClient {
 
     /** Like {@link #call}, but accepts any status. */
     public HttpResponse<String> send(String method, String path, String body) {
+        return exchange(method, "/pd/api/" + path, body);
+    }
+
+    private HttpResponse<String> exchange(String method, String path, String body) {
         HttpRequest request =
-                HttpRequest.newBuilder(URI.create(url + "/pd/api/" + path))
+                HttpRequest.newBuilder(URI.create(url + path))
                         .method(method, HttpRequest.BodyPublishers.ofString(body))
                         .header("Content-Type", "application/json")
                         .timeout(PATIENCE)
