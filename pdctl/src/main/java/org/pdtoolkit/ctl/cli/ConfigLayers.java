@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.cli;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.dataformat.toml.TomlFactory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -36,10 +37,20 @@ final class ConfigLayers {
         try {
             add(layer, "", Json.read(BomText.read(file), new TomlFactory()));
         } catch (IOException e) {
+            String line =
+                    e instanceof JsonProcessingException syntax && syntax.getLocation() != null
+                            ? ":" + syntax.getLocation().getLineNr()
+                            : "";
             throw new CtlException(
                     ExitCode.USAGE,
-                    "cannot read " + file + ": " + String.valueOf(e.getMessage()).split("\n")[0],
-                    "fix the file or remove it",
+                    "cannot read "
+                            + file
+                            + line
+                            + ": "
+                            + String.valueOf(e.getMessage()).split("\n")[0],
+                    line.isEmpty()
+                            ? "fix the file or remove it"
+                            : "correct that line; in TOML, a string needs double quotes",
                     e);
         }
     }

@@ -60,7 +60,7 @@ public final class GlobalOptions {
                 "filter the JSON with a jq expression; -r prints strings without quotes",
                 "--jq");
         value(root, null, "omit the header line of table, csv and tsv", NO_HEADERS);
-        value(root, null, "print the write request instead of sending it", DRY_RUN);
+        value(root, null, "validate the change and show its effect, without applying it", DRY_RUN);
         value(root, null, "show the cause of an error", "--debug");
         value(root, null, "show help", "-h", HELP);
     }
