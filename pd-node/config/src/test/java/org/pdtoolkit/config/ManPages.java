@@ -103,8 +103,8 @@ final class ManPages {
         text(
                 "\\fIscripts/systemd/pd-node@.service\\fR is a systemd unit. The"
                         + " guides in \\fIpd-node/docs\\fR cover bootstrap and membership"
-                        + " (CLUSTERING.md), TLS.md, SYSTEMD.md, PROXY.md, MONITORING.md,"
-                        + " STORAGE.md and BACKUP.md.");
+                        + " (CLUSTERING.md), SYSTEMD.md, PROXY.md, MONITORING.md and"
+                        + " STORAGE.md; guides/ has the procedures, such as tls.md.");
         section("EXIT STATUS");
         status(
                 0,
