@@ -74,6 +74,7 @@ class StuckSchedulingTest {
     private void assertTimesOut(String condition, String... texts) {
         Cli cli = run("wait " + condition + " --limit 1ms");
         assertEquals(5, cli.exit(), cli.err());
+        assertFalse(cli.err().contains("\\u"), cli.err());
         for (String text : texts) {
             assertTrue(cli.err().contains(text), cli.err());
         }

@@ -143,17 +143,42 @@ final class DrainDiagnosis {
         if (!withoutQuorum.isEmpty()) {
             causes.put(RepairDiagnosis.noQuorum(lostStores), withoutQuorum);
         }
+        return summarize(causes, sample.size());
+    }
+
+    /**
+     * Returns one finding per cause. Regions on different stores have different candidate stores,
+     * so the finding names those of one region.
+     */
+    private List<Finding> summarize(Map<Finding, List<Long>> causes, int sampled) {
+        Map<List<Object>, List<Finding>> groups = new LinkedHashMap<>();
+        for (Finding cause : causes.keySet()) {
+            boolean general = cause.cause() == Cause.MOVING || cause.cause() == Cause.NO_OPERATOR;
+            List<Object> key =
+                    List.of(cause.cause(), cause.blocking(), general ? cause.reason() : "");
+            groups.computeIfAbsent(key, unused -> new ArrayList<>()).add(cause);
+        }
         List<Finding> found = new ArrayList<>();
-        causes.forEach(
-                (cause, ids) -> {
-                    String share =
-                            sample.size() == regions.count()
-                                    ? count(ids.size(), "region")
-                                    : ids.size() + " of " + sample.size() + " sampled regions";
-                    found.add(
-                            cause.reworded(SOURCE, share + ": " + cause.reason())
-                                    .forRegions(ids.size(), ids.get(0)));
-                });
+        for (List<Finding> group : groups.values()) {
+            Finding first = group.get(0);
+            long example = causes.get(first).get(0);
+            int affected =
+                    (int)
+                            group.stream()
+                                    .flatMap(cause -> causes.get(cause).stream())
+                                    .distinct()
+                                    .count();
+            String share =
+                    sampled == regions.count()
+                            ? count(affected, "region")
+                            : affected + " of " + sampled + " sampled regions";
+            if (group.size() > 1) {
+                share += ", such as region " + Long.toUnsignedString(example);
+            }
+            found.add(
+                    first.reworded(SOURCE, share + ": " + first.reason())
+                            .forRegions(affected, example));
+        }
         return found;
     }
 

@@ -257,6 +257,15 @@ class ExplanationsTest {
     }
 
     @Test
+    void regionsWithDifferentCandidatesShareOneFinding() {
+        set(Setting.LOCATION_LABELS, List.of("zone"));
+        set(Setting.ISOLATION_LEVEL, "zone");
+        region(101, "4 2 3");
+        offline(3);
+        assertStuck(3, Cause.ISOLATION, "2 regions, such as region 100: store 4", "unused zone");
+    }
+
+    @Test
     void aLargeStoreIsSampled() {
         for (long id = 101; id < 400; id++) {
             region(id, id % 2 == 0 ? "3 1 2" : "1 2 3");

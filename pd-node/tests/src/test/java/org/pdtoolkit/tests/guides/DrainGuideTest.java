@@ -19,7 +19,7 @@ class DrainGuideTest {
     void drainsAStoreAndExplainsWhatIsStuck(@TempDir Path directory) {
         try (GuideHost started = new GuideHost(directory)) {
             host = started;
-            host.startCluster();
+            host.startCluster("election-interval = \"3s\"", "lease = 10", "warm-up = false");
             host.startStores("--stores=4", "--zones=3", "--regions=4", "--write-mib=0");
             Guide guide = host.guide("drain-a-store.md");
 

@@ -15,7 +15,6 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.RegionQuorum;
-import org.pdtoolkit.ctl.render.SafeText;
 
 /** {@code wait idle} and {@code wait store}: wait for scheduling to finish. */
 final class SchedulingWaits {
@@ -89,7 +88,7 @@ final class SchedulingWaits {
         if (remaining.isEmpty()) {
             return left == 0
                     ? ""
-                    : ": " + count(left, "region") + " left" + lines(withoutExplain(client));
+                    : ": " + count(left, "region") + " left" + describe(withoutExplain(client));
         }
         List<Finding> causes = explanation.blocking();
         if (causes.isEmpty() && stalled) {
@@ -99,7 +98,7 @@ final class SchedulingWaits {
                             .filter(finding -> !finding.cause().matches("remaining|moving"))
                             .toList();
         }
-        return ": " + remaining.get(0).reason() + lines(causes);
+        return ": " + remaining.get(0).reason() + describe(causes);
     }
 
     /** Returns the causes of a stuck drain that an original PD reveals. */
@@ -116,7 +115,7 @@ final class SchedulingWaits {
         int busy = Json.parse(get(client, "operators")) instanceof List<?> list ? list.size() : 0;
         RegionQuorum quorum = RegionQuorum.read(client);
         if (quorum.lost() > 0) {
-            return noQuorum(quorum) + "\n  next step: " + RECOVER;
+            return noQuorum(quorum) + "; next step: " + RECOVER;
         }
         if (busy > 0) {
             return busy + (busy == 1 ? " operator is running" : " operators are running");
@@ -154,14 +153,14 @@ final class SchedulingWaits {
             if (count > 0) {
                 String head = have(count) + (kind.startsWith("e") ? " an " : " a ") + kind;
                 return cached(
-                        head, () -> head + lines(stops.isEmpty() ? why(client, page) : stops));
+                        head, () -> head + describe(stops.isEmpty() ? why(client, page) : stops));
             }
         }
         return quorum.degraded() == 0
                 ? ""
                 : have(quorum.degraded())
                         + " a peer on a store that sends no heartbeats"
-                        + lines(stops);
+                        + describe(stops);
     }
 
     /** Returns why the first region of a list is not repaired. */
@@ -186,7 +185,7 @@ final class SchedulingWaits {
     private static String misplaced(PdClient client, List<Finding> stops) {
         return "REPLICATED".equals(Json.parse(get(client, "regions/replicated?startKey=&endKey=")))
                 ? ""
-                : "some regions do not satisfy their placement rules" + lines(stops);
+                : "some regions do not satisfy their placement rules" + describe(stops);
     }
 
     /**
@@ -211,13 +210,13 @@ final class SchedulingWaits {
                 + String.join(", ", stores);
     }
 
-    private static String lines(List<Finding> causes) {
+    private static String describe(List<Finding> causes) {
         StringBuilder text = new StringBuilder();
         for (Finding cause : causes) {
-            text.append(cause.blocking() ? "\n  stuck: " : "\n  waiting: ");
-            text.append(SafeText.oneLine(cause.reason()));
+            text.append(cause.blocking() ? "; stuck: " : "; waiting: ");
+            text.append(cause.reason());
             if (!cause.nextStep().isEmpty()) {
-                text.append("\n  next step: ").append(SafeText.oneLine(cause.nextStep()));
+                text.append("; next step: ").append(cause.nextStep());
             }
         }
         return text.toString();

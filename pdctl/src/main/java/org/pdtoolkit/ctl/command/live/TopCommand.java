@@ -72,16 +72,17 @@ public final class TopCommand {
         try (FullScreen screen = new FullScreen(console);
                 TopFeed feed = new TopFeed(poller, first, pause)) {
             for (int key = screen.key(); ; key = screen.key()) {
+                boolean wasPaused = controls.paused();
                 controls.press(key);
+                if (wasPaused && !controls.paused()) {
+                    history.addGap();
+                }
                 if (controls.quit()) {
                     return;
                 }
                 long now = System.nanoTime();
                 TopSample fresh = controls.paused() ? null : feed.take();
                 if (fresh != null) {
-                    if (now - sampledAt > pause.plus(SLOW_POLL).toNanos()) {
-                        history.addGap();
-                    }
                     history.add(fresh);
                     sample = fresh;
                     sampledAt = now;
