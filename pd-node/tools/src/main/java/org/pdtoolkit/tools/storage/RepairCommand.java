@@ -7,7 +7,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.pdtoolkit.config.ConfigLoader;
@@ -132,44 +134,39 @@ final class RepairCommand extends ProgressCommand {
         if (configFile != null) {
             flags.add("--config=" + configFile);
         }
-        LoadResult loaded = load(flags);
-        if (loaded instanceof LoadResult.Start start && namesDataDir(start.config())) {
-            Path named = start.config().dataDir();
-            if (!RepairDirectory.resolved(named).equals(RepairDirectory.resolved(directory))) {
-                throw usageError(
-                        "the configuration is for data-dir "
-                                + named
-                                + ", not "
-                                + directory
-                                + "; give the configuration of the node to repair");
-            }
-        } else {
-            if (!Files.exists(directory)) {
-                throw usageError(
-                        directory
-                                + ": no such directory. If the disk was replaced, create an empty"
-                                + " directory first");
-            }
-            flags.add("--data-dir=" + directory);
-            loaded = load(flags);
+        // Supply the same defaults as the systemd unit. A directory that does not exist may be a
+        // typo, so the configuration must name it.
+        Map<String, String> environment = new HashMap<>(System.getenv());
+        Path real = RepairDirectory.resolved(directory);
+        if (Files.exists(directory)) {
+            environment.putIfAbsent("PD_NODE_DEFAULT_DATA_DIR", real.toString());
         }
+        String name = String.valueOf(directory.toAbsolutePath().normalize().getFileName());
+        if (name.matches("[\\w.-]+")) {
+            environment.putIfAbsent("PD_NODE_DEFAULT_NAME", name);
+        }
+        LoadResult loaded = ConfigLoader.load(flags.toArray(String[]::new), environment);
         if (loaded instanceof LoadResult.Exit exit) {
             throw new OfflineException(
                     ExitCode.USAGE,
                     "cannot use the node's configuration:\n" + exit.stderrText().strip());
         }
         NodeConfig config = ((LoadResult.Start) loaded).config();
+        if (!RepairDirectory.resolved(config.dataDir()).equals(real)) {
+            throw usageError(
+                    Files.exists(directory)
+                            ? "the configuration is for data-dir "
+                                    + config.dataDir()
+                                    + ", not "
+                                    + directory
+                                    + "; give the configuration of the node to repair"
+                            : directory
+                                    + ": no such directory. If the disk was replaced, create an"
+                                    + " empty directory first");
+        }
         if (config.forceNewCluster()) {
             throw usageError("force-new-cluster is set for this node; remove the setting first");
         }
         return config;
-    }
-
-    private static boolean namesDataDir(NodeConfig config) {
-        return !config.dataDir().equals(Path.of("default." + config.name()));
-    }
-
-    private static LoadResult load(List<String> flags) {
-        return ConfigLoader.load(flags.toArray(String[]::new), System.getenv());
     }
 }
