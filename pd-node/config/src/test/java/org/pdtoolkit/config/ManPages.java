@@ -80,6 +80,10 @@ final class ManPages {
                         + " add\\fR: for example, ETCD_INITIAL_CLUSTER. Overrides the file, but"
                         + " not PD_NODE_\\fINAME\\fR.");
         item(
+                "\\fBPD_NODE_DEFAULT_NAME\\fR, \\fBPD_NODE_DEFAULT_DATA_DIR",
+                "Replace the defaults of name and data-dir; the systemd unit sets them. The"
+                        + " variables above override the file, with a warning; these do not.");
+        item(
                 "\\fBPD_NODE_JAVA_OPTS",
                 "Replaces the JVM's heap and collector flags of \\fBscripts/pd-node\\fR."
                         + " By default the heap may grow to half the memory of the machine or"
