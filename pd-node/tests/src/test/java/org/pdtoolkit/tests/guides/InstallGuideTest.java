@@ -1,0 +1,169 @@
+package org.pdtoolkit.tests.guides;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.tests.process.Ports;
+
+/** Runs the installation guide. Commands that need root run in a {@link ScratchSystem}. */
+@Tag("slow")
+class InstallGuideTest {
+    private static final String BUILD = "Build the packages";
+    private static final String DEB = "From the Debian package";
+    private static final String ARCHIVE = "From the archive";
+    private static final String CLONE = "From a clone";
+    private static final String NEW_JAVA = "After a change of Java";
+    private static final String PURGE = "Remove the Debian package";
+    private static final String UNINSTALL = "Remove another installation";
+
+    private static final String OWN_FILES =
+            "find /usr/{bin,lib,local,share} /etc /var/lib -path /var/lib/dpkg -prune -o"
+                    + " \\( -name 'pd-*' -o -name 'pd[1-3].toml' -o -name '*pdctl*' \\) -print |"
+                    + " sort";
+
+    /** Repacks the package with a higher version, and with other names for the project's jars. */
+    private static final String NEXT_VERSION =
+            """
+            dpkg-deb --raw-extract pd-toolkit_*.deb next
+            sed -i 's/^Version: .*/Version: 999/' next/DEBIAN/control
+            rm -f next/DEBIAN/md5sums
+            for jar in next/usr/lib/pd-toolkit/*/lib/pd*.jar; do mv $jar ${jar%.jar}.999.jar; done
+            rm pd-toolkit_*.deb
+            dpkg-deb -Znone --build next pd-toolkit_999_all.deb
+            """;
+
+    @TempDir private Path directory;
+
+    private Guide guide;
+
+    @BeforeEach
+    void readGuide() {
+        try (GuideHost host = new GuideHost(directory.resolve("host"))) {
+            guide = host.guide("install.md");
+        }
+        guide.assertAllRan(BUILD, DEB, ARCHIVE, CLONE, NEW_JAVA, PURGE, UNINSTALL);
+    }
+
+    private String commands(String heading) {
+        return String.join("", guide.blocks(heading, "sh"));
+    }
+
+    @Test
+    void theDebianPackageInstallsUpgradesAndIsRemoved() throws IOException {
+        try (ScratchSystem system = new ScratchSystem(directory)) {
+            List<String> before = system.run(OWN_FILES).lines().toList();
+
+            assertTrue(system.run(commands(DEB)).contains("Version: v" + Packages.VERSION));
+            assertEquals(
+                    "", system.run("dpkg --verify pd-toolkit | grep -v ' /usr/share/' || true"));
+            assertEquals(
+                    "",
+                    system.run(
+                            "find $(dpkg -L pd-toolkit | grep pd) -maxdepth 0 ! -type"
+                                    + " l \\( ! -user root -o -perm /022 \\) 2>/dev/null || true"));
+            assertEquals(
+                    "",
+                    system.run(
+                            "systemd-analyze verify --man=no pd-node@pd1.service pd-backup.timer"));
+            Packages.assertArchivesAreMapped(system.run(Packages.mainClassSources("/usr/bin")));
+
+            system.run(
+                    """
+                    cp /usr/share/pd-toolkit/examples/pd[123].toml /etc/pd-node
+                    # pd2 takes its name and directory from the unit.
+                    sed -i -e /^name/d -e /^data-dir/d /etc/pd-node/pd2.toml
+                    echo '# edited' >>/etc/pd-node/pd-node.toml
+                    for n in 1 2 3; do systemctl start pd-node@pd$n; done
+                    pdctl wait ready --members 3
+                    pd-node stores --pd "$PD_ADDR" >stores.log 2>&1 &
+                    until grep -qs 'have joined' stores.log; do kill -0 $!; sleep 0.2; done
+                    """);
+            Packages.assertRegions(system.run("pdctl region --jq '.regions[].peers | length'"));
+            assertEquals(
+                    "pd-node", system.run("stat -c %U /var/lib/pd-node/pd{1,2,3}/FORMAT | uniq"));
+            String cluster = system.run("pdctl cluster --jq .id; pdctl store --jq .count");
+
+            assertTrue(system.run(NEXT_VERSION + commands(DEB)).contains("keep the old version"));
+            assertEquals(
+                    "3",
+                    system.run(
+                            "pdctl wait ready --members 3 >/dev/null 2>&1; pdctl store"
+                                    + " --jq .count"));
+            system.run(
+                    "systemctl stop 'pd-node@*'; systemctl start 'pd-node@*'; pdctl"
+                            + " wait ready --members 3");
+            assertEquals(cluster, system.run("pdctl cluster --jq .id; pdctl store --jq .count"));
+            assertEquals("# edited", system.run("tail -n 1 /etc/pd-node/pd-node.toml"));
+            Packages.assertArchivesAreMapped(system.run(Packages.mainClassSources("/usr/bin")));
+
+            system.run("systemctl stop 'pd-node@*'\n" + commands(PURGE));
+            assertEquals(
+                    List.of(
+                            "/etc/pd-node",
+                            "/etc/pd-node/pd1.toml",
+                            "/etc/pd-node/pd2.toml",
+                            "/etc/pd-node/pd3.toml",
+                            "/var/lib/pd-node"),
+                    system.run(OWN_FILES).lines().filter(file -> !before.contains(file)).toList());
+            system.run("test -s /var/lib/pd-node/pd1/FORMAT");
+        }
+    }
+
+    @Test
+    void theArchiveInstallsUnderUsrLocalAndIsRemoved() throws IOException {
+        try (ScratchSystem system = new ScratchSystem(directory)) {
+            String files =
+                    "find /usr/local/{bin,lib,share} ! -type d -o -name '*pd-toolkit*' |"
+                            + " sort | cksum";
+            String before = system.run(files);
+
+            assertTrue(system.run(commands(ARCHIVE)).contains("Version: v" + Packages.VERSION));
+            assertEquals(
+                    "",
+                    system.run(
+                            "systemd-analyze verify --man=no pd-node@pd1.service pd-backup.timer"));
+            system.run("rm /usr/local/lib/pd-toolkit/*/*.jsa\n" + commands(NEW_JAVA));
+            Packages.assertArchivesAreMapped(
+                    system.run(Packages.mainClassSources("/usr/local/bin")));
+
+            system.run(commands(UNINSTALL));
+            assertEquals(before, system.run(files));
+        }
+    }
+
+    /** Builds the last commit in a clone, so the jars of the other tests stay as they are. */
+    @Test
+    @Tag("long")
+    void aCloneInstallsAndBuildsPackagesThatNeedNoJava() throws IOException {
+        Shell shell = new Shell(directory, List.of());
+        shell.run("git clone --quiet 'file://" + GuideHost.ROOT + "' 'a clone'");
+
+        shell.run("cd 'a clone'\n" + commands(CLONE) + commands(BUILD));
+        shell.run("tar -xzf 'a clone'/pd-node/dist/target/pd-toolkit-*.tar.gz");
+        String depends = shell.run("dpkg-deb --field 'a clone'/pd-node/dist/target/*.deb Depends");
+        shell.run("rm -rf 'a clone'");
+
+        Path local = directory.resolve(".local");
+        Packages.assertArchivesAreMapped(shell.run(Packages.mainClassSources(local + "/bin")));
+        Packages.assertRunsACluster(shell, local, Ports.free(22));
+
+        assertTrue(depends.startsWith("libc6"), depends);
+        Path broken = Files.createDirectory(directory.resolve("no-java"));
+        Files.createSymbolicLink(broken.resolve("java"), Path.of("/bin/false"));
+        Shell noJava =
+                new Shell(
+                        directory,
+                        List.of("env", "-u", "JAVA_HOME", "PATH=" + broken + ":/usr/bin:/bin"));
+        noJava.run("rm -r .local/state; pd-toolkit-*/install --prefix ~/.local");
+        Packages.assertArchivesAreMapped(noJava.run(Packages.mainClassSources(local + "/bin")));
+        Packages.assertRunsACluster(noJava, local, Ports.free(22));
+    }
+}
