@@ -41,7 +41,7 @@ class DrainGuideTest {
     private void stuckDrain(Guide guide) {
         host.run(
                 """
-                pdctl -f - <<END
+                pdctl <<END
                 config set location-labels zone
                 config set isolation-level zone
                 config set halt-scheduling true
@@ -63,7 +63,7 @@ class DrainGuideTest {
         String table =
                 host.run(
                         """
-                        pdctl -f - <<END
+                        pdctl <<END
                         scheduler add evict-leader-scheduler 2
                         scheduler pause balance-region-scheduler 600
                         scheduler show -o table
