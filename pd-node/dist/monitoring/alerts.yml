@@ -1,0 +1,208 @@
+# Alert rules for the job "pd" of prometheus.yml. The guides that they name are in docs/guides.
+# Test a change with: promtool test rules alerts-test.yml
+groups:
+  - name: pd-members
+    rules:
+      - alert: PdNoLeader
+        expr: count by (cluster) (up{job="pd"}) unless on (cluster) service_member_role{job="pd"} == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Cluster {{ $labels.cluster }} has no PD leader, so transactions get no timestamps."
+          next_step: "Run pdctl recover; see lost-quorum.md."
+
+      - alert: PdMemberDown
+        expr: up{job="pd"} == 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} is down, or Prometheus cannot connect to it."
+          next_step: "Run pdctl health. If the machine is lost, see replace-a-member.md."
+
+      - alert: PdMemberWithoutRaftLeader
+        expr: etcd_server_has_leader{job="pd"} == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} knows no Raft leader."
+          next_step: "Run pdctl health. If most members are down, see lost-quorum.md."
+
+      - alert: PdPeerDisconnected
+        expr: etcd_network_active_peers{job="pd"} == 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} is not connected to member {{ $labels.Remote }}."
+          next_step: "Run pdctl doctor. The logs of both members name a TLS mistake; see tls.md."
+
+      - alert: PdFrequentElections
+        expr: max by (cluster) (increase(etcd_server_leader_changes_seen_total{job="pd"}[15m])) > 5
+        labels:
+          severity: warning
+        annotations:
+          summary: "The Raft leader of cluster {{ $labels.cluster }} changed more than 5 times in 15 minutes."
+          next_step: "Run pdctl doctor to check the disks and the network; see sizing.md."
+
+      - alert: PdLearnerNotPromoted
+        expr: etcd_server_is_learner{job="pd"} == 1
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} is still a learner and does not count towards the quorum."
+          next_step: "Run pdctl member promote NAME; see replace-a-member.md."
+
+      - alert: PdCertificateExpiresSoon
+        expr: min by (cluster, instance) (pd_tls_certificate_expiry_timestamp_seconds{job="pd"}) - time() < 30 * 86400
+        labels:
+          severity: warning
+        annotations:
+          summary: "The certificate of {{ $labels.instance }}, or its CA, expires within 30 days."
+          next_step: "Run pd-node certs renew; see tls.md."
+
+      - alert: PdInternalErrors
+        expr: |
+          increase(pd_internal_errors_total{job="pd"}[15m]) > 0
+          or (pd_internal_errors_total{job="pd"} unless pd_internal_errors_total{job="pd"} offset 15m)
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} caught an internal error in {{ $labels.source }}."
+          next_step: "Run pdctl doctor, and report the stack trace from the log of that member."
+
+      - alert: PdInvalidRecords
+        expr: pd_invalid_records{job="pd"} > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Cluster {{ $labels.cluster }} has stored records that the leader cannot read."
+          next_step: "Run pdctl doctor, which names the records."
+
+  - name: pd-resources
+    rules:
+      - alert: PdSlowDisk
+        expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket{job="pd"}[5m])) > 0.1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The fsync p99 of {{ $labels.instance }} is above 100 ms."
+          next_step: "Give the member a faster disk of its own; see sizing.md."
+
+      - alert: PdDiskAlmostFull
+        expr: pd_data_dir_available_bytes{job="pd"} / pd_data_dir_capacity_bytes{job="pd"} < 0.1
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The disk of {{ $labels.instance }} has less than 10% free."
+          next_step: "See full-disk.md."
+
+      - alert: PdQuotaAlmostFull
+        expr: etcd_mvcc_db_total_size_in_use_in_bytes{job="pd"} / (etcd_server_quota_backend_bytes{job="pd"} > 0) > 0.8
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} uses more than 80% of its storage quota; at 100% it rejects writes."
+          next_step: "See full-disk.md."
+
+      - alert: PdHeapAlmostFull
+        expr: |
+          min_over_time(jvm_memory_bytes_used{job="pd", area="heap"}[15m])
+          / jvm_memory_bytes_max{job="pd", area="heap"} > 0.85
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The heap of {{ $labels.instance }} has stayed above 85% for 15 minutes."
+          next_step: "Raise the heap size; see sizing.md."
+
+      - alert: PdRegionHeartbeatsShed
+        expr: rate(pd_region_reports_shed_total{job="pd"}[5m]) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} cannot keep up with region heartbeats and drops some."
+          next_step: "Give the members more CPU; see sizing.md."
+
+  - name: pd-timestamps
+    rules:
+      - alert: PdSlowTimestamps
+        expr: histogram_quantile(0.99, rate(pd_server_handle_tso_duration_seconds_bucket{job="pd"}[5m])) > 0.01
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The timestamp p99 of {{ $labels.instance }} is above 10 ms."
+          next_step: "Run pdctl doctor; see sizing.md."
+
+      - alert: PdClockJumpedBack
+        expr: increase(pd_monitor_time_jump_back_total{job="pd"}[15m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "The clock of {{ $labels.instance }} jumped backwards."
+          next_step: "See clock-trouble.md."
+
+      - alert: PdTimestampsAheadOfClock
+        expr: pd_cluster_tso_gap_millionseconds{job="pd"} < -10000
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Timestamps are more than 10 s ahead of the clock of {{ $labels.instance }}."
+          next_step: "See clock-trouble.md."
+
+  - name: pd-stores
+    rules:
+      - alert: PdStoreUnreachable
+        expr: max by (cluster, store) (pd_cluster_status{job="pd", type=~"store_(disconnected|unhealth|down)_count"}) == 1
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Store {{ $labels.store }} of cluster {{ $labels.cluster }} sends no heartbeats."
+          next_step: "Run pdctl explain store {{ $labels.store }}. If most stores are down, see lost-quorum.md."
+
+      - alert: PdStoreLowSpace
+        expr: pd_cluster_status{job="pd", type="store_low_space_count"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Store {{ $labels.store }} of cluster {{ $labels.cluster }} is low on space and takes no more regions."
+          next_step: "See full-disk.md."
+
+      - alert: PdRegionsLackReplicas
+        expr: sum by (cluster) (pd_regions_status{job="pd", type=~"(miss|down)-peer-region-count"}) > 0
+        for: 45m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Regions of cluster {{ $labels.cluster }} have missing or down replicas."
+          next_step: "Run pdctl doctor, which names the cause."
+
+      - alert: PdDrainStuck
+        expr: changes(pd_cluster_progress{job="pd", action="removing"}[30m]) == 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Store {{ $labels.store }} of cluster {{ $labels.cluster }} is being removed but makes no progress."
+          next_step: "Run pdctl explain store {{ $labels.store }}; see drain-a-store.md."
+
+      - alert: PdSchedulingHalted
+        expr: pd_scheduling_allowance_status{job="pd", kind="halt-scheduling"} == 1
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Scheduling is halted in cluster {{ $labels.cluster }}, so lost replicas are not replaced."
+          next_step: "When the maintenance is over, run pdctl config set halt-scheduling false."
