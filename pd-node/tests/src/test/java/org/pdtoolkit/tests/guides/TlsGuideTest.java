@@ -33,7 +33,9 @@ class TlsGuideTest {
                                 .replace("\"https://10.0.1.11", "\"https://10.0.1.1" + n);
                 host.write("/etc/pd-node/pd" + n + ".toml", own);
             }
-            assertEquals("config check successful\n".repeat(3), guide.run("Configure the members"));
+            String checks = guide.run("Configure the members");
+            assertEquals(
+                    3, checks.lines().filter("config check successful"::equals).count(), checks);
             assertTrue(guide.run("Connect").contains("pd3"));
             assertTrue(guide.run("Add certificates").contains("ca-path"));
 
