@@ -31,7 +31,9 @@ final class Jq {
     private static final Version VERSION = Versions.JQ_1_7;
     private static final int LONG_DIGITS_MAX = 18;
 
-    private final Scope functions;
+    private static final Scope BUILTINS =
+            JqBuiltins.load(VERSION, text -> System.err.println(SafeText.lines(text)));
+
     private final JsonQuery query;
 
     /**
@@ -40,7 +42,6 @@ final class Jq {
      * @throws CtlException if it is invalid
      */
     Jq(String expression) {
-        functions = JqBuiltins.load(VERSION, text -> System.err.println(SafeText.lines(text)));
         String plain = JqSyntax.rewrite(expression);
         try {
             query = JsonQuery.compile(plain, VERSION);
@@ -52,7 +53,7 @@ final class Jq {
                     "syntax error: "
                             + why.lines().findFirst().orElse("").replaceFirst("\\.\\s*$", ""));
         }
-        String unknown = JqNames.unknown(plain, functions);
+        String unknown = JqNames.unknown(plain, BUILTINS);
         if (!unknown.isEmpty()) {
             throw wrong(expression, "undefined function or variable " + unknown);
         }
@@ -68,7 +69,7 @@ final class Jq {
     List<Object> apply(Object tree) {
         List<Object> results = new ArrayList<>();
         try {
-            query.apply(Scope.newChildScope(functions), node(tree), r -> results.add(tree(r)));
+            query.apply(Scope.newChildScope(BUILTINS), node(tree), r -> results.add(tree(r)));
         } catch (JqBuiltins.Halt e) {
             return results;
         } catch (JsonProcessingException e) {

@@ -1,0 +1,134 @@
+package org.pdtoolkit.tests.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs each command with {@code --dry-run} and then for real. The dry run must change nothing, show
+ * the effect, and end with the exit code and the error of the real command.
+ */
+@Tag("slow")
+class DryRunProcessTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(120);
+
+    /** Commands that print everything that the commands under test could change. */
+    private static final List<String> STATE =
+            List.of(
+                    "config show all -o jsonl",
+                    "config placement-rules rule-bundle load --out= -o jsonl",
+                    "store --jq '[.stores[] | [.store.state_name, .store.labels,"
+                            + " .status.leader_weight]]'",
+                    "scheduler show --status paused",
+                    "operator show admin");
+
+    @TempDir Path directory;
+    private LocalCluster cluster;
+    private NodeProcess stores;
+
+    @BeforeEach
+    void start() {
+        Pdctl.assumePackaged();
+        cluster = new LocalCluster(List.of("file"), directory, List.of());
+        cluster.start();
+        cluster.awaitLeader(PATIENCE);
+        List<String> arguments =
+                List.of(
+                        "stores",
+                        "--pd=" + cluster.clientUrls().get(0),
+                        "--stores=3",
+                        "--zones=3",
+                        "--regions=4",
+                        "--region-mib=1",
+                        "--write-mib=0",
+                        "--heartbeat=1");
+        stores = new NodeProcess("stores", arguments, directory.resolve("stores.log"));
+        stores.start();
+        LocalCluster.await("the stores", PATIENCE, () -> stores.output().contains("have joined"));
+    }
+
+    @AfterEach
+    void stop() {
+        if (stores != null) {
+            stores.close();
+        }
+        if (cluster != null) {
+            cluster.close();
+        }
+    }
+
+    private static List<String> table() throws IOException {
+        try (InputStream in = DryRunProcessTest.class.getResourceAsStream("dry-runs.txt")) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> !line.startsWith("#"))
+                    .toList();
+        }
+    }
+
+    @Test
+    void aDryRunPredictsTheRealCommandAndChangesNothing() throws IOException {
+        String region = Pdctl.run(cluster, "region", "key", "00", "--jq", ".id").substring(2);
+        String store = Pdctl.run(cluster, "store", "--jq", ".stores[0].store.id").substring(2);
+        Path rule =
+                Files.writeString(
+                        directory.resolve("rule.json"),
+                        """
+                {"group_id": "g", "id": "copy", "role": "learner", "count": 1}
+                """);
+        List<String> script = new ArrayList<>();
+        List<String[]> rows = new ArrayList<>();
+        for (String line : table()) {
+            String[] row =
+                    line.replace("REGION", region)
+                            .replace("STORE", store)
+                            .replace("RULE", rule.toString())
+                            .split(" *\\| *");
+            rows.add(row);
+            for (List<String> part :
+                    List.of(
+                            STATE,
+                            List.of(row[0] + " --dry-run"),
+                            STATE,
+                            List.of(row[0] + " -o json"))) {
+                script.addAll(part);
+                script.add("key 00");
+            }
+        }
+        Path file = Files.write(directory.resolve("script"), script);
+
+        String[] parts =
+                Pdctl.run(cluster, "-f", file.toString(), "--continue-on-error")
+                        .substring(2)
+                        .split("hex: +00\n.*\n.*\n?", -1);
+
+        for (int i = 0; i < rows.size(); i++) {
+            String[] row = rows.get(i);
+            String dry = parts[4 * i + 1];
+            String real = parts[4 * i + 3];
+            assertEquals(parts[4 * i], parts[4 * i + 2], row[0] + " changed the cluster");
+            boolean succeeds = row[1].equals("ok");
+            assertEquals(succeeds, dry.startsWith("would "), dry);
+            assertEquals(!succeeds, real.contains("{\"error\":"), real);
+            assertTrue(succeeds || real.contains("\"code\":\"" + row[1] + "\""), real);
+            for (int column = 2; column < row.length; column++) {
+                assertTrue(dry.contains(row[column]), row[column] + " is missing from " + dry);
+                assertTrue(succeeds || real.contains(row[column]), real);
+            }
+        }
+        assertTrue(Pdctl.run(cluster, "--dry-run", "store", "delete", "999999").startsWith("3 "));
+    }
+}
