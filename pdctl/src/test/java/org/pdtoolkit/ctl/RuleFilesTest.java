@@ -67,12 +67,14 @@ class RuleFilesTest {
         Files.writeString(
                 file,
 """
-[{"group_id": "g", "id": "a", "Role": "voter", "Count": 2}, {"group_id": "g", "id": "b"}]
+[{"group_id": "g", "id": "a", "Role": "voter", "Count": 2}, {"group_id": "g", "id": "b"},
+                 {"group_id": "g", "id": "c", "count": -1}]
 """);
 
         Cli cli = run("save --in", file);
 
         assertEquals("Success!\n", cli.out(), cli.err());
+        assertTrue(cli.err().contains("in.json:2: the rule is skipped"), cli.err());
         assertEquals(
                 "POST /pd/api/v1/config/rules/batch [{\"group_id\":\"g\",\"id\":\"a\","
                         + "\"role\":\"voter\",\"count\":2,\"action\":\"add\"},"

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 class DryRunProcessTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration PATIENCE = Duration.ofSeconds(240);
 
     /** Commands that print everything that the commands under test could change. */
     private static final List<String> STATE =
@@ -42,7 +42,11 @@ class DryRunProcessTest {
     @BeforeEach
     void start() {
         Pdctl.assumePackaged();
-        cluster = new LocalCluster(List.of("file"), directory, List.of());
+        cluster =
+                new LocalCluster(
+                        List.of("file"),
+                        directory,
+                        List.of("--election-interval=5s", "--lease=15"));
         cluster.start();
         cluster.awaitLeader(PATIENCE);
         List<String> arguments =

@@ -132,7 +132,8 @@ final class PlacementRules {
     }
 
     private static void save(Invocation call) {
-        List<Map<String, Object>> rules = new RuleFile(fileOr(call, "--in", "rules.json")).rules();
+        List<Map<String, Object>> rules =
+                new RuleFile(fileOr(call, "--in", "rules.json")).rules(call::note);
         RuleChanges changes = new RuleChanges(call);
         rules.forEach(changes::apply);
         changes.confirmDeletions();

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.pdtoolkit.ctl.cli.ClosestMatch;
 import org.pdtoolkit.ctl.cli.JsonFile;
 import org.pdtoolkit.ctl.cli.JsonFile.Value;
@@ -97,8 +98,13 @@ final class RuleFile {
         return file.text();
     }
 
-    /** Reads a list of rules, or a single rule. Gives each its {@code action}: add or del. */
-    List<Map<String, Object>> rules() {
+    /**
+     * Reads a list of rules, or a single rule. Gives each its {@code action}: add or del.
+     *
+     * @param warn receives a message for each rule with a negative count, which is skipped as in
+     *     pd-ctl
+     */
+    List<Map<String, Object>> rules(Consumer<String> warn) {
         refuseOtherShape(RULE, true);
         Value root = file.root();
         List<Map<String, Object>> rules = new ArrayList<>();
@@ -108,6 +114,14 @@ final class RuleFile {
             Map<String, Object> rule = object(entry, RULE);
             require(entry, rule, "group_id", "the rule");
             require(entry, rule, "id", "the rule");
+            if (Json.text(rule, "count").matches("-0*[1-9]\\d*")) {
+                warn.accept(
+                        file.name()
+                                + ":"
+                                + entry.line()
+                                + ": the rule is skipped, because its count is negative");
+                continue;
+            }
             String action = action(entry, rule);
             if (action.equals("add")) {
                 requireNew(entry, added, "rule " + rule.get("group_id") + "/" + rule.get("id"));
@@ -128,9 +142,7 @@ final class RuleFile {
             throw file.error(entry, name + " has no count, which would delete it", hint);
         }
         long count = Long.parseLong(rule.getOrDefault("count", 0).toString());
-        if (count < 0) {
-            throw file.error(entry, name + " has the negative count " + count, hint);
-        }
+
         String action = count == 0 ? "del" : "add";
         if (!given.isEmpty() && !given.equals(action)) {
             throw file.error(
