@@ -176,4 +176,13 @@ class ScriptTest {
         assertTrue(cli.err().startsWith("note: timing is on\ntime: "), cli.err());
         assertEquals(3, cli.err().split("time: ", -1).length, cli.err());
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\n", "\r\n", "\r"})
+    void everyKindOfLineBreakEndsALine(String end) {
+        Cli cli = Cli.script(String.join(end, "# keys", "key 74", "", "nosuch", ""));
+
+        assertTrue(cli.out().startsWith("hex:    74"), cli.out());
+        assertTrue(cli.err().startsWith("pdctl: line 4: "), cli.err());
+    }
 }

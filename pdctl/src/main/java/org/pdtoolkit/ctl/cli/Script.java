@@ -15,6 +15,7 @@ public final class Script {
 
     private final Session session;
     private final boolean continueOnError;
+    private boolean afterCarriageReturn;
     private int failed;
     private int succeeded;
     private ExitCode firstFailure = ExitCode.OK;
@@ -64,13 +65,17 @@ public final class Script {
         return continueOnError && failed > 0 && succeeded > 0 ? ExitCode.PARTIAL : firstFailure;
     }
 
-    private static String next(BufferedReader lines) throws IOException {
+    /** Reads a line that ends in LF, CR LF or CR, or returns null at the end of the input. */
+    private String next(BufferedReader lines) throws IOException {
         StringBuilder line = new StringBuilder();
         int c = lines.read();
+        if (c == '\n' && afterCarriageReturn) {
+            c = lines.read();
+        }
         if (c < 0) {
             return null;
         }
-        while (c >= 0 && c != '\n') {
+        while (c >= 0 && c != '\n' && c != '\r') {
             line.append((char) c);
             if (line.length() > LINE_CHARS_MAX) {
                 throw CtlException.usage(
@@ -79,6 +84,7 @@ public final class Script {
             }
             c = lines.read();
         }
+        afterCarriageReturn = c == '\r';
         return line.toString();
     }
 }
