@@ -1,5 +1,6 @@
 package org.pdtoolkit.tests.process;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -83,6 +85,21 @@ class DryRunProcessTest {
         }
     }
 
+    /** Checks a row against the state, the dry run, the state again, and the real command. */
+    private static void verify(String[] row, List<String> outputs) {
+        String dry = outputs.get(1);
+        String real = outputs.get(3);
+        assertEquals(outputs.get(0), outputs.get(2), row[0] + " changed the cluster");
+        boolean succeeds = row[1].equals("ok");
+        assertEquals(succeeds, dry.lines().anyMatch(line -> line.startsWith("would ")), dry);
+        assertEquals(!succeeds, real.contains("{\"error\":"), real);
+        assertTrue(succeeds || real.contains("\"code\":\"" + row[1] + "\""), real);
+        for (int column = 2; column < row.length; column++) {
+            assertTrue(dry.contains(row[column]), row[column] + " is missing from " + dry);
+            assertTrue(succeeds || real.contains(row[column]), real);
+        }
+    }
+
     @Test
     void aDryRunPredictsTheRealCommandAndChangesNothing() throws IOException {
         String region = Pdctl.run(cluster, "region", "key", "00", "--jq", ".id").substring(2);
@@ -119,20 +136,14 @@ class DryRunProcessTest {
                         .substring(2)
                         .split("hex: +00\n.*\n.*\n?", -1);
 
-        for (int i = 0; i < rows.size(); i++) {
-            String[] row = rows.get(i);
-            String dry = parts[4 * i + 1];
-            String real = parts[4 * i + 3];
-            assertEquals(parts[4 * i], parts[4 * i + 2], row[0] + " changed the cluster");
-            boolean succeeds = row[1].equals("ok");
-            assertEquals(succeeds, dry.startsWith("would "), dry);
-            assertEquals(!succeeds, real.contains("{\"error\":"), real);
-            assertTrue(succeeds || real.contains("\"code\":\"" + row[1] + "\""), real);
-            for (int column = 2; column < row.length; column++) {
-                assertTrue(dry.contains(row[column]), row[column] + " is missing from " + dry);
-                assertTrue(succeeds || real.contains(row[column]), real);
-            }
-        }
+        assertAll(
+                IntStream.range(0, rows.size())
+                        .mapToObj(
+                                i ->
+                                        () ->
+                                                verify(
+                                                        rows.get(i),
+                                                        List.of(parts).subList(4 * i, 4 * i + 4))));
         assertTrue(Pdctl.run(cluster, "--dry-run", "store", "delete", "999999").startsWith("3 "));
     }
 }
