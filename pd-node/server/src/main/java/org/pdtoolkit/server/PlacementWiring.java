@@ -210,7 +210,7 @@ final class PlacementWiring implements Wiring {
                                         "force-new-cluster: raised the id limit by {}"
                                                 + " and the timestamp limit by {} s",
                                         PdRestore.ID_MARGIN,
-                                        PdRestore.TIMESTAMP_MARGIN_SECONDS);
+                                        AllocationMargins.TIMESTAMP_SECONDS);
                                 ForcedCluster.marginsAdded(node.config().dataDir());
                                 startDriver();
                             } else {

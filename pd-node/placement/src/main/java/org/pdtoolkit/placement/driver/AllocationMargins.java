@@ -20,8 +20,13 @@ import org.pdtoolkit.placement.keys.KeyPath;
  * reserved ids and timestamps in log entries that the survivor never received.
  */
 public final class AllocationMargins {
-    private static final long TIMESTAMP_NANOS =
-            TimeUnit.SECONDS.toNanos(PdRestore.TIMESTAMP_MARGIN_SECONDS);
+    /**
+     * The time to add to each timestamp limit. It is kept short because timestamps may then run
+     * this far ahead of the wall clock, at which a restore of an earlier backup would start.
+     */
+    public static final long TIMESTAMP_SECONDS = 60;
+
+    private static final long TIMESTAMP_NANOS = TimeUnit.SECONDS.toNanos(TIMESTAMP_SECONDS);
 
     private AllocationMargins() {}
 

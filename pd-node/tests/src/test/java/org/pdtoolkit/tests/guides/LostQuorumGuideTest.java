@@ -54,7 +54,6 @@ class LostQuorumGuideTest {
 
         repairDamagedMember(guide);
         recoverRegions(guide);
-        host.run("pdctl snapshot save pd.snapshot");
         recoverPdQuorum(guide);
         restore(guide);
         guide.assertAllRan();
@@ -99,6 +98,7 @@ class LostQuorumGuideTest {
         assertContains("pd3 is a voter again", follow(guide.run(PD_QUORUM, 1)));
         assertEquals("", host.run("cat /etc/pd-node/pd1.env"));
         assertTrue(timestamp() > before);
+        guide.run(PD_QUORUM, 2);
     }
 
     private void restore(Guide guide) {
@@ -155,7 +155,7 @@ class LostQuorumGuideTest {
     private String follow(String first) {
         String plan = first;
         for (int round = 0; round < ROUNDS_MAX && !plan.contains(HEALTHY); round++) {
-            System.out.println(plan);
+
             assertFalse(commands(plan, "next").isEmpty(), plan);
             host.run(commands(plan, "next"));
             plan = host.attempt(commands(plan, "check")).output();

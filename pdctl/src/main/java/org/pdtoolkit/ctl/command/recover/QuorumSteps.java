@@ -175,6 +175,10 @@ final class QuorumSteps {
         plan.step(
                 State.LATER,
                 "Add the other voters again, one at a time, on repaired or new hosts.");
+        plan.step(
+                State.LATER,
+                "Save a new backup with 'pdctl snapshot save'. Older ones do not cover"
+                        + " the ids that are skipped now.");
         plan.check(RecoverCommand.check(shell, rejoin));
     }
 
