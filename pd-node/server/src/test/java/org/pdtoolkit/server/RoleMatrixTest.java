@@ -31,8 +31,11 @@ import org.pdtoolkit.server.GuardRows.Row;
 @Timeout(900)
 class RoleMatrixTest {
     private static final String NO_CREDENTIALS = "";
+
+    /** Matches a denial. PD also responds with 403 to some requests that it finds invalid. */
     private static final Pattern DENIAL =
-            Pattern.compile("401 |403 |UNAUTHENTICATED|PERMISSION_DENIED");
+            Pattern.compile("401 |403 .*permission denied|UNAUTHENTICATED|PERMISSION_DENIED");
+
     private static final Pattern READS =
             Pattern.compile(
                     "(GET|\\*) .*|.*/(Get|Is|Load|Watch|Query|Scan|BatchScan|List)\\w*"
@@ -86,9 +89,18 @@ class RoleMatrixTest {
 
     @Test
     @Tag("slow")
-    void etcdUsersAndNoCredentials() throws IOException {
+    void noCredentials() throws IOException {
         try (RoleCluster cluster = start(false)) {
             check(cluster, "", NO_CREDENTIALS, node -> cluster.withCertificate(node, ""));
+        }
+        assertTrue(wrong.isEmpty(), () -> String.join("\n", wrong));
+    }
+
+    /** The table is the same as for certificates, and {@link RolesTest} covers passwords. */
+    @Test
+    @Tag("long")
+    void etcdUsers() throws IOException {
+        try (RoleCluster cluster = start(false)) {
             for (String name : RoleCluster.ROLES) {
                 check(cluster, "user:", name, node -> cluster.withPassword(node, name));
             }
@@ -117,8 +129,9 @@ class RoleMatrixTest {
         Set<String> served = new HashSet<>();
         for (Row listed : table.rows) {
             Rule rule = rule(listed.endpoint());
-            Set<Role> needed =
-                    listed.request().contains("DEACTIVATE") ? Set.of(Role.OPERATOR) : rule.roles();
+            // The request of an alarm call is read only if its caller may list alarms.
+            boolean changesAlarm = listed.request().contains("DEACTIVATE") && !role.isEmpty();
+            Set<Role> needed = changesAlarm ? Set.of(Role.OPERATOR) : rule.roles();
             boolean allowed = rule.isPublic() || allows(role, needed);
             for (Row row : GuardRows.withGateway(listed, clients.apply(leader))) {
                 for (String way : List.of("leader", "follower", "proxy")) {

@@ -32,7 +32,12 @@ class RolesGuideTest {
             Guide guide = host.guide("roles.md");
             guide.run(ON, 0);
             host.configure("https", TLS, guide.blocks(ON, "toml").get(0));
-            assertEquals("config check successful\n".repeat(3), guide.run(ON, 1));
+            // A check with warnings prints them instead of this line.
+            String reloaded = guide.run(ON, 1);
+            assertEquals(
+                    3,
+                    reloaded.lines().filter("config check successful"::equals).count(),
+                    reloaded);
             host.await("[[ $(grep -l 'roles reloaded' \"$GUIDE_HOST\"/run/*.log | wc -l) == 3 ]]");
 
             host.startStores(

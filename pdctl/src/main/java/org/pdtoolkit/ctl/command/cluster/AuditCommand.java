@@ -128,7 +128,7 @@ public final class AuditCommand {
                             + " "
                             + target.replaceFirst(
                                     method.equals("gRPC") ? "^.*/" : "^/[a-z-]+/api/v./", "");
-            String status = Json.text(record, "status");
+
             rows.add(
                     List.of(
                             Json.text(record, "number"),
@@ -137,14 +137,18 @@ public final class AuditCommand {
                             request.length() > REQUEST_CHARS_MAX
                                     ? request.substring(0, REQUEST_CHARS_MAX - 3) + "..."
                                     : request,
-                            intact(record)
-                                    ? Map.of(
-                                                    "200", "ok", "0", "started", "401", "denied",
-                                                    "403", "denied")
-                                            .getOrDefault(status, status)
-                                    : "ALTERED"));
+                            intact(record) ? result(record) : "ALTERED"));
         }
         return new Table(List.of("NO", "TIME (UTC)", "WHO", "REQUEST", "RESULT"), rows);
+    }
+
+    private static String result(Object record) {
+        String status = Json.text(record, "status");
+        // PD also responds with 403 to some requests that it finds invalid.
+        if (status.equals("401") || Json.text(record, "result").startsWith("permission denied")) {
+            return "denied";
+        }
+        return Map.of("200", "ok", "0", "started").getOrDefault(status, status);
     }
 
     private static Table details(Object record) {
