@@ -7,7 +7,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.Base64;
-import org.pdtoolkit.ctl.cli.BomText;
 
 /**
  * An etcd user and its password. No flag takes the password itself, because command lines appear in

@@ -1,4 +1,4 @@
-package org.pdtoolkit.ctl.cli;
+package org.pdtoolkit.ctl.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -26,7 +26,7 @@ public final class BomText {
      * Returns a reader that decodes the stream according to its byte order mark. The reader never
      * waits for more input than it needs, because the input may be interactive.
      */
-    static BufferedReader reader(InputStream in) throws IOException {
+    public static BufferedReader reader(InputStream in) throws IOException {
         InputStream bytes = new BufferedInputStream(in);
         Charset charset = charset(bytes);
         return new BufferedReader(new InputStreamReader(bytes, charset));
