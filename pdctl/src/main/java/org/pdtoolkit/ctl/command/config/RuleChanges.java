@@ -176,7 +176,6 @@ final class RuleChanges {
 
     /** Prints the result of the write, and the changes. */
     void show(View result) {
-        print();
         call.show(
                 new View() {
                     @Override
@@ -196,5 +195,6 @@ final class RuleChanges {
                         return result.table();
                     }
                 });
+        print();
     }
 }
