@@ -29,7 +29,8 @@ class BackupAndRestoreTest {
     void noIdOrTimestampRepeatsAndNoRangeIsMissing(@TempDir Path directory) throws IOException {
         try (GuideHost host = new GuideHost(directory)) {
             host.startCluster("election-interval = \"3s\"", "lease = 20");
-            host.startStores("--stores=3", "--regions=8");
+            host.startStores("--stores=3", "--regions=8", "--write-mib=0");
+            awaitRegions(host, 8);
             Guide guide = host.guide("backup-and-restore.md");
             assertTrue(guide.run("Save a snapshot").contains("checksum verified"));
             assertTrue(guide.run("Back up every hour").contains(".snapshot"));
@@ -91,14 +92,12 @@ class BackupAndRestoreTest {
     }
 
     private static void assertQuorumIsRequired(GuideHost host) {
-        host.await(
-                "pdctl snapshot save stale --timeout 2s --dry-run && code=0 || code=$?;"
-                        + " test $code = 6");
+
         String backups = host.run("ls -A 'a b'");
-        assertEquals(6, host.attempt("pd-backup --keep 1 'a b' -- --timeout 2s").exitCode());
+        host.await("pd-backup --keep 1 'a b' -- --timeout 2s && code=0 || code=$?; test $code = 6");
         assertEquals(backups, host.run("ls -A 'a b'"));
         String output =
-                host.run(
+                host.await(
                         "pdctl snapshot save stale --timeout 2s --allow-stale &&"
                                 + " pd-node snapshot status stale");
         assertTrue(output.contains("may lack writes"), output);
