@@ -170,7 +170,7 @@ class MetricsProcessTest {
             }
             assertTrue(value(0, "etcd_debugging_snap_save_total_duration_seconds_count") > 0);
             leasesAreCounted(etcd);
-            String scrape = shippedQueriesMatchSeries(stores);
+            String scrape = shippedQueriesMatchSeries();
             stores.close();
 
             double late = value(0, "etcd_server_heartbeat_send_failures_total");
@@ -243,11 +243,16 @@ class MetricsProcessTest {
     }
 
     /** Starts to drain a store, checks every selector, and returns a scrape. */
-    private String shippedQueriesMatchSeries(NodeProcess stores) throws Exception {
-        LocalCluster.await("stores", PATIENCE, () -> stores.output().contains(" have joined"));
+    private String shippedQueriesMatchSeries() throws Exception {
+
+        // Read the id, because it depends on the number of elections so far.
+        Pattern store = Pattern.compile("store=\"(\\d+)\",type=\"store_up_count\"} 1");
+        LocalCluster.await(
+                "four stores", PATIENCE, () -> store.matcher(scrape(0)).results().count() == 4);
+        String id = store.matcher(scrape(0)).results().findFirst().orElseThrow().group(1);
         HttpURLConnection delete =
                 (HttpURLConnection)
-                        URI.create(url(0) + "/pd/api/v1/store/1").toURL().openConnection();
+                        URI.create(url(0) + "/pd/api/v1/store/" + id).toURL().openConnection();
         delete.setRequestMethod("DELETE");
         assertEquals(200, delete.getResponseCode());
         List<String> queries = new ArrayList<>(MonitoringFiles.dashboardQueries());

@@ -46,7 +46,7 @@ class TlsMistakesTest {
         good = CertificateMistake.NONE.write(directory, authority);
         port = Ports.free(4);
         correct = start(0, "https", good);
-        awaitLog(correct, "peer not reachable yet");
+        awaitLog(correct, "starting member");
     }
 
     @AfterAll
@@ -94,7 +94,7 @@ class TlsMistakesTest {
         List<String> command =
                 new ArrayList<>(List.of("../../scripts/pdctl", "--timeout=60s", "-u", address));
         command.addAll(flags);
-        command.addAll(List.of("member", "leader", "resign"));
+        command.addAll(List.of("keyspace", "update-config", "a", "--update", "b=1"));
         Process pdctl = new ProcessBuilder(command).redirectErrorStream(true).start();
         pdctl.getOutputStream().close();
         String output = new String(pdctl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
