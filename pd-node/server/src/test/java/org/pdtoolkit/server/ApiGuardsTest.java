@@ -212,8 +212,10 @@ class ApiGuardsTest {
                                         row.request(),
                                         token.isEmpty() ? Map.of() : Map.of(header, token));
                 boolean expected = denied.contains(row.auth());
+                // The audit log quotes the errors of earlier calls.
+                boolean isAuditLog = row.endpoint().endsWith("/audit") && response.ok();
                 expect(
-                        DENIED.matcher(response.text()).find() == expected,
+                        (!isAuditLog && DENIED.matcher(response.text()).find()) == expected,
                         row,
                         (expected ? "denial" : "access") + " for a caller without " + denied,
                         response.text());
