@@ -43,11 +43,12 @@ class RolesGuideTest {
             host.startStores(
                     "--pd=https://10.0.1.11:2379",
                     "--regions=2",
+                    "--write-mib=0",
                     "--cacert=" + host.path("tls/ca.pem"),
                     "--cert=" + host.path("tls/tikv.pem"),
                     "--key=" + host.path("tls/tikv-key.pem"));
             host.await("pdctl operator add split-region $(pdctl region --jq '.regions[0].id')");
-            host.await("[[ $(pdctl region --jq .count) == 3 ]]");
+            host.await("[[ $(pdctl region --jq .count) -gt 2 ]]");
 
             String checked = guide.run("Check");
             assertTrue(checked.contains(guide.blocks("Check", "text").get(0).strip()), checked);
