@@ -141,7 +141,8 @@ class DestructiveCommandsTest {
 
         asking.removeIf(path -> table.lines().anyMatch(line -> line.startsWith(path + " ")));
 
-        assertEquals(Set.of(), asking);
+        // These need a Raft leader, so DiskAndClockGuidesTest checks their prompts on a cluster.
+        assertEquals(Set.of("maintenance advance-tso", "maintenance compact"), asking);
     }
 
     private static void collect(CommandSpec spec, Set<String> asking) {

@@ -14,6 +14,7 @@ import java.util.TreeMap;
  *
  * <p>Each line of a {@code *-deviations.txt} resource is {@code [SET:]CASE reason}. A reason that
  * starts with "sometimes" marks a difference that depends on timing, so the case may also match.
+ * One that starts with "stderr only" still compares the exit code, standard output and files.
  */
 final class Deviations {
     private final Map<String, String> reasons = new TreeMap<>();
@@ -68,6 +69,13 @@ final class Deviations {
                     String reason = reasons.get(id);
                     if (reason == null && !difference.isEmpty()) {
                         problems.add(id + " differs from the recording: " + difference);
+                    } else if (reason != null
+                            && reason.startsWith("stderr only")
+                            && !difference
+                                    .lines()
+                                    .skip(1)
+                                    .allMatch(line -> line.startsWith("stderr: "))) {
+                        problems.add(id + " differs in more than standard error: " + difference);
                     } else if (reason != null
                             && difference.isEmpty()
                             && !reason.startsWith("sometimes")) {

@@ -32,6 +32,14 @@ class DeviationsTest {
     }
 
     @Test
+    void aDeviationOnStandardErrorExcusesNothingElse() {
+        Deviations notes = new Deviations("ctl", List.of("a-1 stderr only: a note"));
+
+        assertEquals(List.of(), notes.check(Map.of("a-1", "title\nstderr: x")));
+        assertEquals(1, notes.check(Map.of("a-1", "title\nexit code 1\nstderr: x")).size());
+    }
+
+    @Test
     void aDeviationNeedsAReason() {
         assertThrows(IllegalArgumentException.class, () -> new Deviations("http", List.of("a-1")));
     }
