@@ -126,7 +126,7 @@ class LostQuorumGuideTest {
                 pd-node certs init /etc/pd-node/tls --client admin \\
                   --member pd1=10.0.1.11 --member pd2=10.0.1.12 --member pd3=10.0.1.13
                 cp -r /etc/pd-node/tls "it's tls"
-                echo secret > 'pass word'
+                (umask 077; echo secret > 'pass word')
                 printf 'pd-node@pd%s\\n' 1 2 3 | xargs -P 3 -n 1 systemctl start
                 """);
         String tls =
