@@ -271,7 +271,11 @@ class ClientPortTest {
         try (RawHttp http = new RawHttp(address())) {
             http.send(sent);
             String answer = http.rest();
-            assertTrue(answer.startsWith("HTTP/1.1 400 Bad Request\r\n"), answer);
+            String expected =
+                    sent.startsWith("\26")
+                            ? "HTTP/1.0 400 Bad Request\r\n\r\nThis address does not use TLS.\n"
+                            : "HTTP/1.1 400 Bad Request\r\n";
+            assertTrue(answer.startsWith(expected), answer);
         }
         assertServes();
     }
