@@ -90,7 +90,7 @@ final class ClusterView {
             }
             ClusterView view = new ClusterView(call, states, members, failure);
             if (view.hasLeader() && leaderless == 0
-                    || !states.majorityReachable()
+                    || !canElect(states)
                     || System.nanoTime() - end > 0) {
                 return view;
             }
@@ -99,6 +99,16 @@ final class ClusterView {
             }
             client.pause(POLL_MILLIS);
         }
+    }
+
+    /** Returns false if waiting is futile: the CORRUPT alarm also blocks the PD leader's writes. */
+    private static boolean canElect(MemberStates states) {
+        return states.majorityReachable()
+                && states.members().stream()
+                        .noneMatch(
+                                member ->
+                                        String.valueOf(member.status().errors())
+                                                .contains("CORRUPT"));
     }
 
     /** Avoids the timeouts of members that are known not to respond. */

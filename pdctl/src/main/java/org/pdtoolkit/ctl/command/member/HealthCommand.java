@@ -55,7 +55,9 @@ public final class HealthCommand {
                 text
                         + String.join(", ", ill)
                         + (majority ? "" : "; the healthy members are not a majority"),
-                "check that these members are running and can reach each other");
+                majority
+                        ? "'pdctl doctor' shows why, and what to do"
+                        : "start these members; if they are lost for good, run 'pdctl recover'");
     }
 
     private static boolean isHealthy(Object member) {

@@ -1,0 +1,364 @@
+package org.pdtoolkit.tests.guides;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.pdtoolkit.tests.guides.Examination.Problem;
+import org.pdtoolkit.tests.process.LocalCluster;
+
+/**
+ * Seeds faults in one cluster of real processes. Doctor must find each, and after its advice has
+ * been followed, it must find nothing. Printed commands run as printed; advice that needs hands,
+ * such as freeing disk space, is checked for its words and then carried out by the test.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+abstract class DoctorFaults {
+    private static final String API = "/pd/api/v1/";
+
+    FaultyHost lab;
+    Examination doctor;
+    private boolean healthy = true;
+
+    abstract boolean tls();
+
+    @BeforeAll
+    void start(@TempDir Path directory) throws Exception {
+        lab = new FaultyHost(directory, tls());
+        doctor = new Examination(lab);
+        lab.startMembers();
+        assertEquals(List.of(), doctor.problems(), "right after the start of the members");
+        lab.startStores();
+        LocalCluster.await(
+                "heartbeat of all regions",
+                GuideHost.PATIENCE,
+                () -> Integer.parseInt(lab.pdctl("region --jq .count")) >= 6);
+        assertEquals(List.of(), doctor.problems(), "right after the start of the stores");
+    }
+
+    @BeforeEach
+    void failFastAfterAFaultThatRemains() {
+        assertTrue(healthy, "an earlier test has left its fault in the cluster");
+    }
+
+    @AfterEach
+    void theAdviceHasFixedTheFault() {
+        if (healthy) {
+            healthy = false;
+            doctor.awaitHealthy();
+            healthy = true;
+        }
+    }
+
+    @AfterAll
+    void stop() throws IOException {
+        if (lab != null) {
+            lab.close();
+        }
+    }
+
+    void assertAdvises(Problem problem, String words) {
+        assertTrue(problem.step().contains(words), problem::toString);
+    }
+
+    /** Repeats a change, which is refused until the members have been connected for 5 s. */
+    private void changeMembers(String words) {
+        LocalCluster.await(
+                "success of member " + words,
+                GuideHost.PATIENCE,
+                () -> lab.attempt("member " + words).exitCode() == 0);
+    }
+
+    /** Seeds are pdctl commands, or a path to post to with its body. STORE is a store id. */
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            config set halt-scheduling true        | scheduling | halt-scheduling is true
+            config set replica-schedule-limit 0    | scheduling | replica-schedule-limit is 0
+            config set leader-schedule-limit 0     | scheduling | leader-schedule-limit is 0
+            config set region-schedule-limit 0     | scheduling | region-schedule-limit is 0
+            config set hot-region-schedule-limit 0 | scheduling | hot-region-schedule-limit is 0
+            config set merge-schedule-limit 0      | scheduling | merge-schedule-limit is 0
+            store limit STORE 0.01 add-peer        | scheduling | of store STORE is below 1
+            scheduler pause balance-region-scheduler 3600 | scheduling | scheduler is paused until
+            scheduler remove balance-leader-scheduler     | scheduling | scheduler is not running
+            scheduler add shuffle-leader-scheduler        | scheduling | meant for tests
+            scheduler add evict-leader-scheduler STORE    | evictions  | leaders off store STORE
+            scheduler add grant-leader-scheduler STORE    | evictions  | leaders to store STORE
+            maintenance set upgrade "it's $(over)"        | maintenance | it's $(over)
+            /checker/rule {"delay":3600}                  | scheduling | rule checker is paused
+            /admin/cluster/markers/snapshot-recovering {} | maintenance | snapshot-recovering
+            /admin/cluster/markers/pitr-restore-mode {}   | maintenance | pitr-restore-mode
+            /config/schedule {"store-limit":{"STORE":{"add-peer":15,"remove-peer":0}}} \
+                                                          | scheduling | no limit at all
+            """)
+    void aForgottenSetting(String seed, String check, String phrase) throws Exception {
+        String store = seed.contains("STORE") ? lab.storeId(2) : "";
+        String line = seed.replace("STORE", store);
+        if (line.startsWith("/")) {
+            String[] parts = line.substring(1).split(" ", 2);
+            lab.call("POST", API + parts[0], parts[1]);
+        } else {
+            lab.pdctl(line);
+        }
+
+        List<Problem> problems = doctor.problems();
+
+        assertEquals(1, problems.size(), problems::toString);
+        assertTrue(
+                problems.get(0).is(check + " warning", phrase.replace("STORE", store)),
+                problems::toString);
+        doctor.follow(problems.get(0));
+    }
+
+    @Test
+    void aLeaderChangeIsNoFault() {
+        lab.pdctl("member leader transfer " + lab.followers().get(0));
+
+        assertEquals(List.of(), doctor.problems());
+    }
+
+    @Test
+    void aSlowStore() throws IOException {
+        lab.setStoreFault(3, "slow", true);
+        assertAdvises(
+                doctor.find(
+                        "evictions warning", "off store " + lab.storeId(3) + ": its disk is slow"),
+                "check the disk");
+        lab.setStoreFault(3, "slow", false);
+        doctor.follow(doctor.find("evictions warning", "is healthy again"));
+    }
+
+    @Test
+    void aFullStore() throws IOException {
+        lab.setStoreFault(4, "full", true);
+        assertAdvises(
+                doctor.find("space failed", "full on store " + lab.storeId(4)), "free disk space");
+        lab.setStoreFault(4, "full", false);
+    }
+
+    @Test
+    void tooFewStoresForTheReplicas() {
+        lab.pdctl("config set max-replicas 5");
+        assertAdvises(doctor.find("replicas warning", "too few stores"), "lower the replica count");
+        lab.pdctl("config set max-replicas 3");
+    }
+
+    @Test
+    void aRuleThatTooFewStoresMatch() throws Exception {
+        lab.call(
+                "POST",
+                API + "config/rule",
+                """
+                {"group_id":"pd","id":"z2","role":"learner","count":2,
+                 "label_constraints":[{"key":"zone","op":"in","values":["z2"]}]}""");
+        assertAdvises(doctor.find("replicas warning", "zone in [z2]"), "change the rule");
+        lab.call("DELETE", API + "config/rule/pd/z2", "");
+    }
+
+    @Test
+    void aScaleInThatWouldBreakTheIsolation() {
+        String store = lab.storeId(3);
+        lab.pdctl("config set location-labels zone");
+        lab.pdctl("config set isolation-level zone");
+        lab.pdctl("store delete " + store);
+        Problem stuck = doctor.find("scale-in warning", "isolation-level (zone)");
+        assertEquals(List.of("pdctl store cancel-delete " + store), stuck.commands());
+        doctor.follow(stuck);
+        lab.pdctl("config set isolation-level ''");
+        lab.pdctl("config set location-labels ''");
+    }
+
+    @Test
+    void aNearlyFullQuota() throws Exception {
+        lab.fillQuota(85);
+        doctor.follow(doctor.find("quota warning", "of its storage quota"));
+    }
+
+    @Test
+    void theNospaceAlarm() throws Exception {
+        lab.fillQuota(150);
+        doctor.follow(doctor.find("alarms failed", "NOSPACE"));
+        doctor.awaitHealthy();
+        assertTrue(lab.put("another", new byte[1]));
+    }
+
+    @Test
+    void aFullDataDirectory() throws IOException {
+        lab.setFreeBytes("pd2", 50 << 20);
+        assertAdvises(
+                doctor.find("data-dir failed", "pd2 has only 50.0 MiB"),
+                "free space on the host of pd2");
+        lab.setFreeBytes("pd2", 0);
+    }
+
+    @Test
+    void aWrongClock() throws IOException {
+        String member = lab.followers().get(0);
+        lab.shiftClock(member, Duration.ofMinutes(-5));
+        Problem problem = doctor.find("clock failed", "the clock of " + member + " is ");
+        assertTrue(problem.finding().endsWith(" behind the others"), problem::toString);
+        doctor.follow(problem);
+    }
+
+    @Test
+    void aMemberThatNeverStarted() {
+        changeMembers("add pd4 " + lab.url(4).replace("2379", "2380") + " --learner");
+        doctor.follow(doctor.find("members warning", "never started"));
+    }
+
+    @Test
+    void anInvalidRecord() throws Exception {
+        String cluster = lab.call("GET", API + "cluster", "").get("id").asText();
+        assertTrue(lab.put("/pd/" + cluster + "/rules/broken", new byte[] {'{'}));
+        // A leader reads the records when it is elected.
+        lab.pdctl("member leader transfer " + lab.followers().get(0));
+        doctor.follow(doctor.find("records failed", "rules/broken"));
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE - 1)
+    void oneMemberDownAndThenTwo() {
+        List<String> followers = lab.followers();
+        lab.host().run("systemctl kill pd-node@" + followers.get(0));
+        assertAdvises(
+                doctor.find("quorum warning", "down: " + followers.get(0)),
+                "one more failure stops the cluster");
+
+        lab.host().run("systemctl kill pd-node@" + followers.get(1));
+        List<Problem> problems =
+                doctor.await(
+                        "a lost quorum",
+                        all ->
+                                all.stream()
+                                        .anyMatch(
+                                                p ->
+                                                        p.is(
+                                                                "quorum failed",
+                                                                "1 of 3 members are up")));
+
+        assertEquals(
+                List.of("ports", "ports", "quorum", "stores"),
+                problems.stream().map(Problem::check).toList(),
+                problems::toString);
+        assertEquals(List.of("pdctl recover"), problems.get(2).commands());
+        problems.subList(0, 2).forEach(doctor::follow);
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE - 2)
+    void theCorruptAlarm() throws Exception {
+        String member =
+                lab.followers().stream()
+                        .filter(name -> !name.equals("pd1"))
+                        .findFirst()
+                        .orElseThrow();
+        String id =
+                lab.pdctl(
+                        "member --jq '.members[] | select(.name == \""
+                                + member
+                                + "\") | .member_id'");
+        lab.call(
+                "POST",
+                "/v3/maintenance/alarm",
+                "{\"action\":\"ACTIVATE\",\"alarm\":\"CORRUPT\",\"memberID\":\"" + id + "\"}");
+        doctor.follow(doctor.find("alarms failed", "the data of " + member + " differs"));
+    }
+
+    @Test
+    void aLeftoverLearner() {
+        String peerUrl = lab.url(4).replace("2379", "2380");
+        String peers =
+                Stream.of(1, 2, 3, 4)
+                        .map(n -> "pd" + n + "=" + lab.url(n).replace("2379", "2380"))
+                        .collect(Collectors.joining(","));
+        changeMembers("add pd4 " + peerUrl + " --learner");
+        lab.host()
+                .write(
+                        "/etc/pd-node/pd4.toml",
+                        """
+                name = "pd4"
+                data-dir = "/var/lib/pd-node/pd4"
+                client-urls = "%s"
+                peer-urls = "%s"
+                initial-cluster = "%s"
+                initial-cluster-state = "existing"
+                """
+                                        .formatted(lab.url(4), peerUrl, peers)
+                                + lab.settings().replace("NAME", "pd4"));
+        lab.host().run("systemctl start pd-node@pd4");
+        doctor.follow(doctor.find("members warning", "pd4 is a learner"));
+        doctor.awaitHealthy();
+        changeMembers("delete name pd4");
+        lab.host().run("systemctl kill pd-node@pd4");
+    }
+
+    /** Runs last, because it removes a store. */
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void deadStoresAndARangeHoleUnderANewLeader() throws Exception {
+        lab.pdctl("wait idle");
+        String region = lab.pdctl("region --jq '.regions[0].id'");
+        List<String> holders =
+                List.of(
+                        lab.pdctl("region " + region + " --jq '.peers[].store_id'")
+                                .split("\n", -1));
+        List<Integer> dead =
+                Stream.of(1, 2, 3, 4)
+                        .filter(store -> holders.contains(lab.storeId(store)))
+                        .limit(2)
+                        .toList();
+        for (int store : dead) {
+            lab.setStoreFault(store, "stopped", true);
+        }
+        lab.pdctl("member leader transfer " + lab.followers().get(0));
+
+        List<Problem> problems =
+                doctor.await(
+                        "regions without a quorum",
+                        all -> all.stream().anyMatch(p -> p.is("regions failed", "no quorum in")));
+        assertEquals(
+                List.of("regions", "replicas", "stores"),
+                problems.stream().map(Problem::check).toList(),
+                problems::toString);
+        assertAdvises(problems.get(0), "start stores");
+        assertEquals(List.of("pdctl recover"), problems.get(0).commands());
+        assertFalse(problems.toString().contains("store delete"), problems::toString);
+        lab.call("DELETE", API + "admin/cache/region/" + region, "");
+        assertAdvises(doctor.find("holes failed", "no region covers 1 key range"), "start stores");
+
+        // One store comes back, and the other is lost for good.
+        lab.setStoreFault(dead.get(0), "stopped", false);
+        doctor.await(
+                "a quorum in every region",
+                all ->
+                        all.stream()
+                                .allMatch(p -> List.of("stores", "replicas").contains(p.check())));
+        String lost = lab.storeId(dead.get(1));
+        lab.pdctl("config set replica-schedule-limit 0");
+        doctor.follow(doctor.find("stores failed", "no heartbeats from store " + lost + " "));
+        doctor.follow(doctor.find("scale-in warning", "replica-schedule-limit is 0"));
+    }
+}

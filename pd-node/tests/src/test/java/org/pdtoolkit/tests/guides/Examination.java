@@ -1,0 +1,105 @@
+package org.pdtoolkit.tests.guides;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+
+/** Runs {@code pdctl doctor} on a {@link FaultyHost}, and follows its advice. */
+final class Examination {
+    /** The checks that judge the machine on which the test runs. */
+    private static final Set<String> OF_THE_MACHINE = Set.of("disk", "swap");
+
+    private static final long PAUSE_NANOS = 300_000_000;
+
+    private final FaultyHost lab;
+
+    /** A finding that is not ok. */
+    record Problem(
+            String check, String verdict, String finding, String step, List<String> commands) {
+        boolean is(String checkAndVerdict, String phrase) {
+            return checkAndVerdict.equals(check + " " + verdict) && finding.contains(phrase);
+        }
+    }
+
+    Examination(FaultyHost lab) {
+        this.lab = lab;
+    }
+
+    /** Runs doctor once, checks its exit code, and returns the problems. */
+    List<Problem> problems() {
+        FaultyHost.Output output = lab.attempt("doctor -o json");
+        assertFalse(output.out().isEmpty(), output::toString);
+        List<Problem> problems = new ArrayList<>();
+        try {
+            for (JsonNode row : FaultyHost.JSON.readTree(output.out())) {
+                List<String> commands = new ArrayList<>();
+                row.get("commands").forEach(command -> commands.add(command.asText()));
+                problems.add(
+                        new Problem(
+                                row.get("check").asText(),
+                                row.get("verdict").asText(),
+                                row.get("finding").asText(),
+                                row.get("next_step").asText(),
+                                commands));
+            }
+        } catch (IOException e) {
+            throw new AssertionError(output.toString(), e);
+        }
+        boolean failed = problems.stream().anyMatch(problem -> problem.verdict().equals("failed"));
+        assertEquals(failed ? 9 : 0, output.exitCode(), output::toString);
+        problems.removeIf(
+                problem ->
+                        problem.verdict().equals("ok") || OF_THE_MACHINE.contains(problem.check()));
+        return problems;
+    }
+
+    /** Repeats doctor until its problems meet a condition, and returns them. */
+    List<Problem> await(String what, Predicate<List<Problem>> condition) {
+        long end = System.nanoTime() + GuideHost.PATIENCE.toNanos() / 2;
+        while (true) {
+            List<Problem> problems = problems();
+            if (condition.test(problems)) {
+                return problems;
+            }
+            assertFalse(System.nanoTime() - end > 0, () -> "expected " + what + " in " + problems);
+            LockSupport.parkNanos(PAUSE_NANOS);
+        }
+    }
+
+    /**
+     * Waits until doctor reports a problem, and returns it.
+     *
+     * @param checkAndVerdict such as {@code stores failed}
+     * @param phrase a part of the finding
+     */
+    Problem find(String checkAndVerdict, String phrase) {
+        Predicate<Problem> wanted = problem -> problem.is(checkAndVerdict, phrase);
+        return await(checkAndVerdict + ": " + phrase, all -> all.stream().anyMatch(wanted)).stream()
+                .filter(wanted)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Runs the commands of a problem as printed. */
+    void follow(Problem problem) {
+        assertFalse(problem.commands().isEmpty(), () -> "no command for " + problem);
+        for (String command : problem.commands()) {
+            if (command.startsWith("pdctl ")) {
+                lab.pdctl(command.substring("pdctl ".length()));
+            } else {
+                lab.host().run(command);
+            }
+        }
+    }
+
+    void awaitHealthy() {
+        await("no problem", List::isEmpty);
+    }
+}
