@@ -48,6 +48,15 @@ class DiskAndClockGuidesTest {
         assertPrints("ahead of the others", guide.run("Find the wrong clock"));
         guide.run("Correct the clock");
         doctor.find("timestamps warning", "behind the clock");
+        lab.host().run("pdctl context add prod --confirm always");
+        for (String command : List.of("advance-tso", "compact")) {
+            // setsid detaches the command from a developer's terminal.
+            GuideHost.Result refused =
+                    lab.host().attempt("setsid -w pdctl --context prod maintenance " + command);
+            assertEquals(7, refused.exitCode(), refused.output());
+            assertPrints("pass --yes", refused.output());
+        }
+        lab.host().run("pdctl context remove prod");
         guide.run("Timestamps behind the clock");
 
         assertEquals(List.of(), doctor.problems());
