@@ -3,7 +3,6 @@ package org.pdtoolkit.placement.driver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.Compare;
@@ -26,7 +25,7 @@ public final class AllocationMargins {
      */
     public static final long TIMESTAMP_SECONDS = 60;
 
-    private static final long TIMESTAMP_NANOS = TimeUnit.SECONDS.toNanos(TIMESTAMP_SECONDS);
+    private static final long TIMESTAMP_NANOS = TIMESTAMP_SECONDS * 1_000_000_000L;
 
     private AllocationMargins() {}
 
