@@ -212,8 +212,8 @@ class ApiGuardsTest {
                                         row.request(),
                                         token.isEmpty() ? Map.of() : Map.of(header, token));
                 boolean expected = denied.contains(row.auth());
-                // The audit log quotes the errors of earlier calls.
-                boolean isAuditLog = row.endpoint().endsWith("/audit") && response.ok();
+                // The audit log quotes the errors of earlier calls, and a snapshot contains it.
+                boolean isAuditLog = row.endpoint().matches(".*/(audit|Snapshot)") && response.ok();
                 expect(
                         (!isAuditLog && DENIED.matcher(response.text()).find()) == expected,
                         row,
