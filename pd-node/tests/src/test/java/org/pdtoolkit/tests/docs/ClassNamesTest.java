@@ -28,12 +28,16 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that every class named in backticks in the Markdown docs exists. */
 class ClassNamesTest {
-    /** RPC methods of PD's Go API that look like class names. */
-    private static final Set<String> GO_NAMES =
+    /** RPC methods of PD's Go API, headers, alerts and metric labels that look like class names. */
+    private static final Set<String> OTHER_NAMES =
             Set.of(
                     "AskBatchSplit",
+                    "Authorization",
                     "GetDCLocationInfo",
                     "GetMembers",
+                    "PdCertificateExpiresSoon",
+                    "PdNoLeader",
+                    "Remote",
                     "ReportBuckets",
                     "SyncMaxTS",
                     "Tso");
@@ -123,7 +127,7 @@ class ClassNamesTest {
         String name = reference.group(1);
         String member = reference.group(2);
         if (!SOURCES.containsKey(name)) {
-            return EXTERNAL.contains(name) || GO_NAMES.contains(name);
+            return EXTERNAL.contains(name) || OTHER_NAMES.contains(name);
         }
         if (member == null) {
             return true;
