@@ -38,6 +38,15 @@ final class ScratchSystem implements AutoCloseable {
             read -r _
             """;
 
+    /** Succeeds if this machine allows the namespaces and mounts of {@link #BOOT}. */
+    private static final String PROBE =
+            """
+            unshare --mount --net --pid --fork bash -ec 'mount -t tmpfs probe /tmp; cd /tmp
+                mkdir upper work root
+                mount -t overlay probe -o lowerdir=/,upperdir=upper,workdir=work root
+                mount -t proc proc root/proc'
+            """;
+
     private static final String SESSION =
             """
             cd /downloads
@@ -61,8 +70,7 @@ final class ScratchSystem implements AutoCloseable {
                 outside.succeeds("type apt-get systemd-sysusers python3 ip; test -x /usr/bin/java"),
                 "needs Debian with its Java, systemd, python3 and iproute2");
         assumeTrue(
-                outside.succeeds("grep -q overlay /proc/filesystems; unshare --mount --net true"),
-                "needs overlayfs and the privilege to create namespaces");
+                outside.succeeds(PROBE), "needs overlayfs and the privilege to create namespaces");
         Path scratch = Files.createDirectory(directory.resolve("scratch"));
         holder =
                 new ProcessBuilder(
