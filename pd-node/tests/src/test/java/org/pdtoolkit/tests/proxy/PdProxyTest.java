@@ -14,7 +14,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -26,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.process.EtcdSession;
 import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.wire.pdpb.AllocIDRequest;
+import org.pdtoolkit.wire.pdpb.GetMembersRequest;
 import org.pdtoolkit.wire.pdpb.GetMembersResponse;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
@@ -85,9 +85,12 @@ class PdProxyTest {
 
     @Test
     void grpcCallsAreForwarded() {
-        Optional<GetMembersResponse> members = cluster.endpoints().members(proxy.url());
-        assertEquals(3, members.orElseThrow().getMembersCount());
-        assertEquals(leader, members.get().getLeader().getClientUrls(0));
+        GetMembersResponse members =
+                PDGrpc.newBlockingStub(cluster.endpoints().channel(proxy.url()))
+                        .withDeadlineAfter(ProxyProcess.PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                        .getMembers(GetMembersRequest.getDefaultInstance());
+        assertEquals(3, members.getMembersCount());
+        assertEquals(leader, members.getLeader().getClientUrls(0));
         PDGrpc.PDBlockingStub pd = PDGrpc.newBlockingStub(toLeader(proxy));
         long first = pd.allocID(oneId()).getId();
         assertTrue(pd.allocID(oneId()).getId() > first);
