@@ -77,6 +77,8 @@ class SecureProxyTest {
                 http,
                 List.of(
                         "--proxy=on",
+                        // The first handshake of a cold JVM can take seconds on a busy machine.
+                        "--proxy-dial-timeout=30s",
                         members,
                         "--cert=" + shows.certificate(),
                         "--key=" + shows.key(),
