@@ -20,7 +20,7 @@ import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
 
 /** Backs up a cluster, uses more ids and splits regions, loses all members, and restores. */
-@Tag("slow")
+@Tag("long")
 class BackupAndRestoreTest {
     /** More than one batch of the id allocator, so that the snapshot's limit is outdated. */
     private static final int IDS = 2_500;

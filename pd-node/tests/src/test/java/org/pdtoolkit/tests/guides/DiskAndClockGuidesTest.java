@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the guides on clocks and on full disks in one cluster. */
-@Tag("slow")
+@Tag("long")
 class DiskAndClockGuidesTest {
     private FaultyHost lab;
     private Examination doctor;

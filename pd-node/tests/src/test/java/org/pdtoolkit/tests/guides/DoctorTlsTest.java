@@ -5,7 +5,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the faults under mutual TLS, and adds those of certificates. */
-@Tag("slow")
+@Tag("long")
 class DoctorTlsTest extends DoctorFaults {
     @Override
     boolean tls() {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the guide, and the commands that {@code pdctl recover} prints, exactly as they appear. */
-@Tag("slow")
+@Tag("long")
 class LostQuorumGuideTest {
     private static final String PD_QUORUM = "PD has lost its quorum";
     private static final String REGIONS = "Regions have lost their quorum";
@@ -112,7 +112,6 @@ class LostQuorumGuideTest {
 
     /** The newest log is on a stopped member, and the only live member lags. */
     @Test
-    @Tag("long")
     void keepsTheNewestLogUnderMutualTlsAndAuthentication() {
         assumeTrue(host.attempt("command -v curl").exitCode() == 0, "curl is not installed");
         host.configure(

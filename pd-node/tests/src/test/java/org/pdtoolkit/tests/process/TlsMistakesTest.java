@@ -26,7 +26,7 @@ import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFiles;
 
 /** Tests that pdctl and the logs of both members name the cause of each TLS mistake. */
-@Tag("slow")
+@Tag("long")
 class TlsMistakesTest {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
@@ -172,7 +172,6 @@ class TlsMistakesTest {
                 "CN=node .*usage clientAuth");
     }
 
-    @Tag("long")
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
