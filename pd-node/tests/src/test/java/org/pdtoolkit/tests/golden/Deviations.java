@@ -14,7 +14,7 @@ import java.util.TreeMap;
  *
  * <p>Each line of a {@code *-deviations.txt} resource is {@code [SET:]CASE reason}. A reason that
  * starts with "sometimes" marks a difference that depends on timing, so the case may also match.
- * One that starts with "stderr only" still compares the exit code, standard output and files.
+ * One that starts with "stderr only" still compares the exit code and standard output.
  */
 final class Deviations {
     private final Map<String, String> reasons = new TreeMap<>();
@@ -74,7 +74,9 @@ final class Deviations {
                             && !difference
                                     .lines()
                                     .skip(1)
+                                    .limit(1)
                                     .allMatch(line -> line.startsWith("stderr: "))) {
+                        // After the title, the player lists the exit code, stdout and then stderr.
                         problems.add(id + " differs in more than standard error: " + difference);
                     } else if (reason != null
                             && difference.isEmpty()

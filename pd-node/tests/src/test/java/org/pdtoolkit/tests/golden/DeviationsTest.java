@@ -35,7 +35,7 @@ class DeviationsTest {
     void aDeviationOnStandardErrorExcusesNothingElse() {
         Deviations notes = new Deviations("ctl", List.of("a-1 stderr only: a note"));
 
-        assertEquals(List.of(), notes.check(Map.of("a-1", "title\nstderr: x")));
+        assertEquals(List.of(), notes.check(Map.of("a-1", "title\nstderr: x\n y")));
         assertEquals(1, notes.check(Map.of("a-1", "title\nexit code 1\nstderr: x")).size());
     }
 
