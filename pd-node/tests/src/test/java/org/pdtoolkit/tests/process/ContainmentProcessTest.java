@@ -183,9 +183,10 @@ class ContainmentProcessTest {
         assertTrue(failures.contains("\"internal_errors\": []"), failures);
         assertTrue(ok("GET", "/metrics").contains("\npd_invalid_records " + RECORDS.size()));
         String doctor = Pdctl.run(cluster, "doctor");
+        String urls = "pdctl -u " + String.join(",", cluster.clientUrls());
         assertTrue(doctor.startsWith("9 "), doctor);
         assertTrue(doctor.contains("scheduling is stopped by invalid record rules/61-61"), doctor);
-        assertTrue(doctor.contains("pdctl unsafe delete-record rules/61-61"), doctor);
+        assertTrue(doctor.contains(urls + " unsafe delete-record rules/61-61"), doctor);
 
         String deleted = Pdctl.run(cluster, "unsafe", "delete-record", "rules/61-61");
         assertTrue(deleted.startsWith("0 "), deleted);
