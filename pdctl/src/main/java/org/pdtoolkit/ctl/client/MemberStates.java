@@ -16,7 +16,8 @@ import java.util.Optional;
  * @param members all members, sorted by name
  */
 public record MemberStates(List<Member> members) {
-    private static final Duration TIMEOUT_MAX = Duration.ofSeconds(5);
+    private static final long PROBE_MILLIS_MIN = 5_000;
+    private static final long PROBE_MILLIS_MAX = 15_000;
 
     /** A member's part in Raft, as the member itself reports it. */
     public enum Role {
@@ -105,15 +106,16 @@ public record MemberStates(List<Member> members) {
 
     /**
      * Lists the members through the first endpoint that responds, then asks all members in
-     * parallel. Each request takes at most 5 seconds, or the connection's timeout if shorter.
+     * parallel. Each request gets half of the connection's timeout, within 5 to 15 seconds, and
+     * never more than that timeout.
      *
      * @throws CtlException if no endpoint returns the member list
      */
     public static MemberStates read(Connection connection) {
+        long millis = connection.timeout().toMillis();
+        long limit = Math.max(PROBE_MILLIS_MIN, Math.min(millis / 2, PROBE_MILLIS_MAX));
         Connection quick =
-                connection.timeout().compareTo(TIMEOUT_MAX) > 0
-                        ? connection.withTimeout(TIMEOUT_MAX)
-                        : connection;
+                millis > limit ? connection.withTimeout(Duration.ofMillis(limit)) : connection;
         List<Member> listed = list(connection, quick);
         listed.sort(Comparator.comparing(Member::name).thenComparing(Member::id));
         return new MemberStates(ParallelReads.map(listed, member -> ask(member, quick)));

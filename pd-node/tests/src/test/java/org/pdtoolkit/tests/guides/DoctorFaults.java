@@ -239,7 +239,7 @@ abstract class DoctorFaults {
     }
 
     @Test
-    @Order(Integer.MAX_VALUE - 1)
+    @Order(Integer.MAX_VALUE - 3)
     void oneMemberDownAndThenTwo() {
         List<String> followers = lab.followers();
         lab.host().run("systemctl kill pd-node@" + followers.get(0));
@@ -288,6 +288,7 @@ abstract class DoctorFaults {
     }
 
     @Test
+    @Order(Integer.MAX_VALUE - 1)
     void aLeftoverLearner() {
         String peerUrl = lab.url(4).replace("2379", "2380");
         String peers =

@@ -62,7 +62,7 @@ final class Examination {
 
     /** Repeats doctor until its problems meet a condition, and returns them. */
     List<Problem> await(String what, Predicate<List<Problem>> condition) {
-        long end = System.nanoTime() + GuideHost.PATIENCE.toNanos() / 2;
+        long end = System.nanoTime() + GuideHost.PATIENCE.toNanos();
         while (true) {
             List<Problem> problems = problems();
             if (condition.test(problems)) {
