@@ -168,6 +168,7 @@ class DoctorTest {
             case "no majority" -> {
                 members(dead);
                 responses.put("members", "500 'etcdserver: request timed out'");
+                responses.put("config", "500 'etcdserver: request timed out'");
             }
             default -> injectInData(fault);
         }

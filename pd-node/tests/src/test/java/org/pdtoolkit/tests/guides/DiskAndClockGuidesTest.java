@@ -87,8 +87,8 @@ class DiskAndClockGuidesTest {
         guide.run("PD's storage quota");
         assertTrue(lab.put("another", new byte[1]));
 
-        lab.host().run("export STORE=" + lab.storeId(4));
-        assertPrints("low-space-ratio", guide.run("A store's disk"));
+        assertPrints("simulated-store-4", guide.run("A store's disk"));
+        assertEquals("[60]", lab.pdctl("store limit --jq '[.[][]] | unique'"));
         lab.setStoreFault(4, "full", false);
         doctor.awaitHealthy();
         guide.assertAllRan();

@@ -34,14 +34,14 @@ public final class DoctorCommand {
         new HostChecks(cluster, report).run();
         new ClockChecks(cluster, commands, report).run();
         new StorageChecks(cluster, commands, report).run();
-        report.attempt(UrlChecks.CHECK, new UrlChecks(cluster, report)::run);
         if (cluster.hasLeader()) {
+            report.attempt(UrlChecks.CHECK, new UrlChecks(cluster, report)::run);
             report.attempt("stores", () -> checkData(call, cluster, commands, report));
             report.attempt(MarkerChecks.CHECK, new MarkerChecks(cluster, commands, report)::run);
         } else {
             report.warning(
                     "stores",
-                    "stores, regions and scheduling were not checked, because that needs"
+                    "URLs, stores, regions and scheduling were not checked, because that needs"
                             + " a PD leader",
                     "run doctor again when there is a leader");
         }

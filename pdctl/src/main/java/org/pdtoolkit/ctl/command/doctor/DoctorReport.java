@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.SafeText;
@@ -72,7 +73,9 @@ final class DoctorReport implements View {
         warning(
                 check,
                 "not checked: " + why.getMessage(),
-                why.hint().isEmpty() ? "run doctor again" : why.hint());
+                why.hint().isEmpty() || why.exit() == ExitCode.UNKNOWN_OUTCOME
+                        ? "run doctor again"
+                        : why.hint());
     }
 
     /** Runs a check. A failure in it becomes a finding, so that the other checks still run. */
