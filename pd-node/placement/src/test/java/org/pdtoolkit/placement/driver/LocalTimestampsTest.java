@@ -129,8 +129,8 @@ class LocalTimestampsTest {
     }
 
     /**
-     * PD issue #3386: a member must respect an allocator transfer that is requested after it read
-     * the allocator's state but before it campaigns.
+     * A member must respect an allocator transfer that is requested after it read the allocator's
+     * state but before it campaigns.
      */
     @Test
     void nobodyElseWinsWhileATransferIsOrdered() {
