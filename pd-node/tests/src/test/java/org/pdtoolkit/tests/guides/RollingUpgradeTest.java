@@ -1,7 +1,6 @@
 package org.pdtoolkit.tests.guides;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -40,11 +39,14 @@ class RollingUpgradeTest {
 
     @TempDir Path directory;
 
+    private Path release;
+
     @Test
     void noResultIsWrongAndNoGapExceedsAPlannedTransfer() throws Exception {
+        release = release();
         String old =
                 "#!/usr/bin/env bash\nPD_NODE_JAVA_OPTS='-Xmx256m -XX:TieredStopAtLevel=1' exec '"
-                        + release().resolve("scripts/pd-node")
+                        + release.resolve("scripts/pd-node")
                         + "' \"$@\"\n";
         try (GuideHost host = new GuideHost(directory);
                 PdEndpoints endpoints = new PdEndpoints(host.clientUrls())) {
@@ -100,19 +102,19 @@ class RollingUpgradeTest {
      * Installs a release, restarts the members, and checks that exactly one planned transfer
      * happened.
      */
-    private static void restartAll(GuideHost host, String launcher, boolean old)
-            throws IOException {
+    private void restartAll(GuideHost host, String launcher, boolean old) throws IOException {
         long before = host.run(LEADER_CHANGES).lines().count();
         host.install("pd-node", launcher);
         host.run("pd-rolling-restart");
         List<String> causes = host.run(LEADER_CHANGES).lines().toList();
         assertEquals(before + 1, causes.size(), causes::toString);
         assertTrue(causes.get(0).startsWith("handed over"), causes::toString);
-        List<String> commits =
-                host.run("pdctl member -o raw --jq '.members[].git_hash'").lines().toList();
-        assertFalse(
-                commits.stream().anyMatch(commit -> commit.startsWith(RELEASE) != old),
-                commits::toString);
+        // The old release reports no commit, so its processes are recognized by their class path.
+        for (int member = 1; member <= 3; member++) {
+            String pid = host.run("cat \"$GUIDE_HOST\"/run/pd-node@pd" + member + ".service.pid");
+            String command = Files.readString(Path.of("/proc", pid, "cmdline"));
+            assertEquals(old, command.contains(release + "/"), command);
+        }
         assertEquals(
                 "7\n", host.run("pdctl config show --jq '.schedule[\"leader-schedule-limit\"]'"));
         host.await("test $(pdctl region --jq .count) -ge 8");
