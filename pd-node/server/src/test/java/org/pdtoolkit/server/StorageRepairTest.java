@@ -15,6 +15,8 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -138,6 +140,27 @@ class StorageRepairTest {
                 assertEquals(damaged, files(aside));
                 cluster.assertRejoins("pd3", oldId, learner, "key");
             }
+        }
+    }
+
+    /** The directory is named by the second, which can repeat or be set back. */
+    @Test
+    void neverMixesTheOldDataWithThatOfAnEarlierRepair() throws IOException {
+        try (RepairCluster cluster = new RepairCluster(folder, "http", "")) {
+            Path data = cluster.data("pd3");
+            cluster.stop("pd3");
+            Map<String, Bytes> before = files(data);
+            Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+            for (int second = 0; second < 300; second++) {
+                String time = now.plusSeconds(second).toString().replaceAll("[-:]", "");
+                Path earlier = Files.createDirectory(data.resolve(RepairState.SET_ASIDE + time));
+                Files.writeString(earlier.resolve("FORMAT"), "earlier");
+            }
+
+            assertOutcome(0, "repaired", cluster.repair("pd3", "--force"));
+
+            Path aside = data.resolve(RepairState.read(data).orElseThrow().setAside());
+            assertEquals(before, files(aside));
         }
     }
 

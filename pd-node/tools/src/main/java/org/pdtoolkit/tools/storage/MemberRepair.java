@@ -97,7 +97,8 @@ final class MemberRepair {
                                         RepairState.Phase.REMOVING,
                                         voter,
                                         data.backend(),
-                                        RepairState.SET_ASIDE + TIME.format(Instant.now()),
+                                        data.unusedName(
+                                                RepairState.SET_ASIDE + TIME.format(Instant.now())),
                                         Optional.empty()));
         if (old.isPresent()) {
             if (data.isUntouched()) {

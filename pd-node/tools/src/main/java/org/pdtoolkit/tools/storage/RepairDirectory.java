@@ -196,6 +196,15 @@ final class RepairDirectory {
         }
     }
 
+    /** Returns the name, with a number appended if the directory already has such an entry. */
+    String unusedName(String name) {
+        String unused = name;
+        for (int n = 2; Files.exists(path.resolve(unused), LinkOption.NOFOLLOW_LINKS); n++) {
+            unused = name + "-" + n;
+        }
+        return unused;
+    }
+
     /**
      * Moves the member's data into a subdirectory. Never overwrites a file.
      *
