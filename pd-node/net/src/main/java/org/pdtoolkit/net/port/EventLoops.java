@@ -10,6 +10,7 @@ import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.EventExecutor;
 import java.util.concurrent.TimeUnit;
 
 /** The Netty event loops of a port: epoll if its native library loads, otherwise NIO. */
@@ -44,10 +45,24 @@ final class EventLoops implements AutoCloseable {
         return channelType;
     }
 
+    /**
+     * Stops the loops without waiting for them. Call this after the listening sockets are closed.
+     */
     @Override
-    public void close() {
+    public synchronized void close() {
+        if (boss.isShuttingDown()) {
+            return;
+        }
         boss.shutdownGracefully(0, 1, TimeUnit.SECONDS);
-        workers.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        // A loop that is shutting down refuses to register the connections that are already in its
+        // queue, and Netty logs a stack trace for each. The shutdown therefore queues behind them.
+        for (EventExecutor worker : workers) {
+            worker.execute(() -> shutDown(worker));
+        }
+    }
+
+    private static void shutDown(EventExecutor worker) {
+        worker.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
 
     private static DefaultThreadFactory name(String pool) {
