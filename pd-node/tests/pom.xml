@@ -16,8 +16,9 @@
   <description>Scenarios over real processes, architecture rules, benchmarks.</description>
 
   <properties>
-    <!-- These tests spend most of their time waiting for the processes that they start. -->
-    <test.forks>3</test.forks>
+    <!-- One fork can compute while the other waits for its nodes. With more forks on two cores, nodes
+         get too little CPU to keep their leases. -->
+    <test.forks>2</test.forks>
   </properties>
 
   <dependencies>
@@ -207,9 +208,6 @@
           <name>quick</name>
         </property>
       </activation>
-      <properties>
-        <test.forks>2</test.forks>
-      </properties>
       <build>
         <plugins>
           <plugin>

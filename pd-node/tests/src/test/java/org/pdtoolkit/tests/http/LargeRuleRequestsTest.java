@@ -53,7 +53,8 @@ class LargeRuleRequestsTest {
 
     @BeforeEach
     void start() {
-        cluster = new LocalCluster(List.of("file"), directory, List.of());
+        // On a busy machine, a full collection of the small heap can outlast the default lease.
+        cluster = new LocalCluster(List.of("file"), directory, List.of("--lease=60"));
         client = new ScaleClient(cluster);
     }
 

@@ -64,6 +64,7 @@ class AuthProcessTest {
                 EtcdSession.untilServed(PATIENCE, () -> alice.kv().put(put("a/1", "2")));
             }
             cluster.node(leader).start();
+            cluster.awaitAll(PATIENCE);
             String killed = cluster.clientUrl(leader);
             String root = EtcdSession.login(killed, "root", "top");
             try (EtcdSession session = EtcdSession.withToken(url, root)) {
