@@ -29,9 +29,11 @@ public sealed interface PlacementEvent {
 
         @Override
         public String message() {
-            return (created ? "created" : "joined")
-                    + " the cluster: id="
-                    + Long.toUnsignedString(clusterId);
+            // The guide to pd-recover searches the log for PD's wording.
+            return "init cluster id: cluster-id="
+                    + Long.toUnsignedString(clusterId)
+                    + " created="
+                    + created;
         }
     }
 
@@ -333,8 +335,8 @@ public sealed interface PlacementEvent {
 
         @Override
         public String message() {
-            return "reserved a new range of ids for allocation: last="
-                    + Long.toUnsignedString(lastId);
+            // The guide to pd-recover searches the log for PD's wording.
+            return "idAllocator allocates a new id: new-end=" + Long.toUnsignedString(lastId);
         }
     }
 
