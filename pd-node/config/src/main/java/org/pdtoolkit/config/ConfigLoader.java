@@ -85,10 +85,15 @@ public final class ConfigLoader {
         if (flags.help()) {
             return new LoadResult.Exit(LoadResult.EXIT_OK, HelpText.help(), "");
         }
-        if (flags.version()) {
-            return new LoadResult.Exit(LoadResult.EXIT_OK, HelpText.version(), "");
-        }
-        return new ConfigLoader(new ConfigSources(flags, environment)).resolve(check);
+        ConfigLoader loader = new ConfigLoader(new ConfigSources(flags, environment));
+        return flags.version() ? loader.version() : loader.resolve(check);
+    }
+
+    /** Returns the output of {@code --version}, which succeeds even if options are invalid. */
+    private LoadResult version() {
+        parse(ConfigSchema.ANNOUNCED_VERSION);
+        String announced = new NodeConfig(values, Map.of()).announcedVersion();
+        return new LoadResult.Exit(LoadResult.EXIT_OK, HelpText.version(announced), "");
     }
 
     private LoadResult resolve(ClusterSettingsCheck check) {

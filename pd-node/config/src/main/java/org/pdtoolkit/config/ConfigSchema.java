@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.pdtoolkit.config.ConfigKey.Group;
+import org.pdtoolkit.wire.Version;
 
 /**
  * Defines every option of the node, in the order of the help and the man pages.
@@ -168,6 +169,15 @@ public final class ConfigSchema {
                             "Let the leader fetch region size and bucket settings from a"
                                     + " store's status address (GET /config). If false, the leader"
                                     + " does not connect to stores for these settings.")
+                    .register(LIST::add);
+
+    static final ConfigKey<String> ANNOUNCED_VERSION =
+            key("announced-version", ConfigType.semanticVersion(), Group.CLUSTER)
+                    .defaults(Version.PD_DEFAULT)
+                    .doc(
+                            "PD version that this member reports to clients. TiDB Lightning"
+                                    + " rejects a PD whose major version is above its own. Changes"
+                                    + " no other behavior; use the same value on all members.")
                     .register(LIST::add);
 
     // ---- Discovery

@@ -37,6 +37,13 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
     private static final Pattern NAME = Pattern.compile("[^,=\\p{Cntrl}]+");
     private static final Pattern BACKEND_NAME = Pattern.compile("[a-z][a-z0-9-]*");
 
+    /** The grammar of semver.org, with numbers that fit the 64 bits of Go's parsers. */
+    private static final Pattern SEMANTIC_VERSION =
+            Pattern.compile(
+                    "v?N\\.N\\.N(-P(\\.P)*)?(\\+[\\p{Alnum}-]+(\\.[\\p{Alnum}-]+)*)?"
+                            .replace("P", "(N|\\d*[\\p{Alpha}-][\\p{Alnum}-]*)")
+                            .replace("N", "(0|[1-9]\\d{0,17})"));
+
     /** The character that Java substitutes for bytes that are invalid in the locale's encoding. */
     private static final char REPLACEMENT_CHARACTER = '\uFFFD';
 
@@ -55,6 +62,20 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
     /** Returns the type for a comma-separated list of strings. */
     static ConfigType<List<String>> stringList(String placeholder) {
         return new ConfigType<>(placeholder + "[,...]", "", CommaList::items);
+    }
+
+    static ConfigType<String> semanticVersion() {
+        return new ConfigType<>(
+                "VERSION",
+                "a semantic version such as 8.5.0 or v8.5.0",
+                text -> {
+                    if (text.length() <= NAME_LENGTH_MAX
+                            && SEMANTIC_VERSION.matcher(text).matches()) {
+                        return text;
+                    }
+                    throw new ConfigValueException(
+                            "expected a semantic version such as 8.5.0, got \"" + text + "\"");
+                });
     }
 
     static ConfigType<String> tlsVersion() {

@@ -5,7 +5,6 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Properties;
 import org.pdtoolkit.config.ConfigKey.Group;
-import org.pdtoolkit.wire.Version;
 
 /** Generates the output of {@code --help} and {@code -V} from the {@link ConfigSchema}. */
 final class HelpText {
@@ -106,11 +105,11 @@ final class HelpText {
      * Returns the version output. The first line matches pd-server's, because deployment tools
      * parse it.
      */
-    static String version() {
+    static String version(String announced) {
         return "Release Version: "
                 + release()
                 + "\nEdition: pd-toolkit\nPD Version Announced to Clients: "
-                + Version.SERVER
+                + announced
                 + "\nJava: "
                 + Runtime.version()
                 + "\n";

@@ -263,6 +263,11 @@ public final class NodeConfig {
         return get(ConfigSchema.SYNC_STORE_CONFIG);
     }
 
+    /** Returns the PD version that this member reports to clients. */
+    public String announcedVersion() {
+        return get(ConfigSchema.ANNOUNCED_VERSION);
+    }
+
     public boolean warmUp() {
         return get(TuningKeys.WARM_UP);
     }

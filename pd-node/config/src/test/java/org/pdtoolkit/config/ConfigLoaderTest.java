@@ -309,6 +309,20 @@ class ConfigLoaderTest {
     }
 
     @Test
+    void theAnnouncedVersionMustBeSemantic() {
+        for (String valid : List.of("8.5.0", "v8.5.10", "0.0.0-0a.1.x-y+001.b", "9.0.0-beta.1")) {
+            Map<String, String> environment = Map.of("PD_NODE_ANNOUNCED_VERSION", valid);
+            String printed = refused(load(environment, "-V")).stdoutText();
+            assertTrue(printed.contains("Announced to Clients: " + valid + "\n"), printed);
+        }
+        String invalid = "8 8.5 8.5.0.1 08.5.0 V8.5.0 8.5.0- 8.5.0-01 8.5.0-a..b 8.5.0+ 8.5.0-é";
+        for (String text : (invalid + " 8.5.99999999999999999999 nightly").split(" ")) {
+            String error = refused(load(Map.of(), "--announced-version=" + text)).stderrText();
+            assertTrue(error.contains("expected a semantic version"), text + ": " + error);
+        }
+    }
+
+    @Test
     void helpAndVersionComeBeforeProblems() {
         LoadResult.Exit help = refused(load(Map.of(), "--lease=0", "--help"));
         assertEquals(LoadResult.EXIT_OK, help.code());

@@ -62,7 +62,6 @@ import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.server.observe.FailureReporter;
-import org.pdtoolkit.wire.Version;
 import org.pdtoolkit.wire.metapb.Store;
 
 /**
@@ -291,7 +290,7 @@ final class ClusterWiring implements Wiring {
         NodeInfo info =
                 new NodeInfo(
                         node.config().name(),
-                        Version.SERVER,
+                        node.config().announcedVersion(),
                         PlacementWiring.NO_BUILD,
                         PlacementWiring.NO_BUILD,
                         SystemClock.INSTANCE.wallMillis() / 1_000);

@@ -41,6 +41,7 @@ record NodeWiring(List<Wiring> all, Optional<PlacementWiring> placement) {
                         new AccessWiring(node, placement, etcd.tokens()),
                         new MaintenanceWiring(placement, cluster, etcd.checks()),
                         new KeyspaceWiring(node, placement, cluster),
+                        new DiagnosticsWiring(node),
                         new GcWiring(placement, cluster),
                         new ResourceGroupWiring(node, placement, cluster),
                         new MetaStorageWiring(placement, etcd.guardedKv()));

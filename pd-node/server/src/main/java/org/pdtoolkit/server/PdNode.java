@@ -82,7 +82,7 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
         LOG.info(
                 "pd-node {} starts: name={} data-dir={} client-urls={} peer-urls={} storage={}"
                         + " java={}",
-                Version.SERVER,
+                config.announcedVersion(),
                 config.name(),
                 config.dataDir().toAbsolutePath(),
                 config.clientUrls(),

@@ -42,7 +42,6 @@ import org.pdtoolkit.server.observe.NodeMetrics;
 import org.pdtoolkit.server.observe.PlacementMetrics;
 import org.pdtoolkit.server.settings.FileSettings;
 import org.pdtoolkit.server.settings.SettingsSeed;
-import org.pdtoolkit.wire.Version;
 import org.pdtoolkit.wire.pdpb.Member;
 
 /**
@@ -89,7 +88,7 @@ final class PlacementWiring implements Wiring {
         memberClient = new MemberClient(node.tls());
         node.runtime().incarnation(driver::clusterId);
         counters.register(node.metrics());
-        NodeMetrics.registerPd(node.metrics(), driver, Version.SERVER);
+        NodeMetrics.registerPd(node.metrics(), driver, node.config().announcedVersion());
         metrics = new PlacementMetrics(node.metrics(), driver, driver);
     }
 
@@ -109,7 +108,7 @@ final class PlacementWiring implements Wiring {
                 Bytes.wrap(self.toByteArray()),
                 PlacementWiring::memberIdOf,
                 deployPath(),
-                Version.SERVER,
+                config.announcedVersion(),
                 NO_BUILD,
                 config.localTso(),
                 config.zone(),

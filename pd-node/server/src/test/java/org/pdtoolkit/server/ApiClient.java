@@ -31,6 +31,7 @@ import javax.net.SocketFactory;
 import org.pdtoolkit.net.support.RawHttp;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFiles;
+import org.pdtoolkit.wire.diagnosticspb.DiagnosticsGrpc;
 import org.pdtoolkit.wire.etcdserverpb.AuthGrpc;
 import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
@@ -51,6 +52,7 @@ final class ApiClient implements AutoCloseable {
             Stream.of(
                             AuthGrpc.getServiceDescriptor(),
                             ClusterGrpc.getServiceDescriptor(),
+                            DiagnosticsGrpc.getServiceDescriptor(),
                             ElectionGrpc.getServiceDescriptor(),
                             HealthGrpc.getServiceDescriptor(),
                             KVGrpc.getServiceDescriptor(),

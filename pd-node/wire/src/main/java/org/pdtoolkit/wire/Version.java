@@ -3,11 +3,11 @@ package org.pdtoolkit.wire;
 /** The versions that the node reports to clients. */
 public final class Version {
     /**
-     * The product version in the {@code version} and {@code status} endpoints and in member
-     * records. The leading numbers are the PD version whose API is served, because clients parse
-     * the string as a semantic version to enable features.
+     * The default of {@code announced-version}, which the {@code version} and {@code status}
+     * endpoints and the member records report. The leading numbers are the PD version whose API is
+     * served, because clients parse the string as a semantic version to enable features.
      */
-    public static final String SERVER = "9.0.0-toolkit.1";
+    public static final String PD_DEFAULT = "9.0.0-toolkit.1";
 
     /** The etcd version whose API is served. etcd clients enable features based on it. */
     public static final String ETCD_SERVER = "3.6.0";

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.pdtoolkit.wire.apipb.Apipb;
 import org.pdtoolkit.wire.authpb.Authpb;
+import org.pdtoolkit.wire.diagnosticspb.Diagnosticspb;
 import org.pdtoolkit.wire.encryptionpb.Encryptionpb;
 import org.pdtoolkit.wire.eraftpb.Eraftpb;
 import org.pdtoolkit.wire.etcdserverpb.Etcdserverpb;
@@ -66,6 +67,7 @@ class WireLayoutTest {
     private static Map<String, FileDescriptor> files() {
         Map<String, FileDescriptor> files = new LinkedHashMap<>();
         files.put("apipb", Apipb.getDescriptor());
+        files.put("diagnosticspb", Diagnosticspb.getDescriptor());
         files.put("encryptionpb", Encryptionpb.getDescriptor());
         files.put("eraftpb", Eraftpb.getDescriptor());
         files.put("meta_storagepb", MetaStoragepb.getDescriptor());

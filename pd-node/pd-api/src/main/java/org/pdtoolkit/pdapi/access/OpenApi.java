@@ -32,7 +32,8 @@ public final class OpenApi {
             String[] words = line.split(" ", 2);
             schemas.put(words[0], SchemaNotation.schema(words[1]));
         }
-        Object info = Map.of("title", "pd-node", "version", Version.SERVER, "description", ABOUT);
+        Object info =
+                Map.of("title", "pd-node", "version", Version.PD_DEFAULT, "description", ABOUT);
         return sorted(
                 Map.of(
                         "openapi",

@@ -2,6 +2,7 @@ package org.pdtoolkit.pdapi.http;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
+import java.util.List;
 import java.util.function.Predicate;
 import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
@@ -57,6 +58,18 @@ public final class RequestPattern implements Predicate<String> {
     }
 
     /**
+     * Compiles up to {@code countMax} expressions.
+     *
+     * @throws ApiException if there are more, or one is invalid or too large
+     */
+    public static List<RequestPattern> compileAll(List<String> regexes, int countMax) {
+        if (regexes.size() > countMax) {
+            throw refusal("%d expressions, expected at most %d", regexes.size(), countMax);
+        }
+        return regexes.stream().map(RequestPattern::compile).toList();
+    }
+
+    /**
      * Returns whether the expression matches.
      *
      * @throws ApiException if this request has used up {@link #STEPS_MAX}
@@ -70,6 +83,11 @@ public final class RequestPattern implements Predicate<String> {
                             + " simpler one",
                     STEPS_MAX);
         }
+        return testUnmetered(input);
+    }
+
+    /** Matches without the limit on steps, for background work that the client can cancel. */
+    public boolean testUnmetered(String input) {
         return pattern.matcher(input).find();
     }
 

@@ -61,6 +61,7 @@ final class RpcTable {
         rows("v3electionpb.Election", Kind.WRITE, "Campaign Proclaim Resign");
         rows("v3lockpb.Lock", Kind.WRITE, "Lock Unlock");
         rows("grpc.health.v1.Health", Kind.READ, "Check Watch");
+        rows("diagnosticspb.Diagnostics", Kind.READ, "search_log server_info");
         rows("meta_storagepb.MetaStorage", Kind.READ, "Watch Get");
         rows("meta_storagepb.MetaStorage", Kind.WRITE, "Put Delete");
         rows(

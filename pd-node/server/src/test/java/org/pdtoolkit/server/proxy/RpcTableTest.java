@@ -10,6 +10,7 @@ import io.grpc.health.v1.HealthGrpc;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.server.proxy.RpcTable.Kind;
+import org.pdtoolkit.wire.diagnosticspb.DiagnosticsGrpc;
 import org.pdtoolkit.wire.etcdserverpb.AlarmRequest;
 import org.pdtoolkit.wire.etcdserverpb.AuthGrpc;
 import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
@@ -36,6 +37,7 @@ class RpcTableTest {
                     ClusterGrpc.getServiceDescriptor(),
                     MaintenanceGrpc.getServiceDescriptor(),
                     AuthGrpc.getServiceDescriptor(),
+                    DiagnosticsGrpc.getServiceDescriptor(),
                     ElectionGrpc.getServiceDescriptor(),
                     LockGrpc.getServiceDescriptor(),
                     PDGrpc.getServiceDescriptor(),

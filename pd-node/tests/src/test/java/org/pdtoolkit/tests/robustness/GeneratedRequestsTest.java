@@ -75,7 +75,7 @@ class GeneratedRequestsTest {
     private static final Pattern COSTLY =
             Pattern.compile(
                     "(?i)snapshot$|defragment|/hash|/metrics|openapi|swagger|health$|/audit$"
-                            + "|cache/regions");
+                            + "|cache/regions|server_info");
 
     /**
      * Matches the routes and RPCs that change stores, regions, operators or rules. They are called

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.pdtoolkit.etcdapi.gateway.GatewayRoute;
+import org.pdtoolkit.wire.diagnosticspb.DiagnosticsGrpc;
 import org.pdtoolkit.wire.etcdserverpb.AuthGrpc;
 import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
@@ -57,6 +58,7 @@ final class RpcGenerator {
                     ClusterGrpc.getServiceDescriptor(),
                     MaintenanceGrpc.getServiceDescriptor(),
                     AuthGrpc.getServiceDescriptor(),
+                    DiagnosticsGrpc.getServiceDescriptor(),
                     ElectionGrpc.getServiceDescriptor(),
                     LockGrpc.getServiceDescriptor(),
                     HealthGrpc.getServiceDescriptor());
