@@ -74,7 +74,7 @@ public final class TemporarySettings implements RecordReader {
      * @param value the JSON value, which may be invalid
      * @param until the expiry time in Unix milliseconds
      */
-    private record Entry(Object value, long until) {
+    public record Entry(Object value, long until) {
         static Entry fromJson(Map<?, ?> json) {
             return new Entry(json.get(VALUE), json.get(UNTIL) instanceof Long until ? until : 0);
         }
@@ -203,17 +203,26 @@ public final class TemporarySettings implements RecordReader {
     }
 
     private static Change<Void> written(Map<String, Entry> stored) {
-        Map<String, Object> json = new TreeMap<>();
-        stored.forEach((path, entry) -> json.put(path, entry.toJson()));
         Change.Writes writes = new Change.Writes();
         return stored.isEmpty()
                 ? writes.delete(PATH).returning(null)
-                : writes.put(PATH, JsonTree.encode(json)).returning(null);
+                : writes.put(PATH, encode(stored)).returning(null);
+    }
+
+    /** Encodes the value of {@link KeyPath#CONFIG_TTL} from entries by dotted setting name. */
+    public static Bytes encode(Map<String, Entry> entries) {
+        Map<String, Object> json = new TreeMap<>();
+        entries.forEach((path, entry) -> json.put(path, entry.toJson()));
+        return JsonTree.encode(json);
     }
 
     private static Map<String, Entry> stored(Records records) {
+        return decode(records.get(PATH));
+    }
+
+    /** Decodes the output of {@link #encode}. A null or malformed record has no entries. */
+    public static Map<String, Entry> decode(Bytes record) {
         Map<String, Entry> entries = new TreeMap<>();
-        Bytes record = records.get(PATH);
         if (record != null && LenientJson.parse(record).value() instanceof Map<?, ?> all) {
             all.forEach(
                     (path, entry) -> {

@@ -2,7 +2,6 @@ package org.pdtoolkit.kv.auth;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Iterator;
 import java.util.List;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.Alarm;
@@ -63,6 +62,15 @@ public final class AlarmTable {
      * to be passed to {@link #publish} after the batch is committed.
      */
     public List<Alarm> stageSet(Alarm alarm, Batch batch) {
+        stage(alarm, batch);
+        List<Alarm> next = without(alarm);
+        next.add(alarm);
+        next.sort(ORDER);
+        return next;
+    }
+
+    /** Adds the write that stores an alarm to {@code batch}. */
+    public static void stage(Alarm alarm, Batch batch) {
         batch.put(
                 Space.META,
                 key(alarm),
@@ -70,10 +78,6 @@ public final class AlarmTable {
                         .writeByte(FORMAT)
                         .writeByte(alarm.automatic() ? 1 : 0)
                         .toBytes());
-        List<Alarm> next = without(alarm);
-        next.add(alarm);
-        next.sort(ORDER);
-        return next;
     }
 
     /**
@@ -91,15 +95,18 @@ public final class AlarmTable {
 
     /** Loads all alarms from the store, at startup or after a snapshot was installed. */
     public void load(OrderedStore store) {
-        List<Alarm> loaded = new ArrayList<>();
         try (OrderedStore.View view = store.view()) {
-            Iterator<OrderedStore.Pair> records = view.scan(Space.META, PREFIX, PREFIX.prefixEnd());
-            while (records.hasNext()) {
-                loaded.add(read(records.next()));
-            }
+            publish(read(view));
         }
+    }
+
+    /** Returns the stored alarms, sorted by type and then member. */
+    public static List<Alarm> read(OrderedStore.View view) {
+        List<Alarm> loaded = new ArrayList<>();
+        view.scan(Space.META, PREFIX, PREFIX.prefixEnd())
+                .forEachRemaining(record -> loaded.add(read(record)));
         loaded.sort(ORDER);
-        publish(loaded);
+        return loaded;
     }
 
     private List<Alarm> without(Alarm alarm) {

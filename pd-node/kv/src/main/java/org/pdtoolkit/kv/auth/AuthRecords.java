@@ -26,7 +26,7 @@ import org.pdtoolkit.storage.StorageException;
  *  kv/auth/role/NAME    permissions
  * </pre>
  */
-final class AuthRecords {
+public final class AuthRecords {
     private static final Bytes STATE = Bytes.utf8("kv/auth/state");
     private static final Bytes USERS = Bytes.utf8("kv/auth/user/");
     private static final Bytes ROLES = Bytes.utf8("kv/auth/role/");
@@ -38,7 +38,7 @@ final class AuthRecords {
      * Adds to {@code batch} the writes that change the stored auth state from {@code before} to
      * {@code after}.
      */
-    static void stage(Batch batch, AuthState before, AuthState after) {
+    public static void stage(Batch batch, AuthState before, AuthState after) {
         batch.put(
                 Space.META,
                 STATE,
@@ -70,7 +70,7 @@ final class AuthRecords {
                 });
     }
 
-    static AuthState load(OrderedStore.View view) {
+    public static AuthState load(OrderedStore.View view) {
         Bytes switches = view.get(Space.META, STATE);
         if (switches == null) {
             return AuthState.INITIAL;

@@ -19,7 +19,8 @@ import org.pdtoolkit.kv.txn.RangeSet;
 
 /** An immutable snapshot of users, roles and permissions, with permission checks. Thread-safe. */
 public final class AuthState implements AuthView {
-    static final AuthState INITIAL = new AuthState(false, 1, new TreeMap<>(), new TreeMap<>());
+    public static final AuthState INITIAL =
+            new AuthState(false, 1, new TreeMap<>(), new TreeMap<>());
 
     /** The permissions reported for the {@link #ROOT} role: read and write on all keys. */
     private static final List<Permission> EVERYTHING =
@@ -44,7 +45,7 @@ public final class AuthState implements AuthView {
     private record Grants(RangeSet read, RangeSet write) {}
 
     /** Creates a state without copying the maps, so the caller must not modify them afterwards. */
-    AuthState(
+    public AuthState(
             boolean enabled,
             long revision,
             TreeMap<String, User> users,
@@ -55,11 +56,12 @@ public final class AuthState implements AuthView {
         this.roles = Collections.unmodifiableMap(roles);
     }
 
-    Map<String, User> userMap() {
+    public Map<String, User> userMap() {
         return users;
     }
 
-    Map<String, List<Permission>> roleMap() {
+    /** Returns the permissions as they were granted, by role name. */
+    public Map<String, List<Permission>> roleMap() {
         return roles;
     }
 

@@ -1,6 +1,6 @@
 package org.pdtoolkit.kv.machine;
 
-import java.util.Iterator;
+import java.util.function.BiConsumer;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.codec.ByteReader;
 import org.pdtoolkit.kv.codec.ByteWriter;
@@ -34,10 +34,7 @@ final class LeaseRecords {
     /** Loads all leases and their attached keys into an empty {@code table}. */
     static void load(OrderedStore store, KeyIndex index, LeaseTable table) {
         try (OrderedStore.View view = store.view()) {
-            Iterator<OrderedStore.Pair> records = view.scan(Space.META, PREFIX, PREFIX.prefixEnd());
-            while (records.hasNext()) {
-                load(records.next(), table);
-            }
+            load(view, table::grant);
         }
         index.visitAll(
                 (key, newest) -> {
@@ -48,7 +45,13 @@ final class LeaseRecords {
                 });
     }
 
-    private static void load(OrderedStore.Pair pair, LeaseTable table) {
+    /** Passes the id and TTL of each stored lease to {@code leases}. */
+    static void load(OrderedStore.View view, BiConsumer<Long, Long> leases) {
+        view.scan(Space.META, PREFIX, PREFIX.prefixEnd())
+                .forEachRemaining(record -> decode(record, leases));
+    }
+
+    private static void decode(OrderedStore.Pair pair, BiConsumer<Long, Long> leases) {
         try {
             byte[] key = pair.key().toArray();
             long id = Bytes.copyOf(key, PREFIX.size(), key.length).toLong();
@@ -63,7 +66,7 @@ final class LeaseRecords {
                                 + " ttl="
                                 + ttlSeconds);
             }
-            table.grant(id, ttlSeconds);
+            leases.accept(id, ttlSeconds);
         } catch (IllegalArgumentException e) {
             throw new StorageException.Corrupt(
                     "invalid lease record " + pair.key() + ": " + e.getMessage());

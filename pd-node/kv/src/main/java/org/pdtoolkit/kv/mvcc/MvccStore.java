@@ -207,7 +207,7 @@ public final class MvccStore {
         }
     }
 
-    private static long compactRevision(OrderedStore.View view) {
+    static long compactRevision(OrderedStore.View view) {
         Bytes mark = view.get(Space.META, COMPACT_KEY);
         try {
             return mark == null ? MvccState.NEVER_COMPACTED : mark.toLong();

@@ -55,6 +55,12 @@ public final class KeyPath {
     /** All temporary settings with their expiry times, as JSON. */
     public static final String CONFIG_TTL = "config_ttl";
 
+    /**
+     * Key prefix of pd-server's temporary settings, each under its dotted name and attached to a
+     * lease. Only the translation of snapshots to and from {@link #CONFIG_TTL} uses these keys.
+     */
+    public static final Bytes PD_SERVER_CONFIG_TTL = Bytes.utf8("/config/ttl/");
+
     /** Path prefix of the scheduler configurations, stored as JSON by scheduler name. */
     public static final String SCHEDULER_CONFIGS = "scheduler_config/";
 
@@ -150,6 +156,9 @@ public final class KeyPath {
 
     /** The running maintenance task, as JSON. */
     public static final String MAINTENANCE_TASK = "maintenance/task";
+
+    /** The path under which pd-server stores the value of {@link #MAINTENANCE_TASK}. */
+    public static final String PD_SERVER_MAINTENANCE_TASK = "maintenance/maintenance_lock";
 
     /**
      * Path of the marker whose value is "on" while stores are being restored from disk snapshots.
@@ -253,6 +262,11 @@ public final class KeyPath {
     /** Returns whether a key below {@link #localTso} is an {@link #allocatorTimestamp} key. */
     public static boolean isAllocatorTimestamp(Bytes key) {
         return key.toUtf8().endsWith("/timestamp");
+    }
+
+    /** Returns whether a key below {@link #members} is a {@link #leaderPriority} key. */
+    public static boolean isLeaderPriority(Bytes key) {
+        return key.toUtf8().endsWith("/leader_priority");
     }
 
     /** Returns the key for a path below {@code /pd/<cluster id>/}. */

@@ -12,6 +12,8 @@ class KeyPathTest {
     private static final String CONSTANTS =
             """
             PD_ROOT /pd/
+            PD_SERVER_CONFIG_TTL /config/ttl/
+            PD_SERVER_MAINTENANCE_TASK maintenance/maintenance_lock
             CLUSTER_ID /pd/cluster_id
             CLUSTER raft
             STORES raft/s/

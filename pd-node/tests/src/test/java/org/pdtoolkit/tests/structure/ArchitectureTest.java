@@ -81,7 +81,7 @@ class ArchitectureTest {
             config    | bytes units storage kv member wire net
             etcdapi   | bytes kv wire net
             pdapi     | bytes units kv schedule placement wire net cluster
-            tools     | bytes units storage raft kv member placement wire net config
+            tools | bytes units storage raft kv member schedule placement wire net cluster config
             """;
 
     /**

@@ -9,8 +9,12 @@ import picocli.CommandLine.Command;
 /** The {@code pd-node snapshot} command and its subcommands. */
 @Command(
         name = "pd-node snapshot",
-        description = "Inspects a saved snapshot, or restores a cluster from it.",
-        subcommands = {SnapshotStatusCommand.class, SnapshotRestoreCommand.class},
+        description = "Inspects a saved snapshot, restores a cluster from it, or converts it.",
+        subcommands = {
+            SnapshotStatusCommand.class,
+            SnapshotRestoreCommand.class,
+            SnapshotConvertCommand.class
+        },
         footer = "Example: pd-node snapshot status backup.db")
 public final class SnapshotCommand extends ToolCommand {
     private SnapshotCommand(Streams streams) {

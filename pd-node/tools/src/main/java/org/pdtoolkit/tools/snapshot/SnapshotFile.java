@@ -4,8 +4,6 @@ import java.io.BufferedInputStream;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,42 +12,47 @@ import java.util.Arrays;
 import org.pdtoolkit.member.content.ContentFormat;
 import org.pdtoolkit.member.content.ContentSink;
 import org.pdtoolkit.member.content.SnapshotFormat;
+import org.pdtoolkit.tools.bbolt.BoltFormat;
 import org.pdtoolkit.tools.storage.ContentDecoder;
 import org.pdtoolkit.tools.storage.ExitCode;
 import org.pdtoolkit.tools.storage.OfflineException;
 
 /**
- * A file in {@link SnapshotFormat} that a client saved from etcd's Snapshot RPC.
+ * A file that a client saved from etcd's Snapshot RPC: in {@link SnapshotFormat} if the server was
+ * pd-node, or a bbolt database if it was pd-server or etcd. Both end with the same digest.
  *
  * @param bytes the file size without the trailing digest
+ * @param bbolt whether the file is in etcd's format
+ * @param hasDigest whether the file ends with a digest
  */
-record SnapshotFile(Path path, long bytes) {
+record SnapshotFile(Path path, long bytes, boolean bbolt, boolean hasDigest) {
     private static final int BUFFER_BYTES = 1 << 16;
-    private static final int HEAD_BYTES = 20;
 
-    /** The offset of the magic number in a bbolt database, which is etcd's own snapshot format. */
-    private static final int BBOLT_OFFSET = 16;
-
-    private static final int BBOLT = 0xed0cdaed;
+    /** How to check the trailing digest. */
+    enum DigestCheck {
+        REQUIRED,
+        /** Like {@link #REQUIRED}, but accepts a copy of etcd's database, which has no digest. */
+        OPTIONAL_FOR_BBOLT,
+        /** Accepts a wrong or missing digest. All checks inside the file still apply. */
+        SKIPPED
+    }
 
     /**
      * Opens a snapshot file and validates its size, magic number and digest.
      *
-     * @param checkDigest if false, a wrong or missing digest is accepted; the block checksums
-     *     inside the file are still verified
      * @throws OfflineException if the file is not a valid snapshot
      */
-    static SnapshotFile open(Path path, boolean checkDigest) throws IOException {
+    static SnapshotFile open(Path path, DigestCheck check) throws IOException {
         if (!Files.isRegularFile(path)) {
             throw new OfflineException(
                     ExitCode.USAGE,
                     path + ": no such file. Give a file saved by 'pdctl snapshot save'");
         }
         long size = Files.size(path);
-        requireMagic(path);
+        boolean bbolt = isBbolt(path);
         long over = size % SnapshotFormat.UNIT_BYTES;
         boolean digest = over == SnapshotFormat.DIGEST_BYTES;
-        if (!digest && (checkDigest || over != 0)) {
+        if (!digest && (over != 0 || (!bbolt && check != DigestCheck.SKIPPED))) {
             throw damaged(
                     path,
                     "its size, "
@@ -58,40 +61,38 @@ record SnapshotFile(Path path, long bytes) {
                             + " has extra bytes");
         }
         SnapshotFile file =
-                new SnapshotFile(path, digest ? size - SnapshotFormat.DIGEST_BYTES : size);
-        if (checkDigest) {
+                new SnapshotFile(
+                        path, digest ? size - SnapshotFormat.DIGEST_BYTES : size, bbolt, digest);
+        if (digest && check != DigestCheck.SKIPPED) {
             file.requireDigest();
+        } else if (check == DigestCheck.REQUIRED) {
+            throw damaged(
+                    path,
+                    "it has no digest: the file is truncated, or is a copy of member/snap/db,"
+                            + " which may lack the latest writes");
         }
         return file;
     }
 
-    private static void requireMagic(Path path) throws IOException {
+    /** Returns whether the file is in etcd's format or in pd-node's, and throws if in neither. */
+    private static boolean isBbolt(Path path) throws IOException {
         byte[] head;
         try (InputStream in = new FileInputStream(path.toFile())) {
-            head = in.readNBytes(HEAD_BYTES);
+            head = in.readNBytes(BoltFormat.SIGNATURE_BYTES);
         }
-        byte[] magic = Arrays.copyOf(head, ContentFormat.MAGIC.length);
-        if (Arrays.equals(magic, ContentFormat.MAGIC)) {
-            return;
+        if (Arrays.equals(Arrays.copyOf(head, ContentFormat.MAGIC.length), ContentFormat.MAGIC)) {
+            return false;
         }
-        boolean bbolt =
-                head.length == HEAD_BYTES
-                        && ByteBuffer.wrap(head).order(ByteOrder.LITTLE_ENDIAN).getInt(BBOLT_OFFSET)
-                                == BBOLT;
-        if (bbolt) {
-            throw new OfflineException(
-                    ExitCode.DAMAGED,
-                    path
-                            + ": this is an etcd snapshot (a bbolt database), which pd-node"
-                            + " cannot read. Restore it into etcd with etcdutl, then copy the"
-                            + " keys with 'etcdctl make-mirror'");
+        if (BoltFormat.matches(head)) {
+            return true;
         }
         throw new OfflineException(
                 ExitCode.DAMAGED,
                 path
                         + ": not a snapshot: it does not begin with \""
                         + new String(ContentFormat.MAGIC, StandardCharsets.US_ASCII)
-                        + "\". Give a file that 'pdctl snapshot save' saved from pd-node");
+                        + "\" or a bbolt meta page. Give a file saved by 'pdctl snapshot save' or"
+                        + " 'etcdctl snapshot save'");
     }
 
     private void requireDigest() throws IOException {
@@ -107,7 +108,10 @@ record SnapshotFile(Path path, long bytes) {
                 left -= read;
             }
             if (!Arrays.equals(digest.digest(), in.readNBytes(SnapshotFormat.DIGEST_BYTES))) {
-                throw damaged(path, "its digest does not match its content");
+                throw damaged(
+                        path,
+                        "its digest does not match its content"
+                                + (bbolt ? ", a bbolt database" : ""));
             }
         }
     }
@@ -123,12 +127,16 @@ record SnapshotFile(Path path, long bytes) {
     }
 
     /**
-     * Decodes the snapshot and streams its data to the sink.
+     * Decodes the snapshot and streams its data to the sink, without translating PD's records.
      *
      * @throws OfflineException if the file is corrupt, or was written by {@code storage export} and
      *     is not a snapshot
      */
     void read(ContentSink sink) throws IOException {
+        if (bbolt) {
+            new EtcdSnapshotReader(this).read(new KvToContent(sink));
+            return;
+        }
         try (InputStream file = new FileInputStream(path.toFile());
                 InputStream in = new BufferedInputStream(new Limited(file, bytes), BUFFER_BYTES)) {
             ContentDecoder.decodeSnapshot(path.toString(), in, sink);

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.pdtoolkit.config.ConfigLoader;
 import org.pdtoolkit.config.LoadResult;
@@ -16,6 +17,7 @@ import org.pdtoolkit.member.start.BootstrapState;
 import org.pdtoolkit.member.start.InitialCluster;
 import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.placement.PdRestore;
+import org.pdtoolkit.tools.snapshot.SnapshotFile.DigestCheck;
 import org.pdtoolkit.tools.storage.BackendOptions;
 import org.pdtoolkit.tools.storage.ExitCode;
 import org.pdtoolkit.tools.storage.NewDirectory;
@@ -48,7 +50,10 @@ import picocli.CommandLine.Parameters;
                     + " --advertise-peer-urls http://10.0.0.1:2380"
         })
 final class SnapshotRestoreCommand extends ProgressCommand {
-    @Parameters(paramLabel = "FILE", description = "File saved by 'pdctl snapshot save'.")
+    /** With the file backend, a node's quota is about this fraction of its heap. */
+    private static final int LARGE_SHARE = 7;
+
+    @Parameters(paramLabel = "FILE", description = "Snapshot of pd-node, pd-server or etcd.")
     private Path file;
 
     @Option(
@@ -118,7 +123,8 @@ final class SnapshotRestoreCommand extends ProgressCommand {
             paramLabel = "N",
             description =
                     "Skip N store, region and peer ids. N must exceed the number of ids that the"
-                            + " old cluster allocated after the snapshot. Default: 1000000000.")
+                            + " old cluster allocated after the snapshot. Use 0 if clients could"
+                            + " no longer reach it. Default: 1000000000.")
     private long idMargin = PdRestore.ID_MARGIN;
 
     @Option(
@@ -127,12 +133,15 @@ final class SnapshotRestoreCommand extends ProgressCommand {
             description =
                     "Start new timestamps at least this many seconds after the"
                             + " snapshot's last timestamp, even if the system clock is earlier."
-                            + " Default: 600.")
+                            + " Use 0 if clients could no longer reach the old cluster. Default:"
+                            + " 600.")
     private long timestampMarginSeconds = PdRestore.TIMESTAMP_MARGIN_SECONDS;
 
     @Option(
             names = "--skip-hash-check",
-            description = "Accept a file whose digest is wrong or missing.")
+            description =
+                    "Accept a file whose digest is wrong or missing, such as a copy of"
+                            + " etcd's member/snap/db.")
     private boolean skipHashCheck;
 
     @Override
@@ -144,8 +153,11 @@ final class SnapshotRestoreCommand extends ProgressCommand {
         requireRange("--id-margin", idMargin, RestoreMargins.IDS_MAX);
         requireRange("--timestamp-margin", timestampMarginSeconds, RestoreMargins.SECONDS_MAX);
         RestoreMargins margins = new RestoreMargins(idMargin, timestampMarginSeconds);
-        BootstrapState group = group();
-        SnapshotFile snapshot = SnapshotFile.open(file, !skipHashCheck);
+        InitialCluster members = initialCluster();
+        BootstrapState group = group(members);
+        SnapshotFile snapshot =
+                SnapshotFile.open(file, skipHashCheck ? DigestCheck.SKIPPED : DigestCheck.REQUIRED);
+        List<String> warnings = new ArrayList<>();
         Progress progress = progress();
         try (NewDirectory target =
                 NewDirectory.begin(directory, new StorageChoice(backend, options.values()))) {
@@ -153,14 +165,43 @@ final class SnapshotRestoreCommand extends ProgressCommand {
                     sink -> {
                         ContentEncoder encoder = new ContentEncoder();
                         ContentSink all = ContentSink.all(sink, encoder, progress);
-                        snapshot.read(
+                        ContentSink member =
                                 new RestoreTransformer(
-                                        all, group, bump == null ? 0 : bump, margins));
+                                        all, group, bump == null ? 0 : bump, margins);
+                        if (snapshot.bbolt()) {
+                            EtcdSnapshotReader etcd = new EtcdSnapshotReader(snapshot);
+                            FromPdServer translation =
+                                    new FromPdServer(newIds(etcd, members), warnings::add);
+                            etcd.read(new TranslatingSink(translation, new KvToContent(member)));
+                        } else {
+                            snapshot.read(member);
+                        }
                         return encoder.sha256();
                     });
         }
+        if (snapshot.bytes() > Runtime.getRuntime().maxMemory() / LARGE_SHARE) {
+            warnings.add(
+                    "the data may exceed the node's quota, which depends on its heap. If the node"
+                            + " raises the NOSPACE alarm, set a larger heap with"
+                            + " PD_NODE_JAVA_OPTS='-Xmx...'");
+        }
+        warnings.forEach(warning -> streams().err().println("warning: " + warning));
         printResult(group, snapshot);
         return ExitCode.OK.number();
+    }
+
+    /** Maps the id of each old member to the id of the new member with the same name. */
+    private static Map<Long, Long> newIds(EtcdSnapshotReader etcd, InitialCluster members)
+            throws IOException {
+        Map<Long, Long> ids = new TreeMap<>();
+        for (Map.Entry<Long, String> old : etcd.memberNames().entrySet()) {
+            if (members.members().containsKey(old.getValue())) {
+                ids.put(
+                        old.getKey(),
+                        BootstrapState.of(members, old.getValue()).identity().memberId());
+            }
+        }
+        return ids;
     }
 
     private void printResult(BootstrapState group, SnapshotFile snapshot) {
@@ -204,10 +245,10 @@ final class SnapshotRestoreCommand extends ProgressCommand {
     }
 
     /**
-     * Builds the initial Raft membership of the new cluster from the command-line flags. The flags
-     * are validated by the same configuration loader that a starting node uses.
+     * Builds the member list of the new cluster from the command-line flags. The flags are
+     * validated by the same configuration loader that a starting node uses.
      */
-    private BootstrapState group() {
+    private InitialCluster initialCluster() {
         List<String> flags = new ArrayList<>();
         flags.add("--name=" + name);
         flags.add("--initial-cluster=" + cluster);
@@ -225,10 +266,12 @@ final class SnapshotRestoreCommand extends ProgressCommand {
                             .collect(Collectors.joining("; ")));
         }
         NodeConfig config = ((LoadResult.Start) loaded).config();
+        return new InitialCluster(config.initialCluster(), config.initialClusterToken());
+    }
+
+    private BootstrapState group(InitialCluster members) {
         try {
-            return BootstrapState.of(
-                    new InitialCluster(config.initialCluster(), config.initialClusterToken()),
-                    name);
+            return BootstrapState.of(members, name);
         } catch (NodeStartException e) {
             throw usageError(e.getMessage());
         }

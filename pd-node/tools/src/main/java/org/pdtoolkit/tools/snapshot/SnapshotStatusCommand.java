@@ -7,6 +7,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
+import org.pdtoolkit.tools.snapshot.SnapshotFile.DigestCheck;
 import org.pdtoolkit.tools.storage.ExitCode;
 import org.pdtoolkit.tools.storage.FormatOption;
 import org.pdtoolkit.tools.storage.OfflineCommand;
@@ -26,42 +27,52 @@ import picocli.CommandLine.Parameters;
                         + " of keys and size.",
         footer = "Example: pd-node snapshot status backup.db --format json")
 final class SnapshotStatusCommand extends OfflineCommand {
-    @Parameters(paramLabel = "FILE", description = "File saved by 'pdctl snapshot save'.")
+    @Parameters(paramLabel = "FILE", description = "Snapshot of pd-node, pd-server or etcd.")
     private Path file;
 
     @Mixin private FormatOption format;
 
     @Override
     public Integer call() throws IOException {
-        SnapshotFile snapshot = SnapshotFile.open(file, true);
-        SnapshotSummary seen = new SnapshotSummary();
-        snapshot.read(seen);
+        SnapshotFile snapshot = SnapshotFile.open(file, DigestCheck.OPTIONAL_FOR_BBOLT);
+        SnapshotSummary seen = SnapshotSummary.of(snapshot, Runtime.getRuntime().maxMemory() / 2);
+        EtcdSnapshotReader etcd = new EtcdSnapshotReader(snapshot);
+        int hash = snapshot.bbolt() ? etcd.hash() : seen.hash();
+        String version = snapshot.bbolt() ? etcd.version() : Version.ETCD_CLUSTER;
+        if (!snapshot.hasDigest()) {
+            streams()
+                    .err()
+                    .println(
+                            "warning: the file has no digest, so damaged values cannot be"
+                                    + " detected; restoring it requires --skip-hash-check");
+        }
         long size = Files.size(file);
-        String text = format.json() ? json(seen, size) : table(seen, size);
+        String text = format.json() ? json(seen, hash, size, version) : table(seen, hash, size);
         streams().out().print(text);
         streams().out().flush();
         return ExitCode.OK.number();
     }
 
-    private static String table(SnapshotSummary seen, long size) {
+    private static String table(SnapshotSummary seen, int hash, long size) {
         return String.format(
                 Locale.ROOT,
                 "HASH      REVISION    KEYS        SIZE%n%08x  %-10d  %-10d  %s%n",
-                seen.hash(),
+                hash,
                 seen.revision(),
                 seen.keys(),
                 ByteSize.formatRounded(size));
     }
 
-    private static String json(SnapshotSummary seen, long size) throws IOException {
+    private static String json(SnapshotSummary seen, int hash, long size, String version)
+            throws IOException {
         StringWriter text = new StringWriter();
         try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
             json.writeStartObject();
-            json.writeNumberField("hash", Integer.toUnsignedLong(seen.hash()));
+            json.writeNumberField("hash", Integer.toUnsignedLong(hash));
             json.writeNumberField("revision", seen.revision());
             json.writeNumberField("totalKey", seen.keys());
             json.writeNumberField("totalSize", size);
-            json.writeStringField("version", Version.ETCD_CLUSTER);
+            json.writeStringField("version", version);
             json.writeEndObject();
         }
         return text + System.lineSeparator();

@@ -1,7 +1,9 @@
 package org.pdtoolkit.tools.snapshot;
 
+import java.io.IOException;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.zip.CRC32C;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.mvcc.StoredHistory;
@@ -14,14 +16,49 @@ import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.tools.storage.ExitCode;
 import org.pdtoolkit.tools.storage.OfflineException;
 
-/**
- * Computes the hash, revision and key count of a snapshot. Keeps all keys in memory. Not
- * thread-safe.
- */
+/** Computes the hash, revision and key count of a snapshot in bounded memory. Not thread-safe. */
 final class SnapshotSummary implements ContentSink {
+    /** Heap overhead of a key in {@link #keys}. */
+    private static final int KEY_BYTES = 96;
+
     private final StateChecksum checksum = new StateChecksum();
-    private final Set<Bytes> keys = new HashSet<>();
+    private final long budgetBytes;
+
+    /** This summary counts the keys whose hash modulo {@link #parts} is {@link #part}. */
+    private final int part;
+
+    private final int parts;
+
+    /** The live keys, or null once they have exceeded {@link #budgetBytes}. */
+    private Set<Bytes> keys = new HashSet<>();
+
+    /** The heap size of {@link #keys}; an upper bound if the set has been dropped. */
+    private long keyBytes;
+
+    private long count;
     private long revision = StoredHistory.FIRST_REVISION;
+
+    private SnapshotSummary(long budgetBytes, int part, int parts) {
+        this.budgetBytes = budgetBytes;
+        this.part = part;
+        this.parts = parts;
+    }
+
+    /**
+     * Reads a snapshot. If its keys need more than {@code budgetBytes} of heap, reads it again
+     * several times and counts a part of the keys each time.
+     */
+    static SnapshotSummary of(SnapshotFile snapshot, long budgetBytes) throws IOException {
+        SnapshotSummary whole = new SnapshotSummary(budgetBytes, 0, 1);
+        snapshot.read(whole);
+        int parts = whole.keys == null ? (int) (whole.keyBytes / budgetBytes) + 1 : 0;
+        for (int part = 0; part < parts; part++) {
+            SnapshotSummary some = new SnapshotSummary(Long.MAX_VALUE, part, parts);
+            snapshot.read(some);
+            whole.count += some.count;
+        }
+        return whole;
+    }
 
     /**
      * Returns the CRC-32C of all key-value pairs. A member with the same data returns this value
@@ -37,8 +74,8 @@ final class SnapshotSummary implements ContentSink {
     }
 
     /** Returns the number of keys that exist at the latest revision. */
-    int keys() {
-        return keys.size();
+    long keys() {
+        return count;
     }
 
     @Override
@@ -77,11 +114,27 @@ final class SnapshotSummary implements ContentSink {
         if (space == Space.HISTORY) {
             KeyValue change = StoredHistory.change(pair);
             revision = change.modRevision();
-            if (change.version() == 0) {
-                keys.remove(change.key());
-            } else {
-                keys.add(change.key());
+            if (parts == 1 || partOf(change.key()) == part) {
+                track(change);
             }
+        }
+    }
+
+    private int partOf(Bytes key) {
+        CRC32C crc = new CRC32C();
+        crc.update(key.asByteBuffer());
+        return (int) (crc.getValue() % parts);
+    }
+
+    private void track(KeyValue change) {
+        long size = (long) KEY_BYTES + change.key().size();
+        if (change.version() == 0) {
+            keyBytes -= keys != null && keys.remove(change.key()) ? size : 0;
+        } else {
+            keyBytes += keys == null || keys.add(change.key()) ? size : 0;
+        }
+        if (keyBytes > budgetBytes) {
+            keys = null;
         }
     }
 
@@ -102,6 +155,6 @@ final class SnapshotSummary implements ContentSink {
 
     @Override
     public void end() {
-        // Nothing to do: the summary was computed while the data was streamed.
+        count = keys == null ? 0 : keys.size();
     }
 }

@@ -14,6 +14,7 @@ import org.pdtoolkit.storage.RegionStore;
 import org.pdtoolkit.storage.SnapshotStore;
 import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.storage.Storage;
+import org.pdtoolkit.units.ByteSize;
 
 /**
  * A {@link ContentSink} that writes the streamed log entries, key-value pairs, Raft snapshot and
@@ -30,11 +31,15 @@ final class ContentBuilder implements ContentSink {
     private static final int CHUNK_RECORDS = 1 << 10;
     private static final int PAIR_OVERHEAD = 32;
 
+    /** Heap overhead of a pair in a backend that keeps its pairs in the heap. */
+    private static final int PAIR_HEAP_BYTES = 160;
+
     private final Storage storage;
     private final List<LogRecord> entries = new ArrayList<>();
     private final List<RegionStore.Write> regions = new ArrayList<>();
     private Batch batch = new Batch();
     private long chunkBytes;
+    private long heapBytes;
     private HardState hard;
     private AppliedState applied;
     private SnapshotStore.Writer snapshot;
@@ -82,10 +87,26 @@ final class ContentBuilder implements ContentSink {
 
     @Override
     public void pair(Space space, Pair pair) {
+        requireHeap(pair);
         batch.put(space, pair.key(), pair.value());
         chunkBytes += PAIR_OVERHEAD + pair.key().size() + pair.value().size();
         if (chunkBytes >= CHUNK_BYTES) {
             commit(AppliedState.NONE);
+        }
+    }
+
+    /** Fails before the heap is full, because a JVM that runs out of memory cannot clean up. */
+    private void requireHeap(Pair pair) {
+        heapBytes += (long) PAIR_HEAP_BYTES + pair.key().size() + pair.value().size();
+        long heap = Runtime.getRuntime().maxMemory();
+        if (heapBytes > heap / 2 && storage.ordered().keepsPairsInHeap()) {
+            throw new OfflineException(
+                    ExitCode.FAILED,
+                    "this storage backend keeps all data in memory, and the data needs more than"
+                            + " half of the heap of "
+                            + ByteSize.formatRounded(heap)
+                            + "; nothing was written. Use --storage h2, or set a larger heap with"
+                            + " PD_NODE_JAVA_OPTS='-Xmx...'");
         }
     }
 

@@ -15,7 +15,7 @@ import org.pdtoolkit.storage.support.DurableFiles;
  * device or pipe is written directly. Only the owner can read the file, because it contains all
  * data.
  */
-final class ExportFile implements AutoCloseable {
+public final class ExportFile implements AutoCloseable {
     private static final int BUFFER_BYTES = 1 << 16;
 
     private final Path target;
@@ -35,7 +35,7 @@ final class ExportFile implements AutoCloseable {
      *
      * @throws OfflineException if the path is a directory
      */
-    static ExportFile create(Path file) throws IOException {
+    public static ExportFile create(Path file) throws IOException {
         if (Files.isDirectory(file)) {
             throw new OfflineException(
                     ExitCode.USAGE, file + ": is a directory; give the name of the output file");
@@ -51,12 +51,12 @@ final class ExportFile implements AutoCloseable {
         return new ExportFile(target, made, channel);
     }
 
-    OutputStream stream() {
+    public OutputStream stream() {
         return stream;
     }
 
     /** Syncs the file and renames it to its final name. */
-    void publish() throws IOException {
+    public void publish() throws IOException {
         stream.flush();
         if (temporaryPath != null) {
             channel.force(true);

@@ -18,7 +18,7 @@ public final class SnapshotManPage extends CommandManPage {
         List<CommandSpec> commands =
                 begin(
                         "PD-NODE-SNAPSHOT",
-                        "inspect a saved snapshot, or restore a cluster from it",
+                        "inspect, restore or convert a snapshot of pd-node, pd-server or etcd",
                         SnapshotCommand.of(STREAMS));
         line(".SH DESCRIPTION");
         text(
@@ -52,6 +52,8 @@ public final class SnapshotManPage extends CommandManPage {
                         + " register again.");
         line(".SH COMMANDS");
         commands.forEach(this::command);
+        otherServers();
+        translatedRecords();
         line(".SH SNAPSHOT FORMAT");
         text(
                 "A snapshot uses version 1 of the export format in"
@@ -59,10 +61,72 @@ public final class SnapshotManPage extends CommandManPage {
                         + " history and the replicated records, and no Raft snapshot. Zeros pad"
                         + " the content to a multiple of 512 bytes, followed by the SHA\\-256 of"
                         + " all preceding bytes (32 bytes). pdctl checks this digest; restore"
-                        + " verifies everything. etcd's own snapshots (bbolt databases) are"
-                        + " detected and rejected.");
+                        + " verifies everything. A snapshot of pd\\-server or etcd is a bbolt"
+                        + " database with the same trailing digest.");
         environmentAndExit();
         line(".BR pd-node (8),");
         line(".BR pd-node-storage (8)");
+    }
+
+    private void otherServers() {
+        line(".SH PD-SERVER AND ETCD");
+        text(
+                "\\fBstatus\\fR and \\fBrestore\\fR also read the snapshots of pd\\-server and of"
+                        + " etcd 3.4 and later, and recognise the format by its content. They keep"
+                        + " the history with its revisions, the compact revision, the leases with"
+                        + " their ids, users, roles, alarms and PD's cluster id, so watches and"
+                        + " sessions continue. Each lease starts again with its full TTL."
+                        + " \\fBconvert\\fR is the way back.",
+                "To move a running cluster, save the snapshot after clients can no longer reach"
+                        + " it, and restore with \\fB\\-\\-id\\-margin 0 \\-\\-timestamp\\-margin"
+                        + " 0\\fR. The stored limits are then exact. The default margin would move"
+                        + " timestamps ten minutes ahead, which expires the locks of running"
+                        + " transactions.",
+                "A copy of member/snap/db has no digest and may lack the latest writes."
+                        + " \\fBstatus\\fR accepts it with a warning, and \\fBrestore\\fR only with"
+                        + " \\fB\\-\\-skip\\-hash\\-check\\fR. Pages and records are validated"
+                        + " either way, but only the digest detects a changed value.",
+                "The file is streamed; only leases, users, roles and a few of PD's records are"
+                        + " held in memory. The \\fBfile\\fR backend, however, keeps all data in"
+                        + " the heap, and \\fBrestore\\fR refuses to fill more than half of it. Use"
+                        + " \\fB\\-\\-storage h2\\fR for a large snapshot.");
+    }
+
+    private void translatedRecords() {
+        line(".SH TRANSLATED RECORDS");
+        text(
+                "The few records that pd\\-server and pd\\-node store differently are translated in"
+                        + " one transaction at the end of the history. It adds one revision, or"
+                        + " none if there is nothing to translate.");
+        item(
+                "Settings",
+                "pd\\-server stores all values. \\fBconvert\\fR therefore stores every effective"
+                        + " setting and store limit, so no default of pd\\-server applies.");
+        item(
+                "Settings with a TTL",
+                "Translated in both directions. The TTL counts from the snapshot's last"
+                        + " timestamp; a snapshot of pd\\-server has only the full TTL.");
+        item("Balance\\-range jobs, the maintenance task", "Kept in both directions.");
+        item(
+                "Leader priorities",
+                "\\fBrestore\\fR gives each priority to the new member with the same name. After"
+                        + " \\fBconvert\\fR, a priority applies only if the member keeps its id.");
+        item(
+                "Local TSO",
+                "\\fBconvert\\fR raises the global timestamp limit to the highest local one.");
+        item(
+                "Audit log, election history, leader key",
+                "\\fBconvert\\fR deletes them. Their earlier versions stay in the history until"
+                        + " it is compacted.");
+        item(
+                "Paused schedulers and checkers, operators",
+                "Lost, as at any leader change: neither server stores them. Pause again after the"
+                        + " move.");
+    }
+
+    private void item(String records, String translation) {
+        line(".TP");
+        line(".B " + records);
+        line(translation);
     }
 }

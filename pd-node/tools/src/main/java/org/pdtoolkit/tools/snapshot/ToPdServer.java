@@ -1,0 +1,152 @@
+package org.pdtoolkit.tools.snapshot;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.record.ConfigDocument;
+import org.pdtoolkit.cluster.record.LenientJson;
+import org.pdtoolkit.cluster.record.StoreLimitConfig;
+import org.pdtoolkit.cluster.settings.ConfigView;
+import org.pdtoolkit.cluster.settings.TemporarySettings;
+import org.pdtoolkit.cluster.store.StoreRecords;
+import org.pdtoolkit.kv.KeyValue;
+import org.pdtoolkit.kv.machine.KvLimits;
+import org.pdtoolkit.kv.machine.StoredMeta;
+import org.pdtoolkit.placement.keys.KeyPath;
+import org.pdtoolkit.schedule.scheduler.SchedulerType;
+import org.pdtoolkit.tools.storage.ExitCode;
+import org.pdtoolkit.tools.storage.OfflineException;
+import org.pdtoolkit.wire.JsonTree;
+
+/** Translates pd-node's records for pd-server, and deletes those that only pd-node uses. */
+record ToPdServer(Consumer<String> warnings) implements TranslatingSink.Translation {
+    /** The sections that pd-server loads from the stored configuration. */
+    private static final List<String> SECTIONS =
+            List.of(
+                    "schedule",
+                    "replication",
+                    "pd-server",
+                    "replication-mode",
+                    "keyspace",
+                    "micro-service");
+
+    @Override
+    public void apply(PdRecords records, StoredMeta meta) {
+        KeyPath keys = records.keys().orElse(null);
+        if (keys == null) {
+            return;
+        }
+        if (records.get(keys.journalCommit()) != null) {
+            throw new OfflineException(
+                    ExitCode.FAILED,
+                    "the snapshot was saved in the middle of a large change of rules, which"
+                            + " pd-server cannot finish; nothing was written. Save the snapshot"
+                            + " again once pd-node has a leader");
+        }
+        if (meta.auth().enabled()) {
+            warnings.accept(
+                    "authentication is enabled, and pd-server cannot log in to its etcd: run"
+                            + " 'etcdctl auth disable' and save the snapshot again");
+        }
+        expandSettings(records, keys);
+        translateTemporarySettings(records, keys, meta.leases());
+        unwrapRangeJobs(records, keys);
+        endLocalTso(records, keys);
+        records.move(
+                keys.of(KeyPath.MAINTENANCE_TASK), keys.of(KeyPath.PD_SERVER_MAINTENANCE_TASK));
+        if (records.under(keys.members()).stream()
+                .anyMatch(record -> KeyPath.isLeaderPriority(record.key()))) {
+            warnings.accept(
+                    "leader priorities are stored by member id, and etcdutl may assign new ids:"
+                            + " check the priorities once pd-server runs");
+        }
+        // pd-server would wait until the lease of the old leader key expires.
+        records.delete(keys.leader());
+        records.delete(keys.of(KeyPath.CONFIG_SEEDED));
+        records.delete(keys.of(KeyPath.AUDIT_HEAD));
+        records.deleteUnder(keys.of(KeyPath.AUDIT_LOG));
+        records.deleteUnder(keys.elections());
+        records.delete(keys.recordFence());
+        records.deleteUnder(keys.journal());
+    }
+
+    /** Stores every effective setting and store limit, so that no default of pd-server applies. */
+    private void expandSettings(PdRecords records, KeyPath keys) {
+        Bytes stored = records.value(keys.of(KeyPath.CONFIG));
+        if (stored == null && records.get(keys.cluster()) == null) {
+            return;
+        }
+        ConfigDocument config = ConfigDocument.of(stored);
+        if (config.replicationInDoubt()) {
+            throw new OfflineException(
+                    ExitCode.DAMAGED,
+                    "the replication settings in the snapshot are invalid; nothing was written: "
+                            + String.join("; ", config.problems()));
+        }
+        config.problems().forEach(warnings);
+        Map<String, Bytes> stores = new HashMap<>();
+        for (KeyValue store : records.under(keys.of(KeyPath.STORES))) {
+            stores.put(keys.path(store.key()), store.value());
+        }
+        config = new StoreLimitConfig(config).expanded(StoreRecords.infos(stores));
+        for (String section : SECTIONS) {
+            config = config.withSection(section, ConfigView.section(config, section));
+        }
+        config = config.withClusterVersion(config.clusterVersion());
+        records.put(keys.of(KeyPath.CONFIG), config.encode(), 0);
+    }
+
+    /** Gives each unexpired setting a key with a new lease for its remaining time. */
+    private static void translateTemporarySettings(
+            PdRecords records, KeyPath keys, Map<Long, Long> leases) {
+        Bytes key = keys.of(KeyPath.CONFIG_TTL);
+        long lease = 1;
+        for (Map.Entry<String, TemporarySettings.Entry> setting :
+                TemporarySettings.decode(records.value(key)).entrySet()) {
+            long millis = setting.getValue().until() - records.snapshotMillis(keys);
+            long ttl = TimeUnit.MILLISECONDS.toSeconds(millis);
+            if (ttl > 0) {
+                while (leases.containsKey(lease)) {
+                    lease++;
+                }
+                leases.put(lease, Math.min(ttl, KvLimits.LEASE_TTL_SECONDS_MAX));
+                records.put(
+                        KeyPath.PD_SERVER_CONFIG_TTL.concat(Bytes.utf8(setting.getKey())),
+                        Bytes.utf8(String.valueOf(setting.getValue().value())),
+                        lease);
+            }
+        }
+        records.delete(key);
+    }
+
+    /** pd-server stores the jobs as a bare array. */
+    private static void unwrapRangeJobs(PdRecords records, KeyPath keys) {
+        Bytes key = keys.of(KeyPath.SCHEDULER_CONFIGS + SchedulerType.BALANCE_RANGE.text());
+        Bytes stored = records.value(key);
+        if (stored != null
+                && LenientJson.parse(stored).value() instanceof Map<?, ?> config
+                && config.get("jobs") instanceof List<?> jobs) {
+            records.put(key, JsonTree.encode(jobs), 0);
+        }
+    }
+
+    /**
+     * Raises the global timestamp limit to every local one, because a pd-server without Local TSO
+     * reads only the global limit. Deletes the keys that name the old members.
+     */
+    private static void endLocalTso(PdRecords records, KeyPath keys) {
+        long limit = records.limit(keys.timestamp());
+        for (KeyValue record : records.under(keys.localTso())) {
+            if (KeyPath.isAllocatorTimestamp(record.key()) && records.limit(record.key()) > limit) {
+                limit = records.limit(record.key());
+                records.put(keys.timestamp(), record.value(), 0);
+            } else if (record.lease() != 0) {
+                records.delete(record.key());
+            }
+        }
+        records.deleteUnder(keys.dcLocations());
+    }
+}
