@@ -105,7 +105,7 @@ final class ContentBuilder implements ContentSink {
                     "this storage backend keeps all data in memory, and the data needs more than"
                             + " half of the heap of "
                             + ByteSize.formatRounded(heap)
-                            + "; nothing was written. Use --storage h2, or set a larger heap with"
+                            + "; nothing was written. Use the h2 backend, or set a larger heap with"
                             + " PD_NODE_JAVA_OPTS='-Xmx...'");
         }
     }

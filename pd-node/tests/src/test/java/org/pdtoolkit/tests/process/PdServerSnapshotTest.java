@@ -1,0 +1,188 @@
+package org.pdtoolkit.tests.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.wire.JsonTree;
+import org.pdtoolkit.wire.metapb.Peer;
+import org.pdtoolkit.wire.metapb.Region;
+import org.pdtoolkit.wire.metapb.Store;
+import org.pdtoolkit.wire.pdpb.BootstrapRequest;
+import org.pdtoolkit.wire.pdpb.PDGrpc;
+
+/**
+ * Moves a cluster that pd-node created to a real pd-server and back, and checks that both servers
+ * understand the translated records. {@code PD_SERVER} and {@code ETCDUTL} name the programs.
+ */
+@Tag("long")
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
+class PdServerSnapshotTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final String JOBS = "v1/scheduler-config/balance-range-scheduler/list";
+    private static final String LIMIT = "{\"merge-schedule-limit\":3}";
+
+    /** The endpoints whose responses must not change in a move. */
+    private static final List<String> COMPARED =
+            List.of(
+                    "v1/cluster",
+                    "v1/config/schedule",
+                    "v1/config/replicate",
+                    "v1/config/pd-server",
+                    "v1/config/replication-mode",
+                    "v1/config/cluster-version",
+                    "v1/config/rules",
+                    "v1/stores/limit",
+                    "v1/scheduler-config/evict-leader-scheduler/list",
+                    "v1/service-middleware/config",
+                    "v2/maintenance");
+
+    @TempDir Path directory;
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private String url;
+
+    @Test
+    void settingsSchedulersAndTasksSurviveBothMoves() throws Exception {
+        String pdServer = SnapshotTools.program("PD_SERVER");
+        try (SnapshotTools tools = new SnapshotTools(directory)) {
+            url = tools.clientUrl;
+            List<String> node = tools.pdCommand(NodeProcess.command(List.of()));
+            tools.start(node, tools.newPath("data"));
+            bootstrap();
+            configure();
+            Map<String, Object> expected = state();
+
+            tools.start(tools.pdCommand(List.of(pdServer)), tools.restoreForEtcd(save(tools)));
+            assertMoved(expected);
+
+            tools.start(node, tools.restoreForNode(save(tools)));
+            assertMoved(expected);
+        }
+    }
+
+    private Path save(SnapshotTools tools) throws IOException {
+        try (EtcdSession session = EtcdSession.anonymous(url)) {
+            return tools.save(session);
+        }
+    }
+
+    private void bootstrap() {
+        awaitOk("v1/leader");
+        try (PdEndpoints endpoints = new PdEndpoints(List.of(url))) {
+            LocalCluster.await("a leader", PATIENCE, () -> endpoints.leaderUrl().isPresent());
+            BootstrapRequest.Builder request =
+                    BootstrapRequest.newBuilder()
+                            .setStore(
+                                    Store.newBuilder()
+                                            .setId(1)
+                                            .setAddress("127.0.0.1:1")
+                                            .setVersion("8.5.0"))
+                            .setRegion(
+                                    Region.newBuilder()
+                                            .setId(2)
+                                            .addPeers(Peer.newBuilder().setId(3).setStoreId(1)));
+            request.getRegionBuilder().getRegionEpochBuilder().setConfVer(1).setVersion(1);
+            request.getHeaderBuilder().setClusterId(endpoints.clusterId());
+            PDGrpc.PDBlockingStub pd = PDGrpc.newBlockingStub(endpoints.channel(url));
+            assertEquals("", pd.bootstrap(request.build()).getHeader().getError().getMessage());
+        }
+        awaitOk("v1/schedulers");
+    }
+
+    private void configure() {
+        post("v1/config", "{\"leader-schedule-limit\":9,\"location-labels\":\"zone\"}");
+        post("v1/config?ttlSecond=3000", "{\"schedule.merge-schedule-limit\":0}");
+        post("v1/schedulers", "{\"name\":\"evict-leader-scheduler\",\"store_id\":1}");
+        String job =
+                "{\"name\":\"balance-range-scheduler\",\"rule\":\"leader-scatter\","
+                        + "\"engine\":\"tikv\","
+                        + "\"alias\":\"%s\",\"start-key\":\"a\",\"end-key\":\"b\"}";
+        post("v1/schedulers", job.formatted("first"));
+        post("v1/schedulers", job.formatted("second"));
+        post("v1/service-middleware/config", "{\"enable-audit\":\"false\"}");
+        post("v2/maintenance/tikv/7", "upgrade");
+        assertEquals(
+                200, send("DELETE", "v1/schedulers/balance-region-scheduler", "").statusCode());
+    }
+
+    private void assertMoved(Map<String, Object> expected) {
+        // pd-server starts its schedulers only once the stores have reported enough regions.
+        LocalCluster.await(
+                "the schedulers",
+                PATIENCE,
+                () -> isOk(JOBS) && get("v1/schedulers").toString().contains("evict-slow-store"));
+        Map<String, Object> found = state();
+        expected.forEach((name, value) -> assertEquals(value, found.get(name), name));
+        String refusal = send("POST", "v1/config", LIMIT).body();
+        assertTrue(refusal.contains("need to clean up TTL first"), refusal);
+    }
+
+    private Map<String, Object> state() {
+        Map<String, Object> state = new TreeMap<>();
+        COMPARED.forEach(path -> state.put(path, get(path)));
+        state.put("schedulers", ((List<?>) get("v1/schedulers")).stream().sorted().toList());
+        List<?> jobs = (List<?>) get(JOBS);
+        assertEquals(2, jobs.size());
+        // The status and times of a job change while it runs.
+        jobs.forEach(
+                job -> ((Map<?, ?>) job).keySet().removeAll(List.of("status", "start", "finish")));
+        state.put("jobs", jobs);
+        return state;
+    }
+
+    private void awaitOk(String path) {
+        LocalCluster.await(path, PATIENCE, () -> isOk(path));
+    }
+
+    private boolean isOk(String path) {
+        try {
+            return send("GET", path, "").statusCode() == 200;
+        } catch (UncheckedIOException e) {
+            return false;
+        }
+    }
+
+    private Object get(String path) {
+        HttpResponse<String> response = send("GET", path, "");
+        assertEquals(200, response.statusCode(), path + ": " + response.body());
+        return JsonTree.parse(Bytes.utf8(response.body()));
+    }
+
+    private void post(String path, String body) {
+        HttpResponse<String> response = send("POST", path, body);
+        assertEquals(200, response.statusCode(), path + ": " + response.body());
+    }
+
+    private HttpResponse<String> send(String method, String path, String body) {
+        HttpRequest request =
+                HttpRequest.newBuilder(URI.create(url + "/pd/api/" + path))
+                        .method(method, HttpRequest.BodyPublishers.ofString(body))
+                        .timeout(Duration.ofSeconds(30))
+                        .build();
+        try {
+            return http.send(request, HttpResponse.BodyHandlers.ofString());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(e);
+        }
+    }
+}

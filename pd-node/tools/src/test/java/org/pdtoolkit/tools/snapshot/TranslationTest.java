@@ -1,0 +1,195 @@
+package org.pdtoolkit.tools.snapshot;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.record.ConfigDocument;
+import org.pdtoolkit.cluster.record.ConfigTable;
+import org.pdtoolkit.cluster.settings.TemporarySettings;
+import org.pdtoolkit.cluster.settings.TemporarySettings.Entry;
+import org.pdtoolkit.kv.KeyValue;
+import org.pdtoolkit.kv.Op;
+import org.pdtoolkit.kv.machine.Command;
+import org.pdtoolkit.placement.keys.KeyPath;
+import org.pdtoolkit.tools.storage.Tool;
+import org.pdtoolkit.wire.metapb.Store;
+import org.pdtoolkit.wire.metapb.StoreLabel;
+
+/** Translates PD's records from pd-node's form to pd-server's and back. */
+class TranslationTest {
+    private static final KeyPath KEYS = new KeyPath(-7);
+    private static final long NOW_MILLIS = 1_700_000_000_000L;
+    private static final long NOW_NANOS = NOW_MILLIS * 1_000_000;
+
+    @TempDir Path directory;
+    private Snapshots snapshots;
+    private final List<Command> commands = new ArrayList<>();
+
+    @BeforeEach
+    void bootstrap() {
+        snapshots = new Snapshots(directory);
+        commands.add(new Command.LeaseGrant(1, 5));
+        commands.add(Snapshots.put(KeyPath.CLUSTER_ID, Bytes.ofLong(-7)));
+        commands.add(Snapshots.put(KEYS.timestamp(), Bytes.ofLong(NOW_NANOS)));
+        put(KEYS.cluster(), "");
+    }
+
+    private void put(Bytes key, String value) {
+        commands.add(Snapshots.put(key, Bytes.utf8(value)));
+    }
+
+    private Path convert() throws IOException {
+        return snapshots.convert(snapshots.save(commands));
+    }
+
+    private static Function<Bytes, KeyValue> latest(Path file) throws IOException {
+        return Snapshots.latest(Snapshots.decode(file));
+    }
+
+    private Path restore(Path file) throws IOException {
+        return snapshots.saveDirectory(snapshots.restore(file));
+    }
+
+    @Test
+    void everyEffectiveSettingAndStoreLimitIsStored() throws IOException {
+        String stored = "{\"schedule\":{\"leader-schedule-limit\":9},\"label-property\":{}}";
+        put(KEYS.of(KeyPath.CONFIG), stored);
+        Store tiflash =
+                Store.newBuilder()
+                        .setId(4)
+                        .addLabels(StoreLabel.newBuilder().setKey("engine").setValue("tiflash"))
+                        .build();
+        commands.add(Snapshots.put(KEYS.store(4), Bytes.wrap(tiflash.toByteArray())));
+
+        ConfigDocument before = ConfigDocument.of(Bytes.utf8(stored));
+        ConfigDocument after =
+                ConfigDocument.of(latest(convert()).apply(KEYS.of(KeyPath.CONFIG)).value());
+        assertEquals(new ConfigDocument.StoreLimit(30, 30), after.storeLimit(4));
+        assertEquals(List.of(), after.problems());
+        for (ConfigTable.Row<?> row : ConfigTable.rows()) {
+            if (!row.path().equals("schedule.store-limit")) {
+                assertEquals(before.get(row), after.get(row), row.path());
+            }
+            boolean elsewhere = row.path().matches("(controller|label-property)[.].*");
+            boolean omitted = row.shownIfSet() || row.defaultJson() == null;
+            assertTrue(after.isSet(row) || omitted || elsewhere, row.path());
+        }
+    }
+
+    @Test
+    void temporarySettingsKeepTheirRemainingTime() throws IOException {
+        Entry limit = new Entry("0", NOW_MILLIS + 90_000);
+        Entry flag = new Entry("false", NOW_MILLIS + 30_000);
+        Map<String, Entry> unexpired =
+                Map.of("schedule.merge-schedule-limit", limit, "schedule.enable-x", flag);
+        Map<String, Entry> all = new HashMap<>(unexpired);
+        all.put("schedule.expired", new Entry("1", NOW_MILLIS));
+        commands.add(Snapshots.put(KEYS.of(KeyPath.CONFIG_TTL), TemporarySettings.encode(all)));
+
+        Path converted = convert();
+        Bytes key = Bytes.utf8("/config/ttl/schedule.merge-schedule-limit");
+        assertEquals(Bytes.utf8("0"), latest(converted).apply(key).value());
+        assertEquals(3, latest(converted).apply(key).lease());
+        assertEquals(Map.of(1L, 5L, 2L, 30L, 3L, 90L), Snapshots.decode(converted).meta.leases());
+        assertNull(latest(converted).apply(KEYS.of(KeyPath.CONFIG_TTL)));
+
+        Function<Bytes, KeyValue> back = latest(restore(converted));
+        assertNull(back.apply(key));
+        assertEquals(
+                unexpired,
+                TemporarySettings.decode(back.apply(KEYS.of(KeyPath.CONFIG_TTL)).value()));
+    }
+
+    @Test
+    void rangeJobsAndTheMaintenanceTaskTakeTheirOtherForm() throws IOException {
+        Bytes jobs = KEYS.of("scheduler_config/balance-range-scheduler");
+        put(jobs, "{\"jobs\":[{\"job-id\":3}]}");
+        put(KEYS.of("maintenance/task"), "task");
+
+        Path converted = convert();
+        assertEquals("[{\"job-id\":3}]", latest(converted).apply(jobs).value().toUtf8());
+        assertEquals(2, latest(converted).apply(jobs).version());
+        assertNull(latest(converted).apply(KEYS.of("maintenance/task")));
+        assertNotNull(latest(converted).apply(KEYS.of("maintenance/maintenance_lock")));
+
+        Function<Bytes, KeyValue> back = latest(restore(converted));
+        assertEquals("task", back.apply(KEYS.of("maintenance/task")).value().toUtf8());
+        assertNull(back.apply(KEYS.of("maintenance/maintenance_lock")));
+    }
+
+    @Test
+    void recordsThatOnlyPdNodeUsesAreDeletedInOneRevision() throws IOException {
+        List<Bytes> ours =
+                List.of(
+                        KEYS.leader(),
+                        KEYS.of(KeyPath.CONFIG_SEEDED),
+                        KEYS.of(KeyPath.AUDIT_HEAD),
+                        KEYS.of(KeyPath.auditEntryPath(1)),
+                        KEYS.election(5),
+                        KEYS.leaderTransfer(),
+                        KEYS.recordFence(),
+                        KEYS.journalBatch(0),
+                        KEYS.dcLocation(1));
+        ours.forEach(key -> put(key, "x"));
+        put(new KeyPath(8).leader(), "of another cluster");
+        List<KeyValue> before = Snapshots.decode(snapshots.save(commands)).changes;
+        long revision = before.get(before.size() - 1).modRevision();
+
+        Snapshots.Data after = Snapshots.decode(convert());
+        ours.forEach(key -> assertNull(Snapshots.latest(after).apply(key), key.toString()));
+        assertNotNull(Snapshots.latest(after).apply(new KeyPath(8).leader()));
+        assertEquals(before, after.changes.subList(0, before.size()));
+        assertEquals(revision + 1, after.changes.get(after.changes.size() - 1).modRevision());
+    }
+
+    @Test
+    void restoreAddsNoRevisionIfNothingDiffers() throws IOException {
+        Path converted = convert();
+        assertEquals(
+                Snapshots.decode(converted).changes, Snapshots.decode(restore(converted)).changes);
+    }
+
+    @Test
+    void theGlobalTimestampLimitCoversEveryLocalOne() throws IOException {
+        commands.add(Snapshots.put(KEYS.allocatorTimestamp("a"), Bytes.ofLong(NOW_NANOS + 9)));
+        commands.add(Snapshots.put(KEYS.allocatorTimestamp("b"), Bytes.ofLong(NOW_NANOS + 5)));
+        commands.add(new Command.Write(Op.Put.of(KEYS.allocator("a"), Bytes.EMPTY, 1)));
+        put(KEYS.suffix("a"), "1");
+
+        Function<Bytes, KeyValue> after = latest(convert());
+        assertEquals(NOW_NANOS + 9, after.apply(KEYS.timestamp()).value().toLong());
+        assertNull(after.apply(KEYS.allocator("a")));
+        assertNotNull(after.apply(KEYS.suffix("a")));
+    }
+
+    @Test
+    void anUnfinishedChangeOrDamagedReplicationSettingsAreRefused() throws IOException {
+        put(KEYS.of(KeyPath.CONFIG), "{\"replication\":{\"max-repl");
+        assertRefused("replication settings");
+        put(KEYS.journalCommit(), "");
+        assertRefused("middle of a large change");
+    }
+
+    private void assertRefused(String cause) throws IOException {
+        Path out = directory.resolve("out.db");
+        Tool.Result result =
+                Tool.snapshot("convert", snapshots.save(commands), "--to=etcd", "--output", out);
+        assertTrue(result.code() != 0 && result.err().contains(cause), result.err());
+        assertFalse(Files.exists(out));
+    }
+}
