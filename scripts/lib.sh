@@ -37,7 +37,7 @@ find_java() {
         java="$JAVA_HOME/bin/java"
         [[ -x $java ]] || fail 2 "$1: JAVA_HOME is $JAVA_HOME, which has no bin/java"
     elif [[ -x $root/runtime/bin/java ]]; then
-        java="$root/runtime/bin/java"
+        java="$root/runtime/bin/java" real="$root/runtime/bin/java"
     else
         hash java 2>/dev/null || fail 2 "$1: java not found; install Java 17 or newer, or set JAVA_HOME"
         java=${BASH_CMDS[java]}
@@ -55,6 +55,8 @@ find_java() {
             fi
         done <"${real%/bin/java}/release"
     fi
+    # The packaged runtime moves with the programs, and their archives stay valid.
+    java_build=${java_build#"$root/"}
     ((java_major >= 17)) || fail 2 "$1: $java is Java $java_major; Java 17 or newer is needed"
 }
 
