@@ -81,14 +81,15 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
             Consumer<Throwable> onFatal) {
         LOG.info(
                 "pd-node {} starts: name={} data-dir={} client-urls={} peer-urls={} storage={}"
-                        + " java={}",
-                config.announcedVersion(),
+                        + " java={} announced-version={}",
+                Version.PD_DEFAULT,
                 config.name(),
                 config.dataDir().toAbsolutePath(),
                 config.clientUrls(),
                 config.peerUrls(),
                 config.storage(),
-                Runtime.version());
+                Runtime.version(),
+                config.announcedVersion());
         Optional<TlsFiles> tls = NodeAddresses.tls(config);
         probe(config);
         NodeOptions options = options(config);
