@@ -19,10 +19,15 @@ import java.util.Optional;
 record HostFiles(Path root) {
     private static final int BYTES_MAX = 1 << 20;
 
+    /** Returns the location of an absolute path under {@link #root}. */
+    Path resolve(String path) {
+        return Path.of(root.toString(), path);
+    }
+
     /** Returns the contents of a file, without surrounding whitespace. */
     Optional<String> read(String path) {
         // Files.readString begins with a read of one byte, after which a sysctl reports its end.
-        try (InputStream in = Files.newInputStream(root.resolve(path))) {
+        try (InputStream in = Files.newInputStream(resolve(path))) {
             return Optional.of(
                     new String(in.readNBytes(BYTES_MAX), StandardCharsets.UTF_8).strip());
         } catch (IOException e) {
@@ -42,7 +47,7 @@ record HostFiles(Path root) {
     /** Returns the sizes in {@code /proc/meminfo}, in bytes. */
     Map<String, Long> memory() {
         Map<String, Long> sizes = new HashMap<>();
-        for (List<String> row : rows("proc/meminfo")) {
+        for (List<String> row : rows("/proc/meminfo")) {
             if (row.size() == 3) {
                 sizes.put(row.get(0), Long.parseLong(row.get(1)) << 10);
             }

@@ -27,7 +27,7 @@ import org.pdtoolkit.wire.diagnosticspb.ServerInfoItem;
 /** Describes the host for {@code cluster_hardware} and {@code cluster_systeminfo}. */
 final class HostInfo {
     private static final Logger LOG = LogManager.getLogger(HostInfo.class);
-    private static final String SYSCTL = "proc/sys";
+    private static final String SYSCTL = "/proc/sys";
 
     private final HostFiles host;
 
@@ -41,7 +41,7 @@ final class HostInfo {
         if (memory != null) {
             items.add(new Item("memory", "memory").add("capacity", memory));
         }
-        for (String line : host.lines("proc/self/mounts")) {
+        for (String line : host.lines("/proc/self/mounts")) {
             List<String> mount = List.of(line.split(" "));
             if (mount.get(0).startsWith("/dev/")) {
                 addDisk(items, mount);
@@ -60,7 +60,7 @@ final class HostInfo {
     private Item cpu() {
         Map<String, String> latest = new HashMap<>();
         Set<String> cores = new HashSet<>();
-        for (String line : host.lines("proc/cpuinfo")) {
+        for (String line : host.lines("/proc/cpuinfo")) {
             String[] field = line.split(":", 2);
             latest.put(field[0].strip(), field[field.length - 1].strip());
             if (line.startsWith("core id")) {
@@ -68,7 +68,7 @@ final class HostInfo {
             }
         }
         int logical = Runtime.getRuntime().availableProcessors();
-        // Use Go's names for architectures, and its two decimals for the frequency.
+        // As in PD, architectures have Go's names and the frequency has two decimals.
         return new Item("cpu", "cpu")
                 .add("cpu-arch", System.getProperty("os.arch").replace("aarch64", "arm64"))
                 .add("cpu-logical-cores", logical)
@@ -82,7 +82,7 @@ final class HostInfo {
 
     private void addDisk(List<Item> items, List<String> mount) {
         String path = mount.get(1).replace("\\040", " ").replace("\\134", "\\");
-        File disk = new File(host.root().toFile(), path);
+        File disk = host.resolve(path).toFile();
         long total = disk.getTotalSpace();
         long free = disk.getUsableSpace();
         long used = total - disk.getFreeSpace();
@@ -123,9 +123,9 @@ final class HostInfo {
 
     List<ServerInfoItem> system() {
         Item sysctl = new Item("system", "sysctl");
-        addSysctls(sysctl, host.root().resolve(SYSCTL));
+        addSysctls(sysctl, host.resolve(SYSCTL));
         Item kernel = new Item("system", "kernel");
-        host.read("sys/kernel/mm/transparent_hugepage/enabled")
+        host.read("/sys/kernel/mm/transparent_hugepage/enabled")
                 .ifPresent(mode -> kernel.add("transparent_hugepage_enabled", mode));
         return List.of(sysctl.build(), kernel.build());
     }
@@ -144,7 +144,7 @@ final class HostInfo {
                     children.sorted().forEach(child -> addSysctls(sysctl, child));
                 }
             } else if (file.permissions().contains(PosixFilePermission.OTHERS_READ)) {
-                String name = host.root().resolve(SYSCTL).relativize(path).toString();
+                String name = host.resolve(SYSCTL).relativize(path).toString();
                 host.read(SYSCTL + "/" + name)
                         .ifPresent(value -> sysctl.add(name.replace('/', '.'), value));
             }

@@ -44,13 +44,13 @@ final class HostLoad {
     }
 
     Sample sample() {
-        return new Sample(host.rows("proc/stat"), host.rows("proc/diskstats"));
+        return new Sample(host.rows("/proc/stat"), host.rows("/proc/diskstats"));
     }
 
     List<ServerInfoItem> since(Sample before, double seconds) {
         Sample after = sample();
         List<Item> items = new ArrayList<>();
-        for (List<String> load : host.rows("proc/loadavg")) {
+        for (List<String> load : host.rows("/proc/loadavg")) {
             items.add(
                     new Item("cpu", "cpu")
                             .add("load1", load.get(0))
@@ -65,7 +65,7 @@ final class HostLoad {
             items.add(memory("virtual", memory, "MemTotal", "MemAvailable"));
             items.add(memory("swap", memory, "SwapTotal", "SwapFree"));
         }
-        host.rows("proc/net/dev").stream().skip(2).forEach(row -> items.add(network(row)));
+        host.rows("/proc/net/dev").stream().skip(2).forEach(row -> items.add(network(row)));
         Map<String, List<String>> earlier = new HashMap<>();
         before.disks().forEach(row -> earlier.put(row.get(2), row));
         for (List<String> row : after.disks()) {
@@ -118,12 +118,12 @@ final class HostLoad {
 
     private static Item disk(List<String> before, List<String> after, double seconds) {
         return new Item("net", after.get(2))
-                .addDecimal("read_count/s", growth(before, after, 3) / seconds)
-                .addDecimal("merged_read_count/s", growth(before, after, 4) / seconds)
-                .addDecimal("write_count/s", growth(before, after, 7) / seconds)
-                .addDecimal("merged_write_count/s", growth(before, after, 8) / seconds)
-                .addDecimal("read_bytes/s", growth(before, after, 5) * SECTOR_BYTES / seconds)
-                .addDecimal("write_bytes/s", growth(before, after, 9) * SECTOR_BYTES / seconds);
+                .addRate("read_count", growth(before, after, 3) / seconds)
+                .addRate("merged_read_count", growth(before, after, 4) / seconds)
+                .addRate("write_count", growth(before, after, 7) / seconds)
+                .addRate("merged_write_count", growth(before, after, 8) / seconds)
+                .addRate("read_bytes", growth(before, after, 5) * SECTOR_BYTES / seconds)
+                .addRate("write_bytes", growth(before, after, 9) * SECTOR_BYTES / seconds);
     }
 
     private static double growth(List<String> before, List<String> after, int column) {

@@ -22,6 +22,10 @@ final class Item {
         return add(key, String.format(Locale.ROOT, "%.2f", value));
     }
 
+    Item addRate(String name, double perSecond) {
+        return addDecimal(name + "/s", perSecond);
+    }
+
     ServerInfoItem build() {
         return item.build();
     }
