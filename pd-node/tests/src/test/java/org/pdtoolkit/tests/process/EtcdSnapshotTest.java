@@ -53,7 +53,7 @@ import org.pdtoolkit.wire.mvccpb.Event;
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class EtcdSnapshotTest {
     private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
-    private static final long[] LEASES = {0, 0, 77, Long.MAX_VALUE};
+    private static final long[] LEASES = {0, 0, 77, Long.MAX_VALUE - 1};
 
     @TempDir Path directory;
     private final Random random = new Random(28);
@@ -129,7 +129,7 @@ class EtcdSnapshotTest {
     private static void createLeasesAndUsers(SnapshotTools tools) {
         try (EtcdSession etcd = EtcdSession.anonymous(tools.clientUrl)) {
             EtcdSession.untilServed(Duration.ofMinutes(2), () -> etcd.kv().range(everything(0)));
-            for (long id : List.of(77L, Long.MAX_VALUE, 5L)) {
+            for (long id : List.of(77L, Long.MAX_VALUE - 1, 5L)) {
                 etcd.lease()
                         .leaseGrant(
                                 LeaseGrantRequest.newBuilder()

@@ -36,6 +36,7 @@ import org.pdtoolkit.wire.pdpb.PDGrpc;
 class PdServerSnapshotTest {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final String JOBS = "v1/scheduler-config/balance-range-scheduler/list";
+    private static final String MIDDLEWARE = "v1/service-middleware/config";
     private static final String LIMIT = "{\"merge-schedule-limit\":3}";
 
     /** The endpoints whose responses must not change in a move. */
@@ -50,7 +51,7 @@ class PdServerSnapshotTest {
                     "v1/config/rules",
                     "v1/stores/limit",
                     "v1/scheduler-config/evict-leader-scheduler/list",
-                    "v1/service-middleware/config",
+                    MIDDLEWARE,
                     "v2/maintenance");
 
     @TempDir Path directory;
@@ -116,8 +117,8 @@ class PdServerSnapshotTest {
                         + "\"alias\":\"%s\",\"start-key\":\"a\",\"end-key\":\"b\"}";
         post("v1/schedulers", job.formatted("first"));
         post("v1/schedulers", job.formatted("second"));
-        post("v1/service-middleware/config", "{\"enable-audit\":\"false\"}");
-        post("v2/maintenance/tikv/7", "upgrade");
+        post(MIDDLEWARE, "{\"enable-audit\":\"false\"}");
+        assertEquals(200, send("PUT", "v2/maintenance/tikv/7", "upgrade").statusCode());
         assertEquals(
                 200, send("DELETE", "v1/schedulers/balance-region-scheduler", "").statusCode());
     }
@@ -128,6 +129,9 @@ class PdServerSnapshotTest {
                 "the schedulers",
                 PATIENCE,
                 () -> isOk(JOBS) && get("v1/schedulers").toString().contains("evict-slow-store"));
+        // pd-node loads these settings every few seconds.
+        LocalCluster.await(
+                MIDDLEWARE, PATIENCE, () -> get(MIDDLEWARE).equals(expected.get(MIDDLEWARE)));
         Map<String, Object> found = state();
         expected.forEach((name, value) -> assertEquals(value, found.get(name), name));
         String refusal = send("POST", "v1/config", LIMIT).body();
