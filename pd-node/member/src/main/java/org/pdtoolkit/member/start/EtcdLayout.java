@@ -35,6 +35,12 @@ public final class EtcdLayout {
      */
     private static final List<String> FOREIGN = List.of("member/snap", "region-meta", "hot-region");
 
+    /**
+     * The file that identifies a placeholder of {@code pdctl migrate plan}'s script: a directory
+     * that takes the place of data which another program serves, or which is not yet restored.
+     */
+    private static final String PLACEHOLDER = "MIGRATION";
+
     private EtcdLayout() {}
 
     /**
@@ -42,9 +48,17 @@ public final class EtcdLayout {
      * directory formatted by pd-node always passes, even with stray files that a failed start of
      * pd-server left in it.
      *
-     * @throws NodeStartException if the directory belongs to PD or etcd
+     * @throws NodeStartException if the directory belongs to PD or etcd, or is the placeholder of a
+     *     migration
      */
     public static void refuseForeign(Path dataDir) {
+        if (Files.exists(dataDir.resolve(PLACEHOLDER))) {
+            throw new NodeStartException(
+                    dataDir
+                            + " is a placeholder of a migration and holds no data. Starting here"
+                            + " would bootstrap a new cluster with another id. Run the script from"
+                            + " 'pdctl migrate plan' to move the cluster to pd-node");
+        }
         try {
             Optional<Path> found = foreignFile(dataDir);
             if (found.isPresent() && StorageFormat.of(dataDir).isEmpty()) {

@@ -42,6 +42,15 @@ class EtcdLayoutTest {
     }
 
     @Test
+    void thePlaceholderOfAMigrationIsRefused() throws IOException {
+        write("MIGRATION");
+        String message =
+                assertThrows(NodeStartException.class, () -> EtcdLayout.refuseForeign(directory))
+                        .getMessage();
+        assertTrue(message.contains("pdctl migrate plan"), message);
+    }
+
+    @Test
     void aDirectoryThatIsMissingOrHoldsOnlyTheMarkerPasses() throws IOException {
         EtcdLayout.refuseForeign(directory.resolve("missing"));
         Files.createDirectory(directory.resolve("lost+found"));
