@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.MemberStates.Member;
 import org.pdtoolkit.ctl.client.Metrics;
 import org.pdtoolkit.ctl.client.Probe;
@@ -21,10 +22,10 @@ final class ClockChecks {
 
     private final ClusterView cluster;
     private final Commands commands;
-    private final DoctorReport report;
+    private final CheckReport report;
     private boolean clocksAgree;
 
-    ClockChecks(ClusterView cluster, Commands commands, DoctorReport report) {
+    ClockChecks(ClusterView cluster, Commands commands, CheckReport report) {
         this.cluster = cluster;
         this.commands = commands;
         this.report = report;
@@ -97,7 +98,7 @@ final class ClockChecks {
                         .toList();
         report.add(
                 CLOCK,
-                DoctorReport.Verdict.FAILED,
+                CheckReport.Verdict.FAILED,
                 finding,
                 "repair NTP on " + Words.names(wrong) + " and correct the clock; with chrony",
                 steps);

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.doctor;
 
+import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -28,7 +29,7 @@ public final class DoctorCommand {
 
     private static void run(Invocation call) {
         ClusterView cluster = ClusterView.read(call);
-        DoctorReport report = new DoctorReport();
+        CheckReport report = new CheckReport("doctor");
         Commands commands = new Commands(call);
         new MembershipChecks(cluster, commands, report).run();
         new HostChecks(cluster, report).run();
@@ -48,7 +49,7 @@ public final class DoctorCommand {
         report.attempt(FailureChecks.ERRORS, new FailureChecks(cluster, commands, report)::run);
         call.show(report);
         report.rethrowInternalError();
-        long failed = report.count(DoctorReport.Verdict.FAILED);
+        long failed = report.count(CheckReport.Verdict.FAILED);
         if (failed > 0) {
             throw new CtlException(
                     ExitCode.PARTIAL,
@@ -58,7 +59,7 @@ public final class DoctorCommand {
     }
 
     private static void checkData(
-            Invocation call, ClusterView cluster, Commands commands, DoctorReport report) {
+            Invocation call, ClusterView cluster, Commands commands, CheckReport report) {
         StoreLiveness stores;
         try {
             stores = cluster.awaitStores(call);

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.StoreLiveness;
@@ -22,11 +23,11 @@ final class EvictionChecks {
     private final ClusterView cluster;
     private final StoreLiveness stores;
     private final Commands commands;
-    private final DoctorReport report;
+    private final CheckReport report;
     private final Set<Long> evictedAsSlow = new HashSet<>();
 
     EvictionChecks(
-            ClusterView cluster, StoreLiveness stores, Commands commands, DoctorReport report) {
+            ClusterView cluster, StoreLiveness stores, Commands commands, CheckReport report) {
         this.cluster = cluster;
         this.stores = stores;
         this.commands = commands;

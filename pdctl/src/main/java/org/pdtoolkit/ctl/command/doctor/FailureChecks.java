@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.MemberStates;
@@ -24,9 +25,9 @@ final class FailureChecks {
 
     private final ClusterView cluster;
     private final Commands commands;
-    private final DoctorReport report;
+    private final CheckReport report;
 
-    FailureChecks(ClusterView cluster, Commands commands, DoctorReport report) {
+    FailureChecks(ClusterView cluster, Commands commands, CheckReport report) {
         this.cluster = cluster;
         this.commands = commands;
         this.report = report;
@@ -73,7 +74,7 @@ final class FailureChecks {
             boolean deletable = Json.text(record, "deletable").equals("true");
             report.add(
                     RECORDS,
-                    blocks(record) ? DoctorReport.Verdict.FAILED : DoctorReport.Verdict.WARNING,
+                    blocks(record) ? CheckReport.Verdict.FAILED : CheckReport.Verdict.WARNING,
                     blocks(record) ? "scheduling is stopped by " + finding : finding,
                     deletable
                             ? "rewrite the record through its API, or delete it"

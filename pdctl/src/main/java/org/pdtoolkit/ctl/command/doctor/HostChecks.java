@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.cli.Sizes;
 import org.pdtoolkit.ctl.client.CertificateFiles;
 import org.pdtoolkit.ctl.client.MemberStates.Member;
@@ -27,9 +28,9 @@ final class HostChecks {
     private static final double MILLIS = 1_000;
 
     private final ClusterView cluster;
-    private final DoctorReport report;
+    private final CheckReport report;
 
-    HostChecks(ClusterView cluster, DoctorReport report) {
+    HostChecks(ClusterView cluster, CheckReport report) {
         this.cluster = cluster;
         this.report = report;
     }
@@ -146,9 +147,7 @@ final class HostChecks {
         }
         report.add(
                 DISK,
-                worst > BLOCKED_SECONDS
-                        ? DoctorReport.Verdict.FAILED
-                        : DoctorReport.Verdict.WARNING,
+                worst > BLOCKED_SECONDS ? CheckReport.Verdict.FAILED : CheckReport.Verdict.WARNING,
                 finding
                         + " since its start; it should be under "
                         + Math.round(SLOW_SECONDS * MILLIS)

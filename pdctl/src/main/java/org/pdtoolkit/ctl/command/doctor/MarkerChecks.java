@@ -2,6 +2,7 @@ package org.pdtoolkit.ctl.command.doctor;
 
 import java.time.Instant;
 import java.util.List;
+import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
@@ -12,9 +13,9 @@ final class MarkerChecks {
 
     private final ClusterView cluster;
     private final Commands commands;
-    private final DoctorReport report;
+    private final CheckReport report;
 
-    MarkerChecks(ClusterView cluster, Commands commands, DoctorReport report) {
+    MarkerChecks(ClusterView cluster, Commands commands, CheckReport report) {
         this.cluster = cluster;
         this.commands = commands;
         this.report = report;

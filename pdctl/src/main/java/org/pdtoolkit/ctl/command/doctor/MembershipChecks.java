@@ -6,6 +6,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.pdtoolkit.ctl.cli.CheckReport;
+import org.pdtoolkit.ctl.cli.CheckReport.Verdict;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
@@ -13,7 +15,6 @@ import org.pdtoolkit.ctl.client.MemberStates;
 import org.pdtoolkit.ctl.client.MemberStates.Member;
 import org.pdtoolkit.ctl.client.MemberStates.Role;
 import org.pdtoolkit.ctl.client.Members;
-import org.pdtoolkit.ctl.command.doctor.DoctorReport.Verdict;
 
 /** Checks which members respond, whether they form a quorum, and their roles and versions. */
 final class MembershipChecks {
@@ -26,12 +27,12 @@ final class MembershipChecks {
     private final ClusterView cluster;
     private final MemberStates states;
     private final Commands commands;
-    private final DoctorReport report;
+    private final CheckReport report;
 
     /** The ids of the members that another member can ping; filled only if it is needed. */
     private final Set<String> seenByOthers = new HashSet<>();
 
-    MembershipChecks(ClusterView cluster, Commands commands, DoctorReport report) {
+    MembershipChecks(ClusterView cluster, Commands commands, CheckReport report) {
         this.cluster = cluster;
         this.commands = commands;
         this.report = report;

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.Json;
 
 /**
@@ -31,7 +32,7 @@ final class Obstacles {
     }
 
     /** Reports a warning that ends in the reasons, with the server's steps. */
-    void warn(DoctorReport report, String check, String finding, Commands commands) {
+    void warn(CheckReport report, String check, String finding, Commands commands) {
         List<String> prose = new ArrayList<>();
         List<String> lines = new ArrayList<>();
         for (String step : steps) {
@@ -44,7 +45,7 @@ final class Obstacles {
         }
         report.add(
                 check,
-                DoctorReport.Verdict.WARNING,
+                CheckReport.Verdict.WARNING,
                 finding + ": " + String.join("; ", reasons),
                 prose.isEmpty() ? "remove the cause" : String.join(". Also: ", prose),
                 lines);

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.MemberStates;
@@ -24,11 +25,10 @@ final class RegionChecks {
     private final ClusterView cluster;
     private final StoreLiveness stores;
     private final Commands commands;
-    private final DoctorReport report;
+    private final CheckReport report;
     private RegionQuorum quorum;
 
-    RegionChecks(
-            ClusterView cluster, StoreLiveness stores, Commands commands, DoctorReport report) {
+    RegionChecks(ClusterView cluster, StoreLiveness stores, Commands commands, CheckReport report) {
         this.cluster = cluster;
         this.stores = stores;
         this.commands = commands;

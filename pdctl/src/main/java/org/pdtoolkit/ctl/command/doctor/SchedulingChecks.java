@@ -3,6 +3,7 @@ package org.pdtoolkit.ctl.command.doctor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
 
@@ -73,9 +74,9 @@ final class SchedulingChecks {
 
     private final ClusterView cluster;
     private final Commands commands;
-    private final DoctorReport report;
+    private final CheckReport report;
 
-    SchedulingChecks(ClusterView cluster, Commands commands, DoctorReport report) {
+    SchedulingChecks(ClusterView cluster, Commands commands, CheckReport report) {
         this.cluster = cluster;
         this.commands = commands;
         this.report = report;
@@ -158,7 +159,7 @@ final class SchedulingChecks {
                             .toList();
             report.add(
                     CHECK,
-                    DoctorReport.Verdict.WARNING,
+                    CheckReport.Verdict.WARNING,
                     "the " + type + " store limit of " + Words.stores(stores) + " " + problem,
                     "unless that is intended, restore the default store limit",
                     lines);

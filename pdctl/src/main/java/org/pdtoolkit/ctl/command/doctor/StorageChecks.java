@@ -9,11 +9,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.pdtoolkit.ctl.cli.CheckReport;
+import org.pdtoolkit.ctl.cli.CheckReport.Verdict;
 import org.pdtoolkit.ctl.cli.Sizes;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.MemberStates.Member;
 import org.pdtoolkit.ctl.client.Metrics;
-import org.pdtoolkit.ctl.command.doctor.DoctorReport.Verdict;
 
 /** Checks the members' alarms, storage quota and free disk space. */
 final class StorageChecks {
@@ -39,12 +40,12 @@ final class StorageChecks {
 
     private final ClusterView cluster;
     private final Commands commands;
-    private final DoctorReport report;
+    private final CheckReport report;
 
     /** An active alarm. The member id is 0 if the member is not known. */
     private record Alarm(String type, String memberId) {}
 
-    StorageChecks(ClusterView cluster, Commands commands, DoctorReport report) {
+    StorageChecks(ClusterView cluster, Commands commands, CheckReport report) {
         this.cluster = cluster;
         this.commands = commands;
         this.report = report;

@@ -4,12 +4,13 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.pdtoolkit.ctl.cli.CheckReport;
+import org.pdtoolkit.ctl.cli.CheckReport.Verdict;
 import org.pdtoolkit.ctl.cli.Sizes;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.StoreLiveness;
 import org.pdtoolkit.ctl.client.StoreLiveness.State;
-import org.pdtoolkit.ctl.command.doctor.DoctorReport.Verdict;
 
 /** Checks the stores: heartbeats, free space, and the progress of their removal. */
 final class StoreChecks {
@@ -22,9 +23,9 @@ final class StoreChecks {
     private final ClusterView cluster;
     private final StoreLiveness stores;
     private final Commands commands;
-    private final DoctorReport report;
+    private final CheckReport report;
 
-    StoreChecks(ClusterView cluster, StoreLiveness stores, Commands commands, DoctorReport report) {
+    StoreChecks(ClusterView cluster, StoreLiveness stores, Commands commands, CheckReport report) {
         this.cluster = cluster;
         this.stores = stores;
         this.commands = commands;

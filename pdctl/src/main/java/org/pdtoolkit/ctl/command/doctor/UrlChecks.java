@@ -3,6 +3,7 @@ package org.pdtoolkit.ctl.command.doctor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.MemberStates;
 
@@ -14,10 +15,10 @@ final class UrlChecks {
     static final String CHECK = "urls";
 
     private final ClusterView cluster;
-    private final DoctorReport report;
+    private final CheckReport report;
     private final List<String> wrong = new ArrayList<>();
 
-    UrlChecks(ClusterView cluster, DoctorReport report) {
+    UrlChecks(ClusterView cluster, CheckReport report) {
         this.cluster = cluster;
         this.report = report;
     }

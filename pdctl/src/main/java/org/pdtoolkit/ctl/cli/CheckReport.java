@@ -1,4 +1,4 @@
-package org.pdtoolkit.ctl.command.doctor;
+package org.pdtoolkit.ctl.cli;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,12 +16,12 @@ import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.View;
 
-/** The findings of {@code doctor}, in the order of the checks. */
-final class DoctorReport implements View {
+/** The findings of a command such as {@code doctor}, in the order of its checks. */
+public final class CheckReport implements View {
     private static final String INDENT = "    ";
 
     /** The severity of a finding. */
-    enum Verdict {
+    public enum Verdict {
         OK("ok"),
         WARNING("warning"),
         FAILED("FAILED");
@@ -43,43 +43,50 @@ final class DoctorReport implements View {
             String check, Verdict verdict, String text, String step, List<String> commands) {}
 
     private final List<Finding> findings = new ArrayList<>();
+    private final String commandName;
     private RuntimeException internalError;
 
-    void ok(String check, String text) {
+    /** Creates an empty report. Next steps refer to the command by the given name. */
+    public CheckReport(String commandName) {
+        this.commandName = commandName;
+    }
+
+    public void ok(String check, String text) {
         add(check, Verdict.OK, text, "", List.of());
     }
 
-    void warning(String check, String text, String step, String... commands) {
+    public void warning(String check, String text, String step, String... commands) {
         add(check, Verdict.WARNING, text, step, List.of(commands));
     }
 
-    void failed(String check, String text, String step, String... commands) {
+    public void failed(String check, String text, String step, String... commands) {
         add(check, Verdict.FAILED, text, step, List.of(commands));
     }
 
-    void add(String check, Verdict verdict, String text, String step, List<String> commands) {
+    public void add(
+            String check, Verdict verdict, String text, String step, List<String> commands) {
         findings.add(new Finding(check, verdict, text, step, commands));
     }
 
     /** Reports that a check passed, unless it already has a finding. */
-    void okIfSilent(String check, String text) {
+    public void okIfSilent(String check, String text) {
         if (findings.stream().noneMatch(finding -> finding.check().equals(check))) {
             ok(check, text);
         }
     }
 
     /** Reports a check that could not run. */
-    void notChecked(String check, CtlException why) {
+    public void notChecked(String check, CtlException why) {
         warning(
                 check,
                 "not checked: " + why.getMessage(),
                 why.hint().isEmpty() || why.exit() == ExitCode.UNKNOWN_OUTCOME
-                        ? "run doctor again"
+                        ? "run " + commandName + " again"
                         : why.hint());
     }
 
     /** Runs a check. A failure in it becomes a finding, so that the other checks still run. */
-    void attempt(String check, Runnable body) {
+    public void attempt(String check, Runnable body) {
         try {
             body.run();
         } catch (CtlException e) {
@@ -91,23 +98,23 @@ final class DoctorReport implements View {
             warning(
                     check,
                     "not checked: internal error in pdctl: " + e,
-                    "this is a bug; rerun doctor with --debug and report the output");
+                    "this is a bug; rerun " + commandName + " with --debug and report the output");
         }
     }
 
     /** Throws the first unexpected exception that {@link #attempt} caught, if any. */
-    void rethrowInternalError() {
+    public void rethrowInternalError() {
         if (internalError != null) {
             throw internalError;
         }
     }
 
     /** Returns the number of findings with the given verdict. */
-    long count(Verdict verdict) {
+    public long count(Verdict verdict) {
         return findings.stream().filter(finding -> finding.verdict() == verdict).count();
     }
 
-    int size() {
+    public int size() {
         return findings.size();
     }
 
