@@ -10,6 +10,7 @@ import org.pdtoolkit.ctl.command.live.TopCommand;
 import org.pdtoolkit.ctl.command.live.WaitCommand;
 import org.pdtoolkit.ctl.command.live.WatchCommand;
 import org.pdtoolkit.ctl.command.member.MemberNamesCommand;
+import org.pdtoolkit.ctl.command.migrate.MigrateCommand;
 import org.pdtoolkit.ctl.command.recover.RecoverCommand;
 import org.pdtoolkit.ctl.command.region.KeyCommand;
 import org.pdtoolkit.ctl.command.schedule.ExplainCommand;
@@ -24,6 +25,7 @@ final class ExtraCommands {
                     "audit",
                     "doctor",
                     "recover",
+                    "migrate",
                     "context",
                     "explain",
                     "key",
@@ -51,6 +53,7 @@ final class ExtraCommands {
             case "context" -> ContextCommand.node();
             case "doctor" -> DoctorCommand.node();
             case "recover" -> RecoverCommand.node();
+            case "migrate" -> MigrateCommand.node();
             case "top" -> TopCommand.node();
             case "key" -> KeyCommand.node();
             case "explain" -> ExplainCommand.node();

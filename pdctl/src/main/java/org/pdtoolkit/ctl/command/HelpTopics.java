@@ -35,7 +35,9 @@ final class HelpTopics {
         groups.put(
                 "overview",
                 List.of("top", "events", "audit", "doctor", "health", "explain", "hot"));
-        groups.put("members", List.of("member", "ping", "cluster", "log", "snapshot", "recover"));
+        groups.put(
+                "members",
+                List.of("member", "ping", "cluster", "log", "snapshot", "recover", "migrate"));
         groups.put("data", List.of("store", "region", "label", "keyspace", "key"));
         groups.put("balance", List.of("scheduler", "operator", "config"));
         groups.put("time", List.of("tso", "min-resolved-ts", "service-gc-safepoint", "gc-state"));

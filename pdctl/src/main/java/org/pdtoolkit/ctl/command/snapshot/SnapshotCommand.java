@@ -14,6 +14,7 @@ import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Sizes;
 import org.pdtoolkit.ctl.cli.Summary;
 import org.pdtoolkit.ctl.cli.UserFiles;
+import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 
 /** {@code snapshot save}: backs up the replicated data of a running cluster. */
@@ -30,8 +31,8 @@ public final class SnapshotCommand {
     public static CommandNode node() {
         return CommandNode.group("snapshot", "Backs up the cluster.")
                 .about(
-                        "To inspect or restore a snapshot, use 'pd-node snapshot', or"
-                                + " etcdutl if it was saved from pd-server.")
+                        "To inspect or restore a snapshot, use 'pd-node snapshot'. It also"
+                                + " reads the snapshots of pd-server.")
                 .with(
                         CommandNode.command(
                                         "save",
@@ -44,6 +45,10 @@ public final class SnapshotCommand {
                                 .flag(
                                         SnapshotSource.ALLOW_STALE,
                                         "without a quorum, save the newest data that is reachable")
+                                .option(
+                                        FencedLeader.OPTION,
+                                        "TERM",
+                                        "save from this term's leader, whose followers are stopped")
                                 .about(
                                         "The snapshot comes from the first given member"
                                                 + " that is up to date. FILE is replaced only"
@@ -55,9 +60,13 @@ public final class SnapshotCommand {
 
     private static void save(Invocation call) {
         Path target = target(UserFiles.expandHome(call, call.argument(0)));
+        Connection connection = call.settings().connection();
+        String term = call.option(FencedLeader.OPTION);
+        FencedLeader fenced = term == null ? null : FencedLeader.await(connection, term);
         SnapshotSource source =
-                SnapshotSource.choose(
-                        call.settings().connection(), call.flag(SnapshotSource.ALLOW_STALE));
+                fenced == null
+                        ? SnapshotSource.choose(connection, call.flag(SnapshotSource.ALLOW_STALE))
+                        : fenced.source();
         if (source.stale()) {
             call.note(
                     source.endpoint()
@@ -68,7 +77,11 @@ public final class SnapshotCommand {
         String origin = " from " + source.endpoint() + " at revision " + source.revision();
         GrpcDryRun.stopBefore(call, SAVE + origin + " to " + target, SnapshotDownload.METHOD, null);
         SnapshotDownload download = new SnapshotDownload(target, call::note);
-        String digest = download.run(call.client(DATA_TIMEOUT).connection(), source.endpoint());
+        String digest =
+                download.run(
+                        call.client(DATA_TIMEOUT).connection(),
+                        source.endpoint(),
+                        fenced == null ? () -> {} : fenced::requireUnchanged);
         Map<String, Object> details = new LinkedHashMap<>();
         details.put("file", target.toString());
         details.put("bytes", download.bytes());

@@ -49,12 +49,17 @@ final class SnapshotDownload {
         return received;
     }
 
-    /** Saves the snapshot and returns its digest in hex. */
-    String run(Connection connection, Endpoint source) {
+    /**
+     * Saves the snapshot and returns its digest in hex.
+     *
+     * @param beforeCommit runs after the download, and throws to discard it
+     */
+    String run(Connection connection, Endpoint source, Runnable beforeCommit) {
         try (file) {
             file.open();
             receive(connection, source);
             String digest = verify(file.sync());
+            beforeCommit.run();
             file.commit();
             return digest;
         } catch (IOException e) {

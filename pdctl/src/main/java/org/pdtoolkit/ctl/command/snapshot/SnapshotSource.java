@@ -73,7 +73,7 @@ record SnapshotSource(Endpoint endpoint, long revision, boolean stale) {
     }
 
     /** Counts one key with a Range request, and returns the revision in the response header. */
-    private static long revision(GrpcCall grpc, Endpoint endpoint, boolean serializable) {
+    static long revision(GrpcCall grpc, Endpoint endpoint, boolean serializable) {
         ProtoMessage range =
                 new ProtoMessage().with(1, "health").with(7, serializable ? 1 : 0).with(9, 1);
         return grpc.ask(SnapshotCommand.SAVE, endpoint, "etcdserverpb.KV/Range", range)

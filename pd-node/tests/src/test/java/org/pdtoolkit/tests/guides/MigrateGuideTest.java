@@ -1,0 +1,273 @@
+package org.pdtoolkit.tests.guides;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.tests.process.NodeProcess;
+import org.pdtoolkit.tests.process.Ports;
+
+/**
+ * Moves three members of pd-server to pd-node and back, with simulated stores and under {@link
+ * MigrationLoad}, and prints the pause of each move.
+ *
+ * <p>The environment variables {@code PD_SERVER} and {@code ETCDUTL} are the absolute paths of
+ * those programs. {@code -Dmigrate.pause-ms} (45000, the lease) is the longest pause that passes.
+ */
+@Tag("long")
+@Timeout(1_800)
+class MigrateGuideTest {
+    private static final long PAUSE_MILLIS_MAX = Long.getLong("migrate.pause-ms", 45_000);
+
+    /** Starts a member with the flags of TiUP's run_pd.sh. */
+    private static final String RUN_SCRIPT =
+            """
+            #!/bin/bash
+            cd "$GUIDE_HOST/home/deploy/$1" && . ./member || exit 1
+            exec bin/pd-server --name="$1" --data-dir="$GUIDE_HOST/home/pd-data/$1" \\
+                --client-urls="$client" --advertise-client-urls="$client" \\
+                --peer-urls="$peer" --advertise-peer-urls="$peer" \\
+                --initial-cluster="$cluster" --config=conf/pd.toml
+            """;
+
+    /** Does what {@code tiup cluster patch --offline} does on the hosts. */
+    private static final String TIUP =
+            """
+            #!/usr/bin/env bash
+            set -eu
+            test "$1 $2 $3 ${*:5}" = "cluster patch tidb -R pd --offline --overwrite --yes"
+            for bin in "$GUIDE_HOST"/home/deploy/*/bin; do
+                tar --no-same-owner -zxf "$4" -C "$bin"
+            done
+            """;
+
+    /** Copies the scripts, without the build that would replace the jars under test. */
+    private static final String CHECKOUT =
+            """
+            cp -r "$ROOT/scripts" .
+            echo '#!/bin/sh' >scripts/build
+            for dist in pd-node/server/target/dist pdctl/target/dist; do
+                mkdir -p $dist && cp -r "$ROOT/$dist/lib" $dist && echo test >$dist/stamp
+            done
+            """;
+
+    private static final String CHANGES =
+            """
+            pdctl config set leader-schedule-limit 7
+            pdctl config set location-labels zone,host
+            pdctl store weight 2 2 3
+            pdctl store limit 3 42
+            pdctl scheduler add evict-leader-scheduler 4
+            pdctl config placement-rules rule-group set app 5 true
+            pdctl keyspace create shop
+            pdctl member leader_priority pd1 -1
+            """;
+
+    private final String pdServer = System.getenv().getOrDefault("PD_SERVER", "");
+    private GuideHost host;
+
+    @BeforeEach
+    void createHost(@TempDir Path directory) {
+        String etcdutl = System.getenv().getOrDefault("ETCDUTL", "");
+        assumeTrue(
+                !pdServer.isEmpty() && !etcdutl.isEmpty(),
+                "set PD_SERVER and ETCDUTL to the paths of pd-server and etcdutl");
+        host = new GuideHost(directory);
+        host.install("etcdutl", "#!/usr/bin/env bash\nexec '" + etcdutl + "' \"$@\"\n");
+    }
+
+    @AfterEach
+    void stop() {
+        if (host != null) {
+            host.close();
+        }
+    }
+
+    @Test
+    void movesWithSystemdAndBack() {
+        List<String> urls = startPd("pd-server@pd%d", 0);
+        NodeProcess stores = startStores(urls);
+        Guide guide = host.guide("migrate.md");
+        try (MigrationLoad load = new MigrationLoad(urls)) {
+            assertTrue(guide.run("Check the cluster").contains("TiDB Dashboard"));
+            guide.run("Plan for systemd");
+            host.run("bash migrate.sh rehearse");
+            assertRefusesToStart("systemctl start pd-node@pd1", "placeholder of a migration");
+            // Other ports, so that only the placeholder can stop pd-server.
+            String oldMember =
+                    "timeout 60 deploy/pd1/bin/pd-server --data-dir pd-data/pd1"
+                            + " --client-urls http://10.0.1.19:2379 --peer-urls"
+                            + " http://10.0.1.19:2380";
+            moveAndGoBack(guide, load, stores, () -> assertRefusesToStart(oldMember, "wal"));
+            assertRefusesToStart("systemctl start pd-node@pd1", "placeholder of a migration");
+        }
+        guide.assertAllRan("Plan for TiUP");
+    }
+
+    @Test
+    void movesWithTiupAndBackAfterInterruptions() {
+        List<String> urls = startPd("pd-2%d79", 100);
+        NodeProcess stores = startStores(urls);
+        host.install("tiup", TIUP);
+        host.run(
+                "cp \"$(command -v pd-node)\" pd-server && tar -czf"
+                        + " pd-toolkit-tiup.tar.gz pd-server");
+        Guide guide = host.guide("migrate.md");
+        guide.run("Plan for TiUP");
+        try (MigrationLoad load = new MigrationLoad(urls)) {
+            // Copying pd3's new data fails, after all members have stopped and lost their data.
+            host.install(
+                    "tar",
+                    "#!/usr/bin/env bash\n[[ $* != *build/2* ]] && PATH=${PATH#*:} exec"
+                            + " tar \"$@\"\n");
+            GuideHost.Result failed = host.attempt("bash migrate.sh move");
+            assertEquals(1, failed.exitCode(), failed.output());
+            assertTrue(
+                    failed.output().contains("pd-server serves the cluster again"),
+                    failed.output());
+            host.run("rm \"$GUIDE_HOST/bin/tar\"");
+            moveAndGoBack(guide, load, stores, () -> {});
+        }
+        guide.assertAllRan("Check the cluster", "Plan for systemd");
+    }
+
+    @Test
+    void thePlaygroundShowsAMove() {
+        host.run("ROOT='" + GuideHost.ROOT + "'\n" + CHECKOUT);
+        String playground = "scripts/playground --dir play";
+        try {
+            String output =
+                    host.run(
+                            playground
+                                    + " --detach --base-port "
+                                    + Ports.free(22)
+                                    + " --from-pd '"
+                                    + pdServer
+                                    + "'");
+            assertTrue(output.contains("pd-node serves the cluster"), output);
+            host.run(playground + " --status");
+        } finally {
+            host.run(playground + " --stop");
+        }
+    }
+
+    private void moveAndGoBack(
+            Guide guide, MigrationLoad load, NodeProcess stores, Runnable between) {
+        load.awaitProgress();
+        long start = System.nanoTime();
+        System.out.println(guide.run("Move"));
+        assertServing("pd-node", load);
+        between.run();
+        assertTrue(host.run("bash migrate.sh move").contains("nothing more to do"));
+        // The way back must carry what changed on pd-node.
+        host.run("pdctl config set region-schedule-limit 99; pdctl keyspace create later");
+        long turn = System.nanoTime();
+        System.out.println(guide.run("Go back"));
+        assertServing("pd-server", load);
+        long end = System.nanoTime();
+        assertEquals(
+                "99",
+                host.run("pdctl config show --jq '.schedule[\"region-schedule-limit\"]'").strip());
+
+        System.out.println(load.finish());
+        assertTrue(stores.isAlive(), stores::output);
+        assertPause("to pd-node", load, start, turn);
+        assertPause("to pd-server", load, turn, end);
+    }
+
+    private static void assertPause(
+            String move, MigrationLoad load, long fromNanos, long untilNanos) {
+        long timestamps = load.timestampPauseMillis(fromNanos, untilNanos);
+        long writes = load.writePauseMillis(fromNanos, untilNanos);
+        String text =
+                String.format(
+                        Locale.ROOT,
+                        "pause of the move %s: timestamps %d ms, writes %d ms (target"
+                                + " 10000 ms; load average %.1f)",
+                        move,
+                        timestamps,
+                        writes,
+                        ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
+        System.out.println(text);
+        assertTrue(Math.max(timestamps, writes) <= PAUSE_MILLIS_MAX, text);
+    }
+
+    private void assertServing(String program, MigrationLoad load) {
+        load.awaitProgress();
+        assertTrue(host.await("pdctl migrate leader").startsWith(program + " "));
+        host.await(
+                "test $(pdctl region --jq '[.regions[] | select(.leader.id > 0)] |"
+                        + " length') -ge 12");
+        host.await(
+                "test $(pdctl store --jq '[.stores[] | select(.store.state_name =="
+                        + " \"Up\")] | length') = 4");
+    }
+
+    private void assertRefusesToStart(String command, String reason) {
+        GuideHost.Result result = host.attempt(command);
+        assertNotEquals(0, result.exitCode(), result.output());
+        assertNotEquals(124, result.exitCode(), result.output());
+        assertTrue(result.output().contains(reason), result.output());
+    }
+
+    /**
+     * Starts pd1 to pd3 in TiUP's layout, and returns their client URLs.
+     *
+     * @param unit the format of a unit's name, with a digit for the member
+     * @param portStep the distance between the members' ports; TiUP names units by port
+     */
+    private List<String> startPd(String unit, int portStep) {
+        host.install("run_pd", RUN_SCRIPT);
+        host.run("cp -r \"$GUIDE_UNITS\" units; GUIDE_UNITS=$PWD/units");
+        List<String> urls =
+                IntStream.range(0, 3)
+                        .mapToObj(
+                                i ->
+                                        host.local(
+                                                "http://10.0.1.1"
+                                                        + (i + 1)
+                                                        + ":"
+                                                        + (2379 + i * portStep)))
+                        .toList();
+        StringBuilder start = new StringBuilder("PD_ADDR=" + String.join(",", urls) + "\n");
+        for (int n = 1; n <= 3; n++) {
+            String name = portStep == 0 ? unit.formatted(n) : unit.formatted(n + 2);
+            host.write(
+                    "units/" + name.replaceFirst("@.*", "@") + ".service",
+                    "ExecStart=run_pd " + (portStep == 0 ? "%i" : "pd" + n) + "\n");
+            host.write("deploy/pd" + n + "/conf/pd.toml", "[log]\nlevel = \"warn\"\n");
+            host.write(
+                    "deploy/pd" + n + "/member",
+                    "client="
+                            + urls.get(n - 1)
+                            + " peer=http://10.0.1.1"
+                            + n
+                            + ":2380 cluster="
+                            + "pd1=http://10.0.1.11:2380,pd2=http://10.0.1.12:2380,pd3=http://10.0.1.13:2380\n");
+            start.append("install -D '" + pdServer + "' deploy/pd" + n + "/bin/pd-server\n");
+            start.append("systemctl start " + name + "\n");
+        }
+        host.run(start.toString());
+        host.await("pdctl wait ready --members 3");
+        return urls;
+    }
+
+    private NodeProcess startStores(List<String> urls) {
+        NodeProcess stores =
+                host.startStores("--stores=4", "--regions=12", "--pd=" + String.join(",", urls));
+        CHANGES.lines().forEach(host::await);
+        return stores;
+    }
+}

@@ -1,0 +1,226 @@
+package org.pdtoolkit.ctl.command.migrate;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.LeaderRpc;
+import org.pdtoolkit.ctl.client.ProtoMessage;
+
+/**
+ * Reads the state that a move must preserve, as a JSON object. Each section maps the names of its
+ * items to their values, without the fields that change by themselves.
+ */
+final class ClusterRecord {
+    static final String CLUSTER_ID = "cluster id";
+    static final String TIMESTAMP = "timestamp";
+    static final String ID = "id";
+    static final String SAFE_POINTS = "safe points";
+    static final String SETTINGS = "settings";
+    static final String SCHEDULER_SETTINGS = "scheduler settings";
+
+    private static final String API = "/pd/api/v1/";
+    private static final int LOGICAL_BITS = 18;
+
+    private ClusterRecord() {}
+
+    static boolean isRecord(Object tree) {
+        return Stream.of(CLUSTER_ID, TIMESTAMP, ID)
+                        .allMatch(name -> Json.field(tree, name) instanceof Json.Num)
+                && Json.field(tree, SETTINGS) instanceof Map;
+    }
+
+    static Map<String, Object> read(LiveCluster cluster) {
+        Map<String, Object> record = new LinkedHashMap<>();
+        record.put(CLUSTER_ID, new Json.Num(cluster.id()));
+        record.put(
+                "members",
+                index(
+                        Json.list(cluster.get(API + "members"), "members"),
+                        "name",
+                        member -> pick(member, "client_urls", "peer_urls", "leader_priority")));
+        record.put("stores", stores(cluster));
+        record.put("rules", rules(cluster));
+        record.put(
+                "label rules",
+                index(
+                        cluster.list(API + "config/region-label/rules"),
+                        "id",
+                        rule -> pick(rule, "index", "labels", "rule_type", "data")));
+        record.put(SETTINGS, settings(cluster.config()));
+        schedulers(cluster, record);
+        record.put("keyspaces", keyspaces(cluster));
+        record.put(
+                "resource groups",
+                index(
+                        cluster.list("/resource-manager/api/v1/config/groups"),
+                        "name",
+                        ClusterRecord::resourceGroup));
+        record.put(SAFE_POINTS, safePoints(cluster.find(API + "gc/safepoint")));
+        ProtoMessage timestamp =
+                LeaderRpc.call(
+                                cluster.client(),
+                                "get a timestamp",
+                                "Tso",
+                                new ProtoMessage().with(2, 1))
+                        .message(3);
+        record.put(TIMESTAMP, unsigned(timestamp.number(1) << LOGICAL_BITS | timestamp.number(2)));
+        record.put(
+                ID,
+                unsigned(
+                        LeaderRpc.call(
+                                        cluster.client(),
+                                        "allocate an id",
+                                        "AllocID",
+                                        new ProtoMessage())
+                                .number(2)));
+        return record;
+    }
+
+    /** Returns the cluster-wide settings of a configuration by their dotted names. */
+    static Map<String, Object> settings(Object config) {
+        Map<String, Object> settings = new TreeMap<>();
+        for (String section :
+                List.of("schedule", "replication", "replication-mode", "pd-server", "keyspace")) {
+            addFields(settings, section, Json.field(config, section));
+        }
+        // Stores and schedulers have their own sections, and pd-server chooses the Dashboard's
+        // host.
+        List.of(
+                        "schedule.store-limit",
+                        "schedule.schedulers-v2",
+                        "schedule.schedulers-payload",
+                        "pd-server.dashboard-address")
+                .forEach(settings::remove);
+        settings.putAll(pick(config, "cluster-version", "label-property"));
+        return settings;
+    }
+
+    private static Map<String, Object> stores(LiveCluster cluster) {
+        Map<String, Object> stores = new TreeMap<>();
+        for (Object item : Json.list(cluster.find(API + "stores"), "stores")) {
+            Object meta = Json.field(item, "store");
+            String id = Json.text(meta, "id");
+            Map<String, Object> store = pick(meta, "address", "labels", "state", "version");
+            store.putAll(pick(Json.field(item, "status"), "leader_weight", "region_weight"));
+            store.put("limit", Json.field(cluster.find(API + "stores/limit"), id));
+            stores.put(id, store);
+        }
+        return stores;
+    }
+
+    private static Map<String, Object> rules(LiveCluster cluster) {
+        Map<String, Object> rules = new TreeMap<>();
+        Object replication = Json.field(cluster.config(), "replication");
+        if (!Json.text(replication, "enable-placement-rules").equals("true")) {
+            return rules;
+        }
+        for (Object bundle : cluster.list(API + "config/placement-rule")) {
+            String group = Json.text(bundle, "group_id");
+            rules.put(group, pick(bundle, "group_index", "group_override"));
+            for (Object rule : Json.list(bundle, "rules")) {
+                rules.put(
+                        group + "/" + Json.text(rule, "id"),
+                        pick(
+                                rule,
+                                "index",
+                                "override",
+                                "start_key",
+                                "end_key",
+                                "role",
+                                "is_witness",
+                                "count",
+                                "label_constraints",
+                                "location_labels",
+                                "isolation_level"));
+            }
+        }
+        return rules;
+    }
+
+    private static void schedulers(LiveCluster cluster, Map<String, Object> record) {
+        Map<String, Object> names = new TreeMap<>();
+        Map<String, Object> settings = new TreeMap<>();
+        for (Object item : cluster.list(API + "schedulers")) {
+            String name = String.valueOf(item);
+            names.put(name, true);
+            addFields(
+                    settings,
+                    name,
+                    cluster.find(API + "scheduler-config/" + ApiCommands.segment(name) + "/list"));
+        }
+        record.put("schedulers", names);
+        record.put(SCHEDULER_SETTINGS, settings);
+    }
+
+    private static Map<String, Object> keyspaces(LiveCluster cluster) {
+        Map<String, Object> keyspaces = new TreeMap<>();
+        String token = "";
+        do {
+            Object page =
+                    cluster.find(
+                            "/pd/api/v2/keyspaces?limit=1000&page_token="
+                                    + ApiCommands.segment(token));
+            keyspaces.putAll(
+                    index(
+                            Json.list(page, "keyspaces"),
+                            "name",
+                            keyspace -> pick(keyspace, "id", "state", "config")));
+            token = Json.text(page, "next_page_token");
+        } while (!token.isEmpty());
+        return keyspaces;
+    }
+
+    private static Object resourceGroup(Object group) {
+        Map<String, Object> fields =
+                pick(group, "mode", "priority", "runaway_settings", "background_settings");
+        fields.put(
+                "r_u",
+                Json.field(Json.field(Json.field(group, "r_u_settings"), "r_u"), "settings"));
+        return fields;
+    }
+
+    private static Map<String, Object> safePoints(Object response) {
+        Map<String, Object> points = new TreeMap<>();
+        for (Object point : Json.list(response, "service_gc_safe_points")) {
+            points.put(
+                    "service " + Json.text(point, "service_id"),
+                    pick(point, "safe_point", "expired_at"));
+        }
+        if (Json.field(response, "gc_safe_point") != null) {
+            points.put("GC", Map.of("safe_point", Json.field(response, "gc_safe_point")));
+        }
+        return points;
+    }
+
+    private static Map<String, Object> index(
+            List<?> items, String key, Function<Object, Object> value) {
+        Map<String, Object> indexed = new TreeMap<>();
+        items.forEach(item -> indexed.put(Json.text(item, key), value.apply(item)));
+        return indexed;
+    }
+
+    private static Map<String, Object> pick(Object tree, String... names) {
+        Map<String, Object> picked = new LinkedHashMap<>();
+        for (String name : names) {
+            if (Json.field(tree, name) != null) {
+                picked.put(name, Json.field(tree, name));
+            }
+        }
+        return picked;
+    }
+
+    private static void addFields(Map<String, Object> target, String prefix, Object tree) {
+        if (tree instanceof Map<?, ?> fields) {
+            fields.forEach((name, value) -> target.put(prefix + "." + name, value));
+        }
+    }
+
+    private static Json.Num unsigned(long value) {
+        return new Json.Num(Long.toUnsignedString(value));
+    }
+}

@@ -1,0 +1,145 @@
+package org.pdtoolkit.ctl.command.migrate;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.client.Connection;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Endpoint;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.GrpcCall;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.MemberStates;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.ProtoMessage;
+
+/** Reads a running cluster of either program, and caches the responses. */
+final class LiveCluster {
+    private final PdClient client;
+    private final Map<String, Object> responses = new HashMap<>();
+    private MemberStates states;
+    private Object config;
+
+    LiveCluster(Invocation call) {
+        this.client = call.client();
+    }
+
+    PdClient client() {
+        return client;
+    }
+
+    /** Returns the cluster id as an unsigned decimal. */
+    String id() {
+        return Json.text(Json.field(get("/pd/api/v1/members"), "header"), "cluster_id");
+    }
+
+    /** Tests for an endpoint that only pd-node has, because the announced version is a setting. */
+    boolean isPdNode() {
+        return find("/pd/api/v1/members/elections") != null;
+    }
+
+    String program() {
+        return isPdNode() ? "pd-node" : "pd-server";
+    }
+
+    /** Returns the members, sorted by name. */
+    List<MemberStates.Member> members() {
+        if (states == null) {
+            states = MemberStates.read(client.connection());
+        }
+        return states.members();
+    }
+
+    /** Returns the Raft leader, after a linearizable read has shown that it has a quorum. */
+    MemberStates.Member confirmedLeader() {
+        MemberStates.Member leader = new MemberStates(members()).raftLeader().orElse(null);
+        if (leader != null) {
+            Endpoint endpoint = leader.endpoints().get(0);
+            GrpcCall grpc = new GrpcCall(client.connection());
+            String what = "confirm the leader";
+            grpc.ask(what, endpoint, "etcdserverpb.KV/Range", new ProtoMessage().with(1, "health"));
+            ProtoMessage status =
+                    grpc.ask(what, endpoint, "etcdserverpb.Maintenance/Status", new ProtoMessage());
+            if (status.number(6) == leader.status().term()) {
+                return leader;
+            }
+        }
+        throw noLeader();
+    }
+
+    /** Returns the PD leader's configuration. A follower of pd-server returns outdated settings. */
+    Object config() {
+        if (config == null) {
+            String leader = Json.text(Json.field(get("/pd/api/v1/members"), "leader"), "name");
+            config =
+                    configOf(
+                            members().stream()
+                                    .filter(member -> member.name().equals(leader))
+                                    .findFirst()
+                                    .orElseThrow(LiveCluster::noLeader));
+        }
+        return config;
+    }
+
+    private static CtlException noLeader() {
+        return new CtlException(
+                ExitCode.NO_LEADER,
+                "the cluster has no stable leader",
+                "check the members with 'pdctl doctor'");
+    }
+
+    /** Returns the configuration that one member runs with. */
+    Object configOf(MemberStates.Member member) {
+        Connection connection = client.connection().withEndpoints(member.endpoints());
+        String what = "get the configuration of " + member.label();
+        return Json.parse(new PdClient(connection).getLocal(what, "/pd/api/v1/config").body());
+    }
+
+    Object get(String path) {
+        return responses.computeIfAbsent(
+                path, key -> parse(client.get("get " + path, path).body()));
+    }
+
+    /** Parses a response. PD sends plain text with status 200 for a scheduler without settings. */
+    private static Object parse(String body) {
+        return body.strip().equals("not implements") ? null : Json.parse(body);
+    }
+
+    /** Returns {@code null} if the server lacks the endpoint, or no store has joined yet. */
+    Object find(String path) {
+        try {
+            return get(path);
+        } catch (CtlException e) {
+            if (e.exit() == ExitCode.NOT_FOUND
+                    || e.getMessage().matches("(?s).*(\\[40[456]]|ErrNotBootstrapped).*")) {
+                return null;
+            }
+            throw e;
+        }
+    }
+
+    /** Returns the response of {@link #find} if it is a list, otherwise an empty list. */
+    List<?> list(String path) {
+        return find(path) instanceof List<?> items ? items : List.of();
+    }
+
+    /** Calls a read-only method of etcd's API that takes no arguments. */
+    ProtoMessage etcd(String method) {
+        return new GrpcCall(client.connection())
+                .askAny("call " + method, "etcdserverpb." + method, new ProtoMessage());
+    }
+
+    /** Returns the first thousand etcd keys below a prefix that ends with a slash. */
+    List<String> keys(String prefix) {
+        String end = prefix.substring(0, prefix.length() - 1) + (char) ('/' + 1);
+        ProtoMessage range =
+                new ProtoMessage().with(1, prefix).with(2, end).with(3, 1000).with(8, 1);
+        return new GrpcCall(client.connection())
+                        .askAny("list the keys below " + prefix, "etcdserverpb.KV/Range", range)
+                        .messages(2)
+                        .stream()
+                        .map(pair -> pair.text(1))
+                        .toList();
+    }
+}

@@ -1,0 +1,187 @@
+package org.pdtoolkit.ctl.command.migrate;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.pdtoolkit.ctl.cli.CheckReport;
+import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.Durations;
+import org.pdtoolkit.ctl.cli.GrpcDryRun;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.JsonFile;
+import org.pdtoolkit.ctl.cli.Sizes;
+import org.pdtoolkit.ctl.cli.Summary;
+import org.pdtoolkit.ctl.cli.UserFiles;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.MemberStates;
+
+/** {@code migrate}: checks, plans and verifies a move between pd-server and pd-node. */
+public final class MigrateCommand {
+    private static final String DEFAULT_HEAP = "2GiB";
+    private static final long POLL_MILLIS = 1_000;
+
+    private MigrateCommand() {}
+
+    public static CommandNode node() {
+        return CommandNode.group("migrate", "Moves a cluster from pd-server to pd-node, and back.")
+                .about(
+                        "Start with 'check'. The script from 'plan' makes the move, and runs"
+                                + " 'check', 'record' and 'verify' itself.")
+                .with(checkNode())
+                .with(planNode())
+                .with(
+                        CommandNode.command(
+                                        "record",
+                                        "Saves the state that 'verify' compares.",
+                                        MigrateCommand::record)
+                                .argument("FILE", "the JSON file to create or replace")
+                                .about("Allocates one timestamp and one id.")
+                                .example("pdctl migrate record before.json"))
+                .with(
+                        CommandNode.command(
+                                        "verify",
+                                        "Compares the cluster with its state before a move.",
+                                        MigrateCommand::verify)
+                                .argument("FILE", "the file from 'migrate record'")
+                                .option("--wait", "DURATION", "repeat while there are differences")
+                                .about(
+                                        "The cluster id, members, stores, rules,"
+                                                + " settings, schedulers,"
+                                                + " keyspaces and resource groups must be equal."
+                                                + " Safe points,"
+                                                + " timestamps and ids must not have gone back."
+                                                + " Allocates one"
+                                                + " timestamp and one id. Exits with 9 if"
+                                                + " anything differs.")
+                                .example("pdctl migrate verify before.json"))
+                .with(
+                        CommandNode.command(
+                                        "leader",
+                                        "Prints the confirmed Raft leader, for the"
+                                                + " script from 'plan'.",
+                                        MigrateCommand::leader)
+                                .hidden());
+    }
+
+    private static CommandNode checkNode() {
+        return CommandNode.command(
+                        "check",
+                        "Reports what blocks a move and what would be lost.",
+                        MigrateCommand::check)
+                .option(
+                        "--heap",
+                        "SIZE",
+                        "the heap that pd-node will have, default " + DEFAULT_HEAP)
+                .about(
+                        "Changes nothing. If pd-node serves the cluster, checks the way back."
+                                + " Exits with 7 if the move is blocked, and with 0 if there are"
+                                + " only"
+                                + " warnings.")
+                .example("pdctl migrate check", "pdctl migrate check --heap 8GiB");
+    }
+
+    private static CommandNode planNode() {
+        return CommandNode.command(
+                        "plan",
+                        "Prints a Bash script that moves this cluster, and moves it back.",
+                        MigrationScript::print)
+                .option(
+                        MigrationScript.UNIT,
+                        "UNIT",
+                        "pd-server's systemd unit; may contain {name}")
+                .option(MigrationScript.TIUP, "CLUSTER", "the cluster's name in TiUP")
+                .option(MigrationScript.PACKAGE, "FILE", "with --tiup, pd-toolkit's TiUP package")
+                .about(
+                        "Changes nothing. Give --unit or --tiup. The script reaches the members'"
+                                + " hosts with ssh and sudo, and can be run again after an"
+                                + " interruption.")
+                .example(
+                        "pdctl migrate plan --unit pd.service",
+                        "pdctl migrate plan --tiup tidb --package pd-toolkit-tiup.tar.gz");
+    }
+
+    private static void check(Invocation call) {
+        String heap = call.option("--heap") == null ? DEFAULT_HEAP : call.option("--heap");
+        if (Sizes.bytes(heap) <= 0) {
+            throw CtlException.usage(
+                    "invalid --heap '" + heap + "': expected a size in MiB or GiB",
+                    "for example: --heap 8GiB");
+        }
+        CheckReport report =
+                new MigrationChecks(call, new LiveCluster(call)).run(Sizes.bytes(heap));
+        call.show(report);
+        long failed = report.count(CheckReport.Verdict.FAILED);
+        if (failed > 0) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "the move is blocked: " + failed + " of " + report.size() + " checks failed",
+                    "follow the next steps, then run 'pdctl migrate check' again");
+        }
+    }
+
+    private static void record(Invocation call) {
+        GrpcDryRun.stopBefore(call, "allocate an id", "pdpb.PD/AllocID", null);
+        String json = Json.pretty(ClusterRecord.read(new LiveCluster(call)));
+        UserFiles.write(
+                call, "cluster records", UserFiles.expandHome(call, call.argument(0)), json);
+    }
+
+    private static void verify(Invocation call) {
+        String wait = call.option("--wait");
+        long waitNanos = wait == null ? 0 : Durations.parse("--wait", wait).toNanos();
+        String file = UserFiles.expandHome(call, call.argument(0));
+        Object before = Json.parse(JsonFile.read(file).text());
+        if (!ClusterRecord.isRecord(before)) {
+            throw CtlException.usage(
+                    file + " was not written by 'pdctl migrate record'",
+                    "before the move, run: pdctl migrate record before.json");
+        }
+        GrpcDryRun.stopBefore(call, "allocate an id", "pdpb.PD/AllocID", null);
+        long start = System.nanoTime();
+        CheckReport report = compare(call, before);
+        if (report.count(CheckReport.Verdict.FAILED) > 0 && waitNanos > 0) {
+            call.note(
+                    "there are differences; a new leader may still be loading, so waiting up to "
+                            + wait);
+        }
+        while (report.count(CheckReport.Verdict.FAILED) > 0
+                && System.nanoTime() - start < waitNanos) {
+            call.client().pause(POLL_MILLIS);
+            report = compare(call, before);
+        }
+        call.show(report);
+        long failed = report.count(CheckReport.Verdict.FAILED);
+        if (failed > 0) {
+            throw new CtlException(
+                    ExitCode.PARTIAL,
+                    failed + " of " + report.size() + " comparisons with " + file + " failed",
+                    "a change that a client made after 'migrate record' also counts as"
+                            + " a difference");
+        }
+    }
+
+    private static CheckReport compare(Invocation call, Object before) {
+        return new RecordComparison(before, ClusterRecord.read(new LiveCluster(call))).run();
+    }
+
+    /** Prints the program, the cluster id, the leader, its term and all members on one line. */
+    private static void leader(Invocation call) {
+        LiveCluster cluster = new LiveCluster(call);
+        MemberStates.Member leader = cluster.confirmedLeader();
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("program", cluster.program());
+        fields.put("cluster_id", cluster.id());
+        fields.put("leader", leader.name());
+        fields.put("term", leader.status().term());
+        fields.put(
+                "members",
+                cluster.members().stream()
+                        .map(member -> member.label() + "=" + String.join(",", member.peerUrls()))
+                        .collect(Collectors.joining(" ")));
+        String line =
+                fields.values().stream().map(String::valueOf).collect(Collectors.joining(" "));
+        call.show(new Summary(line + "\n", fields));
+    }
+}

@@ -1,0 +1,287 @@
+package org.pdtoolkit.ctl.command.migrate;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.pdtoolkit.ctl.cli.CheckReport;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.ShellCommands;
+import org.pdtoolkit.ctl.cli.Sizes;
+import org.pdtoolkit.ctl.client.Cancellation;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.ctl.client.MemberStates;
+import org.pdtoolkit.ctl.client.ProtoMessage;
+
+/** The checks of {@code migrate check}. A failed check blocks the move; a warning names a loss. */
+final class MigrationChecks {
+    private static final String API = "/pd/api/v1/";
+
+    /** The share of pd-node's heap that keys and values may take with the default backend. */
+    private static final double QUOTA_SHARE = 160.0 / 1024;
+
+    private static final List<String> SUPPORTED =
+            Resources.text("pd-node-features.txt").lines().toList();
+
+    private final LiveCluster cluster;
+    private final ShellCommands shell;
+    private final CheckReport report = new CheckReport("migrate check");
+
+    MigrationChecks(Invocation call, LiveCluster cluster) {
+        this.cluster = cluster;
+        this.shell = new ShellCommands(call);
+    }
+
+    CheckReport run(double heapBytes) {
+        boolean back = cluster.isPdNode();
+        report.ok(
+                "direction",
+                "cluster "
+                        + cluster.id()
+                        + " would move from "
+                        + (back ? "pd-node to pd-server" : "pd-server to pd-node"));
+        check("members", this::members, "all members are healthy voters");
+        check("jobs", this::jobs, "no BR, Lightning or recovery is running");
+        check("stores", this::stores, "no store is being removed");
+        check("features", this::features, "no feature is in use that cannot be moved");
+        if (!back) {
+            check("schedulers", this::schedulers, "pd-node has every scheduler in use");
+            check("settings", this::settings, "pd-node has every setting that was changed");
+            check("size", () -> size(heapBytes), "");
+        }
+        check("losses", () -> losses(back), "");
+        return report;
+    }
+
+    /** Runs a check. A check that cannot run blocks the move, unlike one of doctor's. */
+    private void check(String name, Runnable body, String passed) {
+        try {
+            body.run();
+            report.okIfSilent(name, passed);
+        } catch (CtlException e) {
+            Cancellation.check();
+            report.failed(name, "not checked: " + e.getMessage(), e.hint());
+        }
+    }
+
+    private void members() {
+        if (cluster.members().size() < 2) {
+            report.failed(
+                    "members",
+                    "the cluster has one member; a move stops writes by stopping the followers",
+                    "add a member first");
+        }
+        for (MemberStates.Member member : cluster.members()) {
+            List<String> errors = member.status().errors();
+            if (member.failure() != null) {
+                report.failed(
+                        "members",
+                        member.label() + ": " + member.failure().getMessage(),
+                        "start or delete " + member.label());
+            } else if (member.learner()) {
+                report.failed("members", member.label() + " is a learner", "promote or delete it");
+            } else if (errors != null && !errors.isEmpty()) {
+                report.failed(
+                        "members",
+                        member.label() + " reports " + String.join(", ", errors),
+                        "resolve this first",
+                        shell.pdctl("doctor"));
+            }
+        }
+    }
+
+    private void jobs() {
+        String wait = "wait until the job has finished, because it fails when PD pauses";
+        for (Object point :
+                Json.list(cluster.find(API + "gc/safepoint"), "service_gc_safe_points")) {
+            String service = Json.text(point, "service_id");
+            if (service.matches("(br|lightning)-.*")
+                    && JsonNumbers.unsigned(point, "expired_at") > Instant.now().getEpochSecond()) {
+                report.failed("jobs", "BR or Lightning holds the GC safe point " + service, wait);
+            }
+        }
+        List<String> temporary = cluster.keys("/config/ttl/");
+        if (!temporary.isEmpty()) {
+            report.failed(
+                    "jobs",
+                    "settings with a TTL are in effect, as during BR or Lightning: "
+                            + String.join(", ", temporary).replace("/config/ttl/", ""),
+                    wait);
+        }
+        for (Object rule : cluster.list(API + "config/region-label/rules")) {
+            if (Json.list(rule, "labels").stream().anyMatch(MigrationChecks::pausesScheduling)) {
+                report.failed(
+                        "jobs",
+                        "an import has paused scheduling with the label rule "
+                                + Json.text(rule, "id"),
+                        wait);
+            }
+        }
+        for (String marker : List.of("snapshot-recovering", "pitr-restore-mode")) {
+            if (Json.text(cluster.find(API + "admin/cluster/markers/" + marker), "marked")
+                    .equals("true")) {
+                report.failed("jobs", "a restore has set the marker " + marker, wait);
+            }
+        }
+        List<?> stages = cluster.list(API + "admin/unsafe/remove-failed-stores/show");
+        String stage = stages.isEmpty() ? "" : Json.text(stages.get(stages.size() - 1), "info");
+        if (!stage.matches("(?is)|no on-going.*|unsafe recovery (finished|failed).*")) {
+            report.failed("jobs", "an unsafe recovery is running: " + stage, wait);
+        }
+    }
+
+    private static boolean pausesScheduling(Object label) {
+        return Json.text(label, "key").equals("schedule") && !Json.text(label, "ttl").isEmpty();
+    }
+
+    private void stores() {
+        for (Object item : Json.list(cluster.find(API + "stores"), "stores")) {
+            Object store = Json.field(item, "store");
+            if (Json.text(store, "state_name").equals("Offline")) {
+                String id = Json.text(store, "id");
+                report.failed(
+                        "stores",
+                        "store " + id + " is being removed",
+                        "wait for the removal, because a new leader does not know the"
+                                + " store's regions at first",
+                        shell.pdctl("wait store", id, "Tombstone"));
+            }
+        }
+    }
+
+    private void features() {
+        List<String> services =
+                cluster.keys("/ms/" + cluster.id() + "/").stream()
+                        .filter(key -> key.contains("/registry/"))
+                        .map(key -> key.split("/", -1)[3])
+                        .distinct()
+                        .toList();
+        if (!services.isEmpty() || cluster.find("/pd/api/v2/ms/members/tso") != null) {
+            report.failed(
+                    "features",
+                    "PD runs in microservice mode"
+                            + (services.isEmpty() ? "" : " with " + String.join(", ", services)),
+                    "switch PD to its normal mode and stop the microservices");
+        }
+        Object config = cluster.config();
+        String encryption =
+                Json.text(
+                        Json.field(Json.field(config, "security"), "encryption"),
+                        "data-encryption-method");
+        if (!Set.of("", "plaintext").contains(encryption)) {
+            report.failed(
+                    "features",
+                    "encryption at rest (" + encryption + ") is on, which pd-node lacks",
+                    "set security.encryption.data-encryption-method to plaintext, or"
+                            + " stay on pd-server");
+        }
+        if (Json.text(config, "enable-local-tso").equals("true")) {
+            report.failed(
+                    "features",
+                    "enable-local-tso is on, and the two programs encode local"
+                            + " timestamps differently",
+                    "turn it off on all members");
+        }
+        if (!cluster.client().connection().credentials().user().isEmpty()) {
+            report.failed(
+                    "features",
+                    "pdctl logs in as an etcd user, which is impossible once the"
+                            + " followers are stopped",
+                    "use a client certificate instead of --user, or disable"
+                            + " authentication for the move");
+        }
+    }
+
+    private void schedulers() {
+        for (Object name : cluster.list(API + "schedulers")) {
+            // The name of a scatter-range scheduler ends with the name of its range.
+            String type =
+                    String.valueOf(name)
+                            .replaceFirst("^scatter-range-.*", "scatter-range-scheduler");
+            if (!SUPPORTED.contains(type)) {
+                report.failed(
+                        "schedulers",
+                        "pd-node has no " + name,
+                        "remove the scheduler",
+                        shell.pdctl("scheduler remove", String.valueOf(name)));
+            }
+        }
+    }
+
+    private void settings() {
+        Map<String, Object> defaults = ClusterRecord.settings(cluster.get(API + "config/default"));
+        ClusterRecord.settings(cluster.config())
+                .forEach(
+                        (name, value) -> {
+                            boolean known =
+                                    SUPPORTED.stream()
+                                            .anyMatch(
+                                                    key ->
+                                                            key.equals(name)
+                                                                    || key.startsWith(name + "."));
+                            if (!known && !RecordComparison.equal(value, defaults.get(name))) {
+                                report.failed(
+                                        "settings",
+                                        "pd-node has no setting "
+                                                + name
+                                                + ", which is "
+                                                + Json.compact(value),
+                                        "set it back to its default, "
+                                                + Json.compact(defaults.get(name)));
+                            }
+                        });
+    }
+
+    private void size(double heapBytes) {
+        ProtoMessage status = cluster.etcd("Maintenance/Status");
+        long used = status.number(9) > 0 ? status.number(9) : status.number(3);
+        double quota = heapBytes * QUOTA_SHARE;
+        String text =
+                "keys and history take "
+                        + Sizes.text(used)
+                        + "; a heap of "
+                        + Sizes.text(heapBytes)
+                        + " holds about "
+                        + Sizes.text(quota);
+        String step = "give pd-node more memory and pass --heap, or compact etcd's history";
+        if (used > quota) {
+            report.failed("size", text, step);
+        } else if (used > quota / 2) {
+            report.warning("size", text, step);
+        } else {
+            report.ok("size", text);
+        }
+    }
+
+    private void losses(boolean back) {
+        List<String> lost = new ArrayList<>(List.of("running operators", "the hot region history"));
+        lost.addAll(
+                back
+                        ? List.of("the audit log", "the roles of certificates")
+                        : List.of("TiDB Dashboard"));
+        if (!Json.text(Json.field(cluster.config(), "metric"), "address").isEmpty() && !back) {
+            lost.add("pushing metrics to a gateway");
+        }
+        report.warning(
+                "losses",
+                "not carried over: " + String.join(", ", lost),
+                back
+                        ? "save what you need first"
+                        : "if you use the Dashboard, run it as a separate program");
+        for (Object name : cluster.list(API + "schedulers?status=paused")) {
+            report.warning(
+                    "losses",
+                    "the pause of " + name + " may end with the move",
+                    "pause it again afterwards");
+        }
+        if (!cluster.keys("/tidb/cdc/").isEmpty()) {
+            report.warning(
+                    "losses",
+                    "TiCDC's sessions last 10 s, so its captures may restart",
+                    "check the changefeeds afterwards; they resume from their checkpoints");
+        }
+    }
+}

@@ -1,0 +1,131 @@
+package org.pdtoolkit.ctl.command.migrate;
+
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.pdtoolkit.ctl.cli.CheckReport;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.JsonNumbers;
+
+/** Compares the {@link ClusterRecord} from before a move with the current one. */
+final class RecordComparison {
+    private static final int SHOWN_MAX = 10;
+    private static final String STOP =
+            "stop the cluster's clients, and check which snapshot was restored";
+
+    private final Object before;
+    private final Map<String, Object> after;
+    private final CheckReport report = new CheckReport("migrate verify");
+
+    RecordComparison(Object before, Map<String, Object> after) {
+        this.before = before;
+        this.after = after;
+    }
+
+    CheckReport run() {
+        for (String section : after.keySet()) {
+            switch (section) {
+                case ClusterRecord.CLUSTER_ID -> number(section, 0, "is still");
+                case ClusterRecord.TIMESTAMP, ClusterRecord.ID -> number(section, 1, "went up to");
+                default -> items(section);
+            }
+        }
+        return report;
+    }
+
+    private void number(String name, int expectedSign, String verb) {
+        long old = JsonNumbers.unsigned(before, name);
+        long now = JsonNumbers.unsigned(after, name);
+        if (Integer.signum(Long.compareUnsigned(now, old)) == expectedSign) {
+            report.ok(name, verb + " " + Long.toUnsignedString(now));
+        } else {
+            report.failed(
+                    name,
+                    "was " + Long.toUnsignedString(old) + " and is " + Long.toUnsignedString(now),
+                    STOP);
+        }
+    }
+
+    private void items(String section) {
+        Map<?, ?> old = Json.field(before, section) instanceof Map<?, ?> map ? map : Map.of();
+        Map<?, ?> now = (Map<?, ?>) after.get(section);
+        Set<String> names = new TreeSet<>();
+        old.keySet().forEach(name -> names.add(name.toString()));
+        now.keySet().forEach(name -> names.add(name.toString()));
+        // Versions of PD differ in which settings they have. 'migrate check' reports those.
+        if (section.equals(ClusterRecord.SETTINGS)
+                || section.equals(ClusterRecord.SCHEDULER_SETTINGS)) {
+            names.removeIf(name -> !old.containsKey(name) || !now.containsKey(name));
+        }
+        boolean safePoints = section.equals(ClusterRecord.SAFE_POINTS);
+        List<String> differences = new ArrayList<>();
+        for (String name : names) {
+            boolean same =
+                    safePoints
+                            ? holds(old.get(name), now.get(name))
+                            : old.containsKey(name) == now.containsKey(name)
+                                    && equal(old.get(name), now.get(name));
+            if (!same) {
+                differences.add(
+                        name + " was " + text(old.get(name)) + " and is " + text(now.get(name)));
+            }
+        }
+        if (differences.isEmpty()) {
+            report.ok(
+                    section,
+                    names.size()
+                            + (safePoints ? " compared, none went back" : " compared, all equal"));
+            return;
+        }
+        String step = "unless a client made this change, set the old value again";
+        differences.stream().limit(SHOWN_MAX).forEach(text -> report.failed(section, text, step));
+        if (differences.size() > SHOWN_MAX) {
+            report.failed(
+                    section,
+                    (differences.size() - SHOWN_MAX) + " more differences",
+                    "for all of them, run 'migrate record' again and compare the two files");
+        }
+    }
+
+    /** Returns whether a safe point has not gone back, or was free to disappear. */
+    private static boolean holds(Object old, Object now) {
+        if (now == null) {
+            long expiry = JsonNumbers.unsigned(old, "expired_at");
+            return expiry != 0 && expiry <= Instant.now().getEpochSecond();
+        }
+        return Long.compareUnsigned(
+                        JsonNumbers.unsigned(now, "safe_point"),
+                        JsonNumbers.unsigned(old, "safe_point"))
+                >= 0;
+    }
+
+    private static String text(Object value) {
+        return value == null ? "absent" : Json.compact(value);
+    }
+
+    /** Compares JSON values. A zero value equals an absent one, because Go may omit it. */
+    static boolean equal(Object first, Object second) {
+        return Objects.equals(canonical(first), canonical(second));
+    }
+
+    private static Object canonical(Object value) {
+        if (value instanceof Map<?, ?> map) {
+            Map<String, Object> fields = new TreeMap<>();
+            map.forEach((name, inner) -> fields.put(name.toString(), canonical(inner)));
+            fields.values().removeIf(Objects::isNull);
+            return fields.isEmpty() ? null : fields;
+        } else if (value instanceof List<?> list) {
+            return list.isEmpty() ? null : list.stream().map(RecordComparison::canonical).toList();
+        } else if (value instanceof Json.Num number) {
+            BigDecimal decimal = new BigDecimal(number.text());
+            return decimal.signum() == 0 ? null : decimal.stripTrailingZeros();
+        }
+        return "".equals(value) || Boolean.FALSE.equals(value) ? null : value;
+    }
+}

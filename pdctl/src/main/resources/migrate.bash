@@ -1,0 +1,473 @@
+#!/usr/bin/env bash
+# Moves one PD cluster from pd-server to pd-node, and back. Written by 'pdctl migrate plan'.
+#
+#   bash migrate.sh rehearse   check the cluster and the hosts, and try a restore; stops nothing
+#   bash migrate.sh move       move to pd-node
+#   bash migrate.sh back       move to pd-server, with the current data
+#   bash migrate.sh discard    if the new members cannot start, return to the old members' data
+#
+# After an interruption, run 'move' or 'back': either one first completes or undoes the
+# interrupted move. Progress and snapshots are kept in the directory migrate.sh.state.
+#
+# This machine needs pdctl, pd-node and, for 'back', etcdutl. The hosts need sudo without a password.
+#   MIGRATE_SSH    the ssh command, such as "ssh -l tidb -i key"
+#   MIGRATE_HEAP   pd-node's heap, such as 8GiB, if it is not half of the smallest host's memory
+#   MIGRATE_WAIT   how long to wait for the members to start, default 2m
+# shellcheck disable=SC2154,SC2317
+set -euo pipefail
+
+names=() hosts=() urls=() peers=() units=() data_dirs=() details=()
+
+# member NAME SSH_HOST CLIENT_URL PEER_URLS UNIT DATA_DIR DETAIL...
+# UNIT and DATA_DIR are pd-server's. The details are TiUP's bin directory, or the lines of pd-node's
+# configuration file. If members are added or removed, edit the list below.
+member() {
+    names+=("$1") hosts+=("$2") urls+=("$3") peers+=("$4") units+=("$5") data_dirs+=("$6")
+    details+=("$(printf '%s\n' "${@:7}")")
+}
+
+# @CLUSTER@
+
+work=$(readlink -f "${BASH_SOURCE[0]}").state
+read -r -a ssh <<<"${MIGRATE_SSH:-ssh}"
+wait_limit=${MIGRATE_WAIT:-2m}
+
+log() { printf 'migrate: %s\n' "$*" >&2; }
+
+die() {
+    log "$*"
+    exit 1
+}
+
+# ---- Functions that run as root on a member's host ----
+
+# Prints a data directory's real path. Fails if the directory cannot be renamed.
+host_path() {
+    local path
+    path=$(readlink -m "$1")
+    [[ ! -e $path || $(stat -c %d "$path") == "$(stat -c %d "$path/..")" ]] ||
+        die "$path is a mount point; the data directory must be a directory within its file system"
+    printf '%s' "$path"
+}
+
+# Creates a placeholder, on which both programs refuse to start: host_placeholder PATH OWNER.
+# Either program would bootstrap a new cluster in an empty directory, which makes TiKV panic.
+host_placeholder() {
+    local note='This placeholder keeps pd-server and pd-node from starting here. See migrate.sh.'
+    rm -rf "$1"
+    mkdir -p "$1/member/wal"
+    echo "$note" >"$1/MIGRATION"
+    echo "$note" >"$1/member/wal/0000000000000000-0000000000000000.wal"
+    chown -R "$2" "$1"
+}
+
+# Puts a placeholder where there is no data yet: host_reserve DATA_DIR [OWNER].
+host_reserve() {
+    local path
+    path=$(host_path "$1")
+    [[ ! -e $path/MIGRATION ]] || return 0
+    [[ -z $(ls -A "$path" 2>/dev/null) ]] || die "$path is not empty; move it away if it is not needed"
+    [[ $# == 2 || -d $path ]] || die "$path is missing; create it for the user that runs pd-server"
+    host_placeholder "$path.placeholder" "${2:-$(stat -c %u:%g "$path")}"
+    mv -T "$path.placeholder" "$path"
+}
+
+# Renames the data to DATA_DIR.SUFFIX and leaves a placeholder: host_retire DATA_DIR SUFFIX.
+host_retire() {
+    local path
+    path=$(host_path "$1")
+    [[ ! -e $path/MIGRATION ]] || return 0
+    host_placeholder "$path.placeholder" "$(stat -c %u:%g "$path" "$path".* 2>/dev/null | head -n 1)"
+    [[ ! -e $path ]] || mv -T "$path" "$path.$2"
+    mv -T "$path.placeholder" "$path"
+    sync "${path%/*}/"
+}
+
+# Replaces the placeholder with DATA_DIR.SUFFIX, if that exists: host_activate DATA_DIR SUFFIX.
+host_activate() {
+    local path
+    path=$(host_path "$1")
+    if [[ -e $path.$2 ]]; then
+        [[ ! -e $path || -e $path/MIGRATION ]] || die "$path holds data, but a placeholder was expected"
+        rm -rf "$path.placeholder"
+        [[ ! -e $path ]] || mv -T "$path" "$path.placeholder"
+        mv -T "$path.$2" "$path"
+        sync "${path%/*}/"
+    fi
+    rm -rf "$path.placeholder"
+    [[ -d $path/member && ! -e $path/MIGRATION ]] || die "$path holds no data, and $path.$2 is missing"
+}
+
+# Unpacks standard input to DATA_DIR.SUFFIX, for the placeholder's owner: host_receive DATA_DIR SUFFIX.
+host_receive() {
+    local path
+    path=$(host_path "$1")
+    mkdir -m 700 "$path.$2"
+    tar -xzf - --no-same-owner -C "$path.$2"
+    chown -R "$(stat -c %u:%g "$path")" "$path.$2"
+    find "$path.$2" -exec sync {} +
+}
+
+host_remove() { rm -rf "$(readlink -m "$1").$2"; }
+
+# Kills a unit's process, because pd-server waits up to 11 s for its clients after SIGTERM.
+# Raft makes that safe. The stop request comes first, so that systemd does not restart the unit.
+host_stop() {
+    systemctl stop --no-block "$1"
+    systemctl kill --signal=KILL "$1" 2>/dev/null || true
+    systemctl stop "$1"
+    systemctl reset-failed "$1" 2>/dev/null || true
+}
+
+# Fails if anything listens on a client URL.
+host_require_closed() {
+    local address=${1#*://}
+    local host=${address%:*}
+    # shellcheck disable=SC2016
+    ! timeout 2 bash -c ': <>"/dev/tcp/$1/$2"' - "${host//[][]/}" "${address##*:}" 2>/dev/null ||
+        die "$1 still accepts connections; check the member's unit name"
+}
+
+# Checks the running member, and prints half of the host's memory in MiB: host_check UNIT DATA_DIR.
+host_check() {
+    local path
+    path=$(host_path "$2")
+    systemctl is-active "$1" >/dev/null || die "the unit $1 is not active"
+    [[ -d $path/member && ! -e $path/MIGRATION ]] || die "$path is not the data directory of a member"
+    awk '$1 == "MemTotal:" { print int($2 / 2048) }' /proc/meminfo
+}
+
+# Writes pd-node's configuration file unless it exists, and checks it: host_configure NAME LINES.
+host_configure() {
+    local file=/etc/pd-node/$1.toml mark='# Written by the script from pdctl migrate plan. You may edit it.'
+    if [[ ! -e $file ]]; then
+        mkdir -p /etc/pd-node
+        printf '%s\n' "$mark" "$2" "data-dir = \"/var/lib/pd-node/$1\"" \
+            '# Keeps this member from bootstrapping a new cluster if its data directory is empty.' \
+            'initial-cluster-state = "existing"' >"$file.new"
+        chmod 644 "$file.new"
+        mv "$file.new" "$file"
+    fi
+    grep -qxF "$mark" "$file" || die "$file was not written by this script; move it away"
+    sudo -u pd-node pd-node --config "$file" --config-check >/dev/null
+}
+
+# Checks TiUP's configuration file with the installed program: host_check_tiup BIN_DIR.
+host_check_tiup() {
+    cd "$1/.."
+    sudo -u "$(stat -c %U bin)" bin/pd-server --config-check --config=conf/pd.toml >/dev/null
+}
+
+# ---- The deployment. In these functions, $1 is a member's index and $2 a program ----
+
+quote() { printf "'%s' " "${@//\'/\'\\\'\'}"; }
+
+# Runs commands on a member's host: on INDEX COMMAND... [-- COMMAND...]...
+on() {
+    local word code
+    # shellcheck disable=SC2046
+    code="set -eu; trap '' HUP INT PIPE; umask 022; $(declare -f die $(compgen -A function host_))"
+    code+=$'\n'"log() { echo \"migrate: ${names[$1]}: \$*\" >&2; }; "
+    for word in "${@:2}"; do
+        if [[ $word == -- ]]; then code+='; '; else code+=$(quote "$word"); fi
+    done
+    as_root "$1" "$code" {migration_lock}>&-
+}
+
+as_root() { "${ssh[@]}" "${hosts[$1]}" "sudo bash -c $(quote "$2")"; }
+
+has_own_unit() { [[ $deployment == systemd && $1 == pd-node ]]; }
+
+unit_of() {
+    if has_own_unit "$2"; then echo "pd-node@${names[$1]}"; else echo "${units[$1]}"; fi
+}
+
+data_of() {
+    if has_own_unit "$2"; then echo "/var/lib/pd-node/${names[$1]}"; else echo "${data_dirs[$1]}"; fi
+}
+
+check_host() { on "$1" host_check "$(unit_of "$@")" "$(data_of "$@")" >"$work/heap.$1"; }
+
+# Gets a host ready for a program, without affecting the running member.
+prepare_host() {
+    if has_own_unit "$2"; then
+        on "$1" host_reserve "$(data_of "$@")" pd-node: -- host_configure "${names[$1]}" "${details[$1]}"
+    elif [[ $deployment == systemd ]]; then
+        on "$1" host_reserve "$(data_of "$@")" -- systemctl cat "$(unit_of "$@")" >/dev/null
+    fi
+}
+
+# With TiUP, both programs share one unit, and a patch selects the program for the next start.
+# Each refuses the other's data directory, so a restart in between is harmless.
+select_program() {
+    [[ $deployment == tiup ]] || return 0
+    local package=$work/pd-server.tar.gz
+    [[ $1 == pd-server ]] || package=$tiup_package
+    tiup cluster patch "$tiup_cluster" "$package" -R pd --offline --overwrite --yes >&2 </dev/null
+    each check_tiup
+}
+
+check_tiup() { on "$1" host_check_tiup "${details[$1]}"; }
+
+# Saves TiUP's pd-server as a package for the way back.
+save_pd_server() {
+    [[ $deployment == tiup ]] || return 0
+    if [[ $source == pd-server ]]; then
+        on 0 tar -czf - -C "${details[0]}" pd-server >"$work/pd-server.part" </dev/null
+        mv "$work/pd-server.part" "$work/pd-server.tar.gz"
+    fi
+    [[ -e $work/pd-server.tar.gz ]] || die "$work/pd-server.tar.gz is missing; copy TiUP's package of pd there"
+    [[ -e $tiup_package ]] || die "$tiup_package is missing"
+}
+
+enable_unit() { on "$1" systemctl enable --quiet "$(unit_of "$@")"; }
+disable_unit() { on "$1" systemctl disable --quiet "$(unit_of "$@")"; }
+stop_unit() { on "$1" host_stop "$(unit_of "$@")" -- host_require_closed "${urls[$1]}"; }
+
+# Starts a member, on the data in DATA_DIR.$3 if that exists.
+start_unit() { on "$1" host_activate "$(data_of "$@")" "$3" -- systemctl start "$(unit_of "$@")"; }
+
+# ---- The steps ----
+
+ctl() {
+    local IFS=,
+    pdctl -u "${urls[*]}" ${pdctl_flags[@]+"${pdctl_flags[@]}"} "$@"
+}
+
+# Runs a function for some members in parallel: some "INDEX..." FUNCTION ARGUMENT...
+some() {
+    local index job jobs=() failed=0
+    for index in $1; do
+        "$2" "$index" "${@:3}" </dev/null &
+        jobs+=("$!")
+    done
+    for job in ${jobs[@]+"${jobs[@]}"}; do
+        wait "$job" || failed=1
+    done
+    ((failed == 0)) || die "the step $2 failed"
+}
+
+each() { some "${!names[*]}" "$@"; }
+
+# Records the phase, before its first action. In 'stopping' and 'discarding', the source's data is
+# valid, so the move is undone. In 'starting' and 'verifying', the target may have served.
+enter() {
+    echo "$1 $source $target $token" >"$work/phase.new"
+    sync "$work/phase.new"
+    mv "$work/phase.new" "$work/phase"
+    sync "$work"
+    phase=$1
+}
+
+leave() {
+    rm "$work/phase"
+    phase=''
+}
+
+# Sets serving, leader (an index) and term. Fails if the cluster is not the one described above.
+read_leader() {
+    local line id name members index expected=()
+    line=$(ctl migrate leader -o raw)
+    read -r serving id name term members <<<"$line"
+    [[ $id == "$cluster_id" ]] || die "these addresses serve cluster $id, not $cluster_id"
+    for index in "${!names[@]}"; do
+        expected+=("${names[index]}=${peers[index]}")
+        [[ ${names[index]} != "$name" ]] || leader=$index
+    done
+    [[ $(tr ' ' '\n' <<<"$members" | sort) == "$(printf '%s\n' "${expected[@]}" | sort)" ]] ||
+        die "the members are now $members; update the member lines of this script"
+}
+
+# Builds one member's data directory on this machine: build INDEX SNAPSHOT.
+# A fenced snapshot holds the last id and timestamp limits, so it needs no margins.
+build() {
+    local index cluster='' flags
+    for index in "${!names[@]}"; do
+        cluster+=,${names[index]}=${peers[index]//,/,${names[index]}=}
+    done
+    flags=(--name "${names[$1]}" --data-dir "$work/build/$1" --initial-cluster "${cluster#,}"
+        --initial-cluster-token "$token" --initial-advertise-peer-urls "${peers[$1]}")
+    if [[ $target == pd-node ]]; then
+        quietly "restore$1" pd-node snapshot restore "$2" "${flags[@]}" --id-margin 0 --timestamp-margin 0
+    else
+        quietly "restore$1" etcdutl snapshot restore "$work/build/etcd.db" "${flags[@]}"
+    fi
+}
+
+convert() {
+    rm -rf "$work/build"
+    mkdir "$work/build"
+    [[ $target == pd-node ]] || quietly convert pd-node snapshot convert "$1" --to etcd --output "$work/build/etcd.db"
+}
+
+# Runs a command, and shows its output only if it fails: quietly LOG_NAME COMMAND...
+quietly() {
+    "${@:2}" >"$work/$1.log" 2>&1 && return 0
+    cat "$work/$1.log" >&2
+    return 1
+}
+
+# Retires a stopped member's data, and puts the target's data beside the placeholder.
+replace() {
+    on "$1" host_require_closed "${urls[$1]}" -- host_retire "$(data_of "$1" "$source")" "before-$token"
+    build "$1" "$work/$token.snapshot"
+    tar -czf - -C "$work/build/$1" . | on "$1" host_receive "$(data_of "$1" "$target")" "$token"
+}
+
+remove_incoming() { on "$1" host_remove "$(data_of "$1" "$target")" "$token"; }
+retire_target() { on "$1" host_retire "$(data_of "$1" "$target")" "discarded-$token"; }
+
+rehearse() {
+    source=$serving target=pd-node token=$(date -u +%Y%m%dT%H%M%S)-$RANDOM
+    [[ $source == pd-server ]] || target=pd-server
+    if ! command -v etcdutl >/dev/null; then
+        [[ $target == pd-node ]] || die "the way back needs etcdutl on this machine"
+        log "warning: etcdutl is not installed on this machine, and the way back needs it"
+    fi
+    log "checking the hosts and the cluster"
+    rm -f "$work"/heap.*
+    each check_host "$source"
+    ctl migrate check --heap "${MIGRATE_HEAP:-$(sort -n "$work"/heap.* | head -n 1)MiB}" -o table
+    each prepare_host "$target"
+    save_pd_server
+    log "trying a restore for $target"
+    quietly record ctl migrate record "$work/rehearsal.json"
+    quietly save ctl snapshot save "$work/rehearsal.snapshot"
+    convert "$work/rehearsal.snapshot"
+    build 0 "$work/rehearsal.snapshot"
+    rm -r "$work/build" "$work"/rehearsal.*
+}
+
+# Stops the followers, saves the leader's data, and stops it. The first members to stop leave a
+# bare quorum, which keeps serving. From then on an election needs the leader's vote, so an
+# unchanged term proves that the snapshot has every acknowledged write.
+fence() {
+    local index spare='' rest='' count=$(((${#names[@]} - 1) / 2))
+    read_leader
+    for index in "${!names[@]}"; do
+        ((index == leader || count-- <= 0)) || spare+=" $index"
+    done
+    some "$spare" stop_unit "$source"
+    read_leader
+    for index in "${!names[@]}"; do
+        [[ $index == "$leader" || "$spare " == *" $index "* ]] || rest+=" $index"
+    done
+    log "pausing the service"
+    paused=$(date +%s%3N)
+    some "$rest" stop_unit "$source"
+    quietly save ctl -u "${urls[leader]}" snapshot save "$work/$token.snapshot" --fenced-term "$term"
+    some "$leader" stop_unit "$source"
+}
+
+switch() {
+    enter stopping
+    select_program "$target"
+    each disable_unit "$source"
+    ctl member -o raw --jq '.members[] | select(.leader_priority) | "\(.name) \(.leader_priority)"' \
+        >"$work/priorities"
+    quietly record ctl migrate record "$work/$token.json"
+    fence
+    convert "$work/$token.snapshot"
+    each replace
+    enter starting
+    finish
+}
+
+finish() {
+    local name priority code=0
+    log "starting $target"
+    each start_unit "$target" "$token"
+    quietly wait ctl wait ready --members "${#names[@]}" --limit "$wait_limit"
+    log "$target serves the cluster${paused:+; all members were ready $(($(date +%s%3N) - paused)) ms after the pause began}"
+    enter verifying
+    each enable_unit "$target"
+    # Priorities are stored by member id, and a restore assigns new ids.
+    while read -r name priority; do
+        quietly priority ctl member leader_priority "$name" "$priority" </dev/null
+    done <"$work/priorities"
+    rm -rf "$work/build"
+    ctl migrate verify "$work/$token.json" --wait "$wait_limit" -o table || code=$?
+    leave
+    ((code == 0)) || die "$target serves the cluster, but 'pdctl migrate verify $work/$token.json' failed"
+    log "done; the old data is kept in directories that end with .before-$token, but must not be started again"
+}
+
+undo() {
+    log "undoing the move to $target"
+    if [[ $phase == discarding ]]; then
+        each stop_unit "$target"
+        each disable_unit "$target"
+        each retire_target
+        enter stopping
+    fi
+    select_program "$source"
+    each start_unit "$source" "before-$token"
+    each enable_unit "$source"
+    each remove_incoming
+    quietly wait ctl wait ready --members "${#names[@]}" --limit "$wait_limit"
+    leave
+    log "$source serves the cluster again"
+}
+
+discard() {
+    [[ $phase == starting || $phase == discarding ]] ||
+        die "'discard' applies only while the members of a move have failed to start; use 'move' or 'back'"
+    ! ctl migrate leader >/dev/null 2>&1 || die "$target has a leader, so it may have served; use 'move' or 'back'"
+    enter discarding
+    undo
+}
+
+on_exit() {
+    local code=$?
+    trap - EXIT
+    trap '' INT TERM HUP PIPE
+    wait
+    [[ ! -e $work/phase ]] || read -r phase _ <"$work/phase"
+    if [[ $phase == stopping && $undo_on_exit == true ]]; then
+        undo
+    elif [[ $phase == starting ]]; then
+        log "$target has not started; read its logs, fix the cause and run this command again." \
+            "If it cannot start and has never had a leader, 'discard' returns to $source."
+    elif [[ -n $phase ]]; then
+        log "the move is incomplete; run this command again"
+    fi
+    exit "$code"
+}
+
+main() {
+    local wanted=pd-node
+    case "$#:${1:-}" in
+        1:move | 1:rehearse | 1:discard) ;;
+        1:back) wanted=pd-server ;;
+        *) sed -n '2,/^# shellcheck/{/^# shellcheck/d;s/^# \{0,1\}//p}' "${BASH_SOURCE[0]}" >&2 && exit 2 ;;
+    esac
+    (umask 077 && mkdir -p "$work")
+    exec {migration_lock}>"$work/lock"
+    flock -n "$migration_lock" || die "this script is already running"
+    phase='' paused='' undo_on_exit=false
+    [[ ! -e $work/phase ]] || read -r phase source target token <"$work/phase"
+    trap on_exit EXIT
+    trap 'exit 130' INT TERM HUP
+    case $1:$phase in
+        discard:*)
+            discard
+            return
+            ;;
+        rehearse:?*) die "a move was interrupted; use 'move' or 'back'" ;;
+        *:stopping | *:discarding) undo ;;
+        *:starting | *:verifying) finish ;;
+    esac
+    read_leader
+    if [[ $1 == rehearse ]]; then
+        rehearse
+        log "the cluster is ready to move to $target"
+    elif [[ $serving == "$wanted" ]]; then
+        log "nothing more to do: $wanted serves the cluster"
+    else
+        rehearse
+        undo_on_exit=true
+        switch
+    fi
+}
+
+[[ ${BASH_SOURCE[0]} != "$0" ]] || main "$@"
