@@ -46,7 +46,10 @@ def wait_until(condition, seconds):
 def close_port(port):
     """Binds a port without listening: connections are refused, and no other test can take it."""
     holder = socket.socket()
+    # An earlier scenario may have left connections on the port in TIME_WAIT.
+    holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
     holder.bind(("127.0.0.1", port))
+    holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 0)
     return holder
 
 
