@@ -1,13 +1,10 @@
 package org.pdtoolkit.ctl.command;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Resources;
 import org.pdtoolkit.ctl.client.CtlException;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -43,8 +40,8 @@ final class CompletionCommand {
         CommandSpec root = CommandTree.all();
         String script =
                 shell.equals("fish")
-                        ? FishCompletion.of(root, template("fish"))
-                        : bash(root, template("bash"));
+                        ? FishCompletion.of(root, Resources.text("completion.fish"))
+                        : bash(root, Resources.text("completion.bash"));
         call.session().console().data(shell.equals("zsh") ? ZSH_HEAD + script : script);
     }
 
@@ -59,14 +56,6 @@ final class CompletionCommand {
                 .replace("@VALUED@", String.join(" | ", valued(root)))
                 .replace("@PATHS@", String.join(" | ", paths))
                 .replace("@CASES@\n", cases);
-    }
-
-    private static String template(String shell) {
-        try (InputStream in = CompletionCommand.class.getResourceAsStream("/completion." + shell)) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     private static void addCases(CommandSpec spec, StringBuilder text) {

@@ -1,15 +1,12 @@
 package org.pdtoolkit.ctl.command;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.pdtoolkit.ctl.cli.CompletionSource;
+import org.pdtoolkit.ctl.cli.Resources;
 import org.pdtoolkit.ctl.cli.ShellWords;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
@@ -70,17 +67,12 @@ final class CompletionValues {
 
     private static Map<String, List<String>> table() {
         Map<String, List<String>> table = new LinkedHashMap<>();
-        try (InputStream in =
-                CompletionValues.class.getResourceAsStream("/completion-values.txt")) {
-            for (String line : new String(in.readAllBytes(), StandardCharsets.UTF_8).split("\n")) {
-                int equals = line.indexOf(" = ");
-                if (!line.startsWith("#") && equals > 0) {
-                    String[] values = ShellWords.split(line.substring(equals + 3));
-                    table.put(line.substring(0, equals), List.of(values));
-                }
+        for (String line : Resources.text("completion-values.txt").split("\n")) {
+            int equals = line.indexOf(" = ");
+            if (!line.startsWith("#") && equals > 0) {
+                String[] values = ShellWords.split(line.substring(equals + 3));
+                table.put(line.substring(0, equals), List.of(values));
             }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
         return table;
     }

@@ -1,13 +1,10 @@
 package org.pdtoolkit.ctl.command;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Resources;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
@@ -34,7 +31,7 @@ final class SchemaCommand {
     }
 
     private static void run(Invocation call) {
-        Map<?, ?> all = (Map<?, ?>) Json.parse(text());
+        Map<?, ?> all = (Map<?, ?>) Json.parse(Resources.text("output-schema.json"));
         String name = String.join(" ", call.arguments());
         if (name.isEmpty()) {
             call.show(View.body(Json.pretty(all)));
@@ -51,13 +48,5 @@ final class SchemaCommand {
         one.put("title", "pdctl " + name);
         one.putAll(definition);
         call.show(View.body(Json.pretty(one)));
-    }
-
-    private static String text() {
-        try (InputStream in = SchemaCommand.class.getResourceAsStream("/output-schema.json")) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }
