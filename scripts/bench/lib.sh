@@ -1,0 +1,30 @@
+# Functions shared by the benchmarks. Source this file; do not run it.
+# shellcheck shell=bash disable=SC2034
+# shellcheck source-path=SCRIPTDIR source=../lib.sh
+. "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../lib.sh"
+
+# The benchmark programs share the cores with the servers, and the optimising compiler would take one.
+bench_flags=(-XX:+UseSerialGC -XX:TieredStopAtLevel=1)
+
+say() { printf 'bench: %s\n' "$*" >&2; }
+
+# Prints the comment at the top of the running script.
+print_help() { sed -n '2,/^set /s/^# \{0,1\}//p' "$0"; }
+
+# Builds the benchmark programs in pd-node/tests, and sets bench_class_path. If PD_BENCH_CLASS_PATH is
+# set, it is used instead and nothing is built.
+build_bench() {
+    bench_class_path=${PD_BENCH_CLASS_PATH:-${bench_class_path:-}}
+    [[ -z $bench_class_path ]] || return 0
+    say building
+    (cd "$root" && mvn --quiet --batch-mode -pl pd-node/tests -am package -DskipTests >&2) ||
+        fail 1 "bench: Maven failed; see its output above"
+    bench_class_path="$root/pd-node/tests/target/classes:$root/pd-node/tests/target/dist/lib/*"
+}
+
+# Runs a class of org.pdtoolkit.tests.bench in the root of the checkout: run_bench CLASS ARGUMENT...
+run_bench() {
+    find_java bench
+    build_bench
+    (cd "$root" && exec "$java" "${bench_flags[@]}" -cp "$bench_class_path" "org.pdtoolkit.tests.bench.$1" "${@:2}")
+}
