@@ -3,6 +3,7 @@ package org.pdtoolkit.server;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.ExecutionException;
@@ -14,6 +15,7 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.member.NodeRuntime;
+import org.pdtoolkit.member.peer.PeerTraffic;
 import org.pdtoolkit.member.start.ForcedCluster;
 import org.pdtoolkit.net.grpc.MemberChannels;
 import org.pdtoolkit.net.rest.HttpEndpoints;
@@ -84,7 +86,9 @@ final class PlacementWiring implements Wiring {
         driver = driver(node.runtime());
         seed = new SettingsSeed(kv, driver::key, new FileSettings(node.config().clusterSettings()));
         driver.addLeaderService(seed);
-        change = new LeaderChange(driver, node.threads().timer());
+        change =
+                new LeaderChange(
+                        driver, node.threads().timer(), this::isDisconnected, electionTimeout());
         memberClient = new MemberClient(node.tls());
         node.runtime().incarnation(driver::clusterId);
         counters.register(node.metrics());
@@ -124,6 +128,16 @@ final class PlacementWiring implements Wiring {
                 node.threads().cluster()::execute,
                 this::onEvent,
                 allocators);
+    }
+
+    private Duration electionTimeout() {
+        return Duration.ofMillis(node.config().tickMillis())
+                .multipliedBy(node.config().electionTicks());
+    }
+
+    private boolean isDisconnected(long memberId) {
+        PeerTraffic.Peer peer = node.runtime().peerTraffic().peers().get(memberId);
+        return peer != null && !peer.isConnected();
     }
 
     /** Returns access to the KV store, for PD data that is not cached in memory. */

@@ -5,12 +5,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.placement.PdLeadership;
 
 /**
- * Holds client requests briefly during a leader change. A client that receives "no leader" backs
- * off for at least 100 ms, while a leader change takes a fraction of that.
+ * Holds client requests during a leader change. A client that receives "no leader" backs off for at
+ * least 100 ms, while a leader change takes a fraction of that.
+ *
+ * <p>When the leader's process exits, the other members still name it until they may elect another
+ * one. Requests are held during that time too, because a dead leader's address costs clients more
+ * than waiting: PD's Go client asks again only after 500 ms, and TiKV first redials it five times.
  *
  * <p>Requests are held for only one waiting period each time the leader is lost. If that period
  * ends without a new leader, for example without a quorum, clients get an immediate response so
@@ -24,7 +29,9 @@ public final class LeaderChange {
 
     private final PdLeadership leadership;
     private final ScheduledExecutorService timer;
+    private final LongPredicate disconnected;
     private final Duration wait;
+    private final Duration waitAfterExit;
 
     /**
      * Whether a PD leader has been known since the last wait for a leader began. A new wait may
@@ -35,18 +42,30 @@ public final class LeaderChange {
     private CompletableFuture<Void> pending = NONE;
 
     /**
-     * Creates an instance with the default wait.
-     *
      * @param timer times out the wait and completes the waiting requests
+     * @param disconnected tests whether this member's connection to the member with an id is down
      */
-    public LeaderChange(PdLeadership leadership, ScheduledExecutorService timer) {
-        this(leadership, timer, WAIT);
+    public LeaderChange(
+            PdLeadership leadership,
+            ScheduledExecutorService timer,
+            LongPredicate disconnected,
+            Duration electionTimeout) {
+        // The first candidate campaigns after 3/4 of the timeout, and the second has its turn if
+        // the first cannot win.
+        this(leadership, timer, disconnected, WAIT, electionTimeout.multipliedBy(3).dividedBy(2));
     }
 
-    LeaderChange(PdLeadership leadership, ScheduledExecutorService timer, Duration wait) {
+    LeaderChange(
+            PdLeadership leadership,
+            ScheduledExecutorService timer,
+            LongPredicate disconnected,
+            Duration wait,
+            Duration waitAfterExit) {
         this.leadership = leadership;
         this.timer = timer;
+        this.disconnected = disconnected;
         this.wait = wait;
+        this.waitAfterExit = waitAfterExit;
     }
 
     /** Returns a future that completes when this member knows a leader or the wait times out. */
@@ -56,7 +75,7 @@ public final class LeaderChange {
         } else if (hadLeader) {
             hadLeader = false;
             pending = new CompletableFuture<>();
-            end(wait);
+            end(isRaftLeaderDisconnected() ? waitAfterExit : wait);
         }
         return pending;
     }
@@ -69,13 +88,20 @@ public final class LeaderChange {
     }
 
     /**
-     * Returns whether a PD leader is known and is also the Raft leader. A PD leader that has lost
-     * Raft leadership no longer serves requests.
+     * Returns whether a PD leader is known, is also the Raft leader and is connected. A PD leader
+     * that has lost Raft leadership no longer serves requests.
      */
     private boolean hasLeader() {
         Member leader = leadership.leader().orElse(null);
         Member ofRaft = leadership.raftLeader().orElse(null);
-        return leader != null && ofRaft != null && leader.id() == ofRaft.id();
+        return leader != null
+                && ofRaft != null
+                && leader.id() == ofRaft.id()
+                && !disconnected.test(leader.id());
+    }
+
+    private boolean isRaftLeaderDisconnected() {
+        return leadership.raftLeader().filter(leader -> disconnected.test(leader.id())).isPresent();
     }
 
     private void found() {

@@ -10,7 +10,9 @@ import io.grpc.ManagedChannel;
 import io.grpc.stub.ClientCalls;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -36,9 +38,12 @@ import org.pdtoolkit.wire.pdpb.TsoResponse;
 /** Tests the responses that clients get during a leader change. */
 @Timeout(60)
 class LeaderChangeTest {
+    private static final Duration FOREVER = Duration.ofHours(1);
+
     private final ScriptedPlacement placement = new ScriptedPlacement();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-    private final LeaderChange change = new LeaderChange(placement, timer, Duration.ofHours(1));
+    private final Set<Long> disconnected = ConcurrentHashMap.newKeySet();
+    private final LeaderChange change = waiting(FOREVER, FOREVER);
     private final ClientPort port =
             Ports.open(
                     PdCallsOf.services(placement, 1, timer, new TsoCounters(), change).services(),
@@ -50,6 +55,19 @@ class LeaderChangeTest {
         channel.shutdownNow();
         port.close();
         timer.shutdownNow();
+    }
+
+    private LeaderChange waiting(Duration wait, Duration waitAfterExit) {
+        return new LeaderChange(placement, timer, disconnected::contains, wait, waitAfterExit);
+    }
+
+    private void disconnect(int id) {
+        disconnected.add(ScriptedPlacement.member(id).id());
+    }
+
+    /** Waits until the timer has run the tasks that are due. */
+    private void awaitTimer() throws Exception {
+        timer.submit(() -> {}).get();
     }
 
     private void loseLeader() {
@@ -96,6 +114,77 @@ class LeaderChangeTest {
     }
 
     @Test
+    void aClientIsToldTheNextLeaderNotOneThatHasExited() throws Exception {
+        awaitCallsBefore();
+        elect(3);
+        disconnect(3);
+        Future<GetMembersResponse> answer =
+                PDGrpc.newFutureStub(channel).getMembers(GetMembersRequest.getDefaultInstance());
+        awaitCallsBefore();
+
+        elect(2);
+
+        assertEquals(ScriptedPlacement.member(2).id(), answer.get().getLeader().getMemberId());
+    }
+
+    @Test
+    void afterTheLeadersExitRequestsAreHeldThroughTheElection() throws Exception {
+        LeaderChange follower = waiting(Duration.ZERO, FOREVER);
+        elect(3);
+        follower.poll();
+        disconnect(3);
+        CompletableFuture<Void> held = follower.awaitLeader();
+
+        follower.poll();
+        placement.leader = Optional.empty();
+        placement.raftLeader = Optional.empty();
+        follower.poll();
+        awaitTimer();
+        assertFalse(held.isDone());
+        assertFalse(follower.awaitLeader().isDone());
+
+        elect(2);
+        follower.poll();
+        awaitTimer();
+        assertTrue(held.isDone());
+    }
+
+    @Test
+    void heldRequestsAreReleasedWhenTheSameLeaderIsConnectedAgain() throws Exception {
+        elect(3);
+        disconnect(3);
+        CompletableFuture<Void> held = change.awaitLeader();
+        assertFalse(held.isDone());
+
+        disconnected.clear();
+        change.poll();
+
+        awaitTimer();
+        assertTrue(held.isDone());
+    }
+
+    @Test
+    void aLeaderThatStaysDisconnectedDelaysOnlyTheFirstClients() {
+        LeaderChange follower = waiting(FOREVER, Duration.ZERO);
+        elect(3);
+        follower.poll();
+        disconnect(3);
+
+        follower.awaitLeader().join();
+        follower.poll();
+
+        assertTrue(follower.awaitLeader().isDone());
+    }
+
+    @Test
+    void aDisconnectedFollowerDelaysNoClient() {
+        elect(3);
+        disconnect(2);
+
+        assertTrue(change.awaitLeader().isDone());
+    }
+
+    @Test
     void theNewLeaderServesHeldRequests() throws Exception {
         Future<TsoResponse> answer = askWithoutLeader();
 
@@ -132,7 +221,7 @@ class LeaderChangeTest {
 
     @Test
     void withoutAQuorumOnlyTheFirstClientsWait() {
-        LeaderChange brief = new LeaderChange(placement, timer);
+        LeaderChange brief = waiting(Duration.ZERO, FOREVER);
         brief.poll();
         loseLeader();
 

@@ -1,5 +1,6 @@
 package org.pdtoolkit.pdapi.grpc;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +25,12 @@ public final class PdCallsOf {
             long memberId,
             ScheduledExecutorService timer,
             TsoCounters counters) {
-        return services(placement, memberId, timer, counters, new LeaderChange(placement, timer));
+        return services(
+                placement,
+                memberId,
+                timer,
+                counters,
+                new LeaderChange(placement, timer, id -> false, Duration.ofSeconds(1)));
     }
 
     static PdServices services(

@@ -12,6 +12,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.stub.BlockingClientCall;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -63,7 +64,8 @@ class TsoTuningTest {
                                         pd,
                                         pd,
                                         pd,
-                                        new LeaderChange(pd, timer),
+                                        new LeaderChange(
+                                                pd, timer, id -> false, Duration.ofSeconds(1)),
                                         timer,
                                         new TsoCounters(),
                                         tuning))) {
