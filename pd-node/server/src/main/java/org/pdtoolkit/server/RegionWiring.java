@@ -44,6 +44,9 @@ final class RegionWiring implements Wiring {
     private final RegionSyncClient follower;
     private final HotRegionStorage hotHistory;
 
+    /** Whether this member's replica of the store has shown that the cluster is bootstrapped. */
+    private volatile boolean bootstrapped;
+
     RegionWiring(NodeContext node, PlacementWiring placement, ClusterWiring cluster) {
         this.node = node;
         this.placement = placement;
@@ -130,8 +133,15 @@ final class RegionWiring implements Wiring {
                 cluster.streams()::keepAlive);
         threads.every(
                 Duration.ofMillis(SyncCalls.KEEP_ALIVE_MILLIS), cluster.syncCalls()::keepAlive);
-        threads.every(Duration.ofMillis(RegionSyncClient.TICK_MILLIS), follower::tick);
+        threads.every(Duration.ofMillis(RegionSyncClient.TICK_MILLIS), this::syncRegions);
         threads.every(HOT_HISTORY_INTERVAL, hotHistory::tick);
+    }
+
+    private void syncRegions() {
+        if (!bootstrapped) {
+            cluster.readiness().thenAccept(state -> bootstrapped = state.bootstrapped());
+        }
+        follower.tick(bootstrapped);
     }
 
     @Override

@@ -75,12 +75,17 @@ public final class RegionSyncClient implements AutoCloseable {
         return current != null && current.inSync;
     }
 
-    /** Opens a stream to the leader if the leader has changed or the previous stream has ended. */
-    public void tick() {
+    /**
+     * Opens a stream to the leader if the leader has changed or the previous stream has ended.
+     *
+     * @param bootstrapped whether this member has seen the cluster's bootstrap. A leader refuses
+     *     the stream before that, so the same leader is not asked again
+     */
+    public void tick(boolean bootstrapped) {
         Optional<Member> leader = leadership.serving() ? Optional.empty() : leadership.leader();
         long wanted = leader.map(Member::id).orElse(0L);
         Stream current = stream;
-        if (current != null && (wanted != followed || current.ended)) {
+        if (current != null && (wanted != followed || (current.ended && bootstrapped))) {
             current.cancel();
             stream = null;
         }
