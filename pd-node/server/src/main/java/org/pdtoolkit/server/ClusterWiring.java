@@ -315,14 +315,11 @@ final class ClusterWiring implements Wiring {
         }
     }
 
-    /**
-     * Starts the JVM warm-up of heartbeat handling, once the cluster has stores that may send
-     * heartbeats to this member.
-     */
+    /** Starts the JVM warm-up of heartbeat handling, once this member has a use for it. */
     private void warmUp() {
         if (!warm
                 && disk.loaded().isDone()
-                && (placement.bootstrapped() || cluster.regions().size() > 0)) {
+                && WarmUp.isUseful(placement.promoted(), cluster.regions().size())) {
             warm = true;
             WarmUp.start(() -> stopped, cluster::regions);
         }

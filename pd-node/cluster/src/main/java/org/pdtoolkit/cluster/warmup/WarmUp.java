@@ -40,6 +40,12 @@ public final class WarmUp implements Runnable {
      */
     private static final int REPORTS = 100_000;
 
+    /**
+     * The smallest cluster that gains from the warm-up. A JVM that is not warm handles a heartbeat
+     * from each of this many regions in less time than the warm-up takes.
+     */
+    private static final int USEFUL_REGIONS_MIN = 10_000;
+
     private static final int REGIONS = 5_000;
     private static final int STORES = 10;
     private static final int AT_ONCE = 100;
@@ -65,6 +71,16 @@ public final class WarmUp implements Runnable {
         this.real = real;
         this.stopped = stopped;
         this.pauseMillis = pauseMillis;
+    }
+
+    /**
+     * Returns whether a member needs the warm-up. The leader does not, because it handles real
+     * heartbeats.
+     *
+     * @param regions the number of regions in the member's cache
+     */
+    public static boolean isUseful(boolean leader, int regions) {
+        return !leader && regions >= USEFUL_REGIONS_MIN;
     }
 
     /**

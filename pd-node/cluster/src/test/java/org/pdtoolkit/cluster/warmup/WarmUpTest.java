@@ -1,6 +1,7 @@
 package org.pdtoolkit.cluster.warmup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
@@ -8,6 +9,13 @@ import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.RegionIndex;
 
 class WarmUpTest {
+    @Test
+    void onlyFollowersOfALargeClusterWarmUp() {
+        assertTrue(WarmUp.isUseful(false, 10_000));
+        assertFalse(WarmUp.isUseful(false, 9_999));
+        assertFalse(WarmUp.isUseful(true, 1_000_000));
+    }
+
     @Test
     void itTakesItsReportsInAndEnds() {
         WarmUp warmUp = new WarmUp(() -> false, new RegionIndex()::snapshot, 0);
