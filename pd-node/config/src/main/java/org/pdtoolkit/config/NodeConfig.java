@@ -276,6 +276,10 @@ public final class NodeConfig {
         return get(TuningKeys.TSO_FAST_PATH);
     }
 
+    public boolean unaryFastPath() {
+        return get(TuningKeys.UNARY_FAST_PATH);
+    }
+
     public boolean throttleHeartbeats() {
         return get(TuningKeys.THROTTLE_HEARTBEATS);
     }

@@ -28,6 +28,14 @@ final class TuningKeys {
                                     + " If false, every request goes through the gRPC library.")
                     .register(LIST::add);
 
+    static final ConfigKey<Boolean> UNARY_FAST_PATH =
+            key("unary-fast-path", ConfigType.bool(), Group.TUNING)
+                    .defaults("true")
+                    .doc(
+                            "Serve region lookups and etcd's reads and writes directly from their"
+                                    + " HTTP/2 frames. If false, they go through the gRPC library.")
+                    .register(LIST::add);
+
     static final ConfigKey<Boolean> THROTTLE_HEARTBEATS =
             key("throttle-heartbeats", ConfigType.bool(), Group.TUNING)
                     .defaults("true")

@@ -7,6 +7,7 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
@@ -23,6 +24,7 @@ import org.pdtoolkit.net.port.PortException;
 import org.pdtoolkit.net.port.PortLimits;
 import org.pdtoolkit.net.port.PortServices;
 import org.pdtoolkit.net.port.ServedProtocols;
+import org.pdtoolkit.net.port.UnaryFastPath;
 import org.pdtoolkit.net.rest.AccessRules;
 import org.pdtoolkit.net.rest.HttpApi;
 import org.pdtoolkit.net.rest.HttpResponses;
@@ -74,7 +76,8 @@ record ClientListeners(List<ClientPort> ports, LocalServices local, Optional<PdS
         PortServices content =
                 PortServices.of(services, http)
                         .tracedBy(calls, new ByteCount(calls::received, calls::sent))
-                        .withKeepalive(keepalive(config));
+                        .withKeepalive(keepalive(config))
+                        .withFastPath(config.unaryFastPath() ? fastPath() : UnaryFastPath.NONE);
         PortServices there =
                 split && config.etcdOnly() ? content.only(ServedProtocols.GRPC) : content;
         List<ClientPort> ports = new ArrayList<>();
@@ -97,6 +100,22 @@ record ClientListeners(List<ClientPort> ports, LocalServices local, Optional<PdS
                 : call ->
                         CompletableFuture.completedFuture(
                                 HttpResponses.plain(404, "404 page not found\n"));
+    }
+
+    /** Returns the frequent, short calls. A forwarded call needs its deadline from gRPC. */
+    private static UnaryFastPath fastPath() {
+        return new UnaryFastPath(
+                Set.of(
+                        "pdpb.PD/GetRegion",
+                        "pdpb.PD/GetPrevRegion",
+                        "pdpb.PD/GetRegionByID",
+                        "pdpb.PD/ScanRegions",
+                        "pdpb.PD/BatchScanRegions",
+                        "etcdserverpb.KV/Range",
+                        "etcdserverpb.KV/Put",
+                        "etcdserverpb.KV/DeleteRange",
+                        "etcdserverpb.KV/Txn"),
+                Set.of(PdServices.FORWARDED_HOST));
     }
 
     private static Keepalive keepalive(NodeConfig config) {

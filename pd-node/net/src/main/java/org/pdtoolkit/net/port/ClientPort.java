@@ -113,6 +113,8 @@ public final class ClientPort implements AutoCloseable {
             CompletableFuture<?> gate) {
         Optional<SslContext> context = tls.map(files -> context(files, content.traffic()));
         ChannelGroup open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+        List<ServerServiceDefinition> services =
+                content.services().stream().map(service -> limited(service.bindService())).toList();
         ConnectionSetup setup =
                 new ConnectionSetup(
                         context,
@@ -122,9 +124,10 @@ public final class ClientPort implements AutoCloseable {
                         content.traffic(),
                         open,
                         gate,
-                        content.bytes());
+                        content.bytes(),
+                        new DirectMethods(content.fastPath(), services, content.tracers()));
         EventLoops loops = EventLoops.open(limits.ioThreads());
-        Server server = build(listen, content, setup, loops);
+        Server server = build(listen, services, content, setup, loops);
         try {
             server.start();
         } catch (IOException | RuntimeException e) {
@@ -145,6 +148,7 @@ public final class ClientPort implements AutoCloseable {
 
     private static Server build(
             List<InetSocketAddress> listen,
+            List<ServerServiceDefinition> services,
             PortServices content,
             ConnectionSetup setup,
             EventLoops loops) {
@@ -175,10 +179,9 @@ public final class ClientPort implements AutoCloseable {
         content.keepalive().applyTo(builder);
         listen.subList(1, listen.size()).forEach(builder::addListenAddress);
         UnknownMethods unknown = new UnknownMethods();
-        for (BindableService service : content.services()) {
-            ServerServiceDefinition definition = service.bindService();
-            unknown.add(definition.getServiceDescriptor().getName());
-            builder.addService(limited(definition));
+        for (ServerServiceDefinition service : services) {
+            unknown.add(service.getServiceDescriptor().getName());
+            builder.addService(service);
         }
         content.tracers().forEach(builder::addStreamTracerFactory);
         content.filters().forEach(builder::addTransportFilter);

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
  * @param gate completes when the port may start reading requests; until then connections are only
  *     accepted
  * @param bytes counts messages that bypass gRPC
+ * @param direct the unary methods that bypass gRPC
  */
 record ConnectionSetup(
         Optional<SslContext> tls,
@@ -21,4 +22,5 @@ record ConnectionSetup(
         ServedProtocols traffic,
         ChannelGroup open,
         CompletableFuture<?> gate,
-        ByteCount bytes) {}
+        ByteCount bytes,
+        DirectMethods direct) {}

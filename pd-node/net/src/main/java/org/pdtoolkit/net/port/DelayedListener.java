@@ -3,7 +3,6 @@ package org.pdtoolkit.net.port;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
-import io.grpc.Status;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -53,9 +52,7 @@ public final class DelayedListener<Q> extends ServerCall.Listener<Q> {
         } catch (RuntimeException e) {
             FailureLog.record("grpc", e);
             service = new ServerCall.Listener<>() {};
-            call.close(
-                    Status.INTERNAL.withDescription("internal error; see the server's log"),
-                    new Metadata());
+            call.close(LimitedCall.INTERNAL_ERROR, new Metadata());
         } finally {
             early.clear();
         }

@@ -25,6 +25,8 @@ import org.pdtoolkit.net.work.FailureLog;
  * <p>Events arrive on the event loop; the service may respond from any thread.
  */
 final class LimitedCall<A> extends SimpleForwardingServerCall<Object, A> {
+    static final Status INTERNAL_ERROR =
+            Status.INTERNAL.withDescription("internal error; see the server's log");
 
     private final RequestBudget budget;
     private final Context context = Context.current();
@@ -208,7 +210,7 @@ final class LimitedCall<A> extends SimpleForwardingServerCall<Object, A> {
 
     private void fail(Throwable failure) {
         FailureLog.record("grpc", failure);
-        refuse(Status.INTERNAL.withDescription("internal error; see the server's log"));
+        refuse(INTERNAL_ERROR);
     }
 
     private final class Events extends ServerCall.Listener<Object> {

@@ -51,12 +51,12 @@ final class LimitedMarshaller<Q> implements MethodDescriptor.Marshaller<Object> 
     @Override
     public Object parse(InputStream message) {
         try {
-            if (message instanceof KnownLength && message instanceof Detachable buffers) {
+            if (message instanceof KnownLength) {
                 int size = message.available();
                 if (size <= RequestBudget.UNCOUNTED_BYTES) {
                     return parseNow(message);
                 }
-                if (size > RequestBudget.SMALL_BYTES) {
+                if (size > RequestBudget.SMALL_BYTES && message instanceof Detachable buffers) {
                     return defer(buffers.detach(), size);
                 }
             }

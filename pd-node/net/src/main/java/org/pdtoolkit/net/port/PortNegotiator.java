@@ -80,8 +80,9 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
      */
     private static void startGrpc(
             ChannelHandlerContext sniffer, GrpcHttp2ConnectionHandler grpc, ConnectionSetup setup) {
+        FrameBatch frames = new FrameBatch(grpc);
         WireStreams streams =
-                WireStreams.install(grpc, setup.bytes(), setup.limits().messageBytesMax());
+                WireStreams.install(grpc, frames, setup.bytes(), setup.limits().messageBytesMax());
         Attributes.Builder attributes =
                 Attributes.newBuilder()
                         .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, sniffer.channel().remoteAddress())
@@ -91,12 +92,14 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
         if (tls != null) {
             attributes.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, tls.engine().getSession());
         }
+        DirectCalls.install(grpc, setup, frames, attributes.build());
         sniffer.pipeline()
                 .addAfter(
                         sniffer.name(),
                         null,
                         InternalProtocolNegotiators.grpcNegotiationHandler(grpc))
-                .addAfter(sniffer.name(), null, new FlushConsolidationHandler(FLUSHES_MAX, true));
+                .addAfter(sniffer.name(), null, new FlushConsolidationHandler(FLUSHES_MAX, true))
+                .addAfter(sniffer.name(), null, frames);
         sniffer.fireUserEventTriggered(
                 InternalProtocolNegotiationEvent.withAttributes(
                         InternalProtocolNegotiationEvent.getDefault(), attributes.build()));

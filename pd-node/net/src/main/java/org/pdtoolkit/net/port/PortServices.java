@@ -23,7 +23,8 @@ public record PortServices(
         HttpHandler http,
         ServedProtocols traffic,
         ByteCount bytes,
-        Keepalive keepalive) {
+        Keepalive keepalive,
+        UnaryFastPath fastPath) {
     public PortServices {
         services = List.copyOf(services);
         tracers = List.copyOf(tracers);
@@ -39,7 +40,8 @@ public record PortServices(
                 http,
                 ServedProtocols.ALL,
                 ByteCount.NONE,
-                Keepalive.DEFAULT);
+                Keepalive.DEFAULT,
+                UnaryFastPath.NONE);
     }
 
     /**
@@ -57,21 +59,37 @@ public record PortServices(
                 http,
                 ServedProtocols.ALL,
                 ByteCount.NONE,
-                Keepalive.DEFAULT);
+                Keepalive.DEFAULT,
+                UnaryFastPath.NONE);
     }
 
     /** Returns a copy with a tracer for gRPC calls and a counter for messages that bypass gRPC. */
     public PortServices tracedBy(ServerStreamTracer.Factory tracer, ByteCount passing) {
         return new PortServices(
-                services, others, List.of(tracer), filters, http, traffic, passing, keepalive);
+                services,
+                others,
+                List.of(tracer),
+                filters,
+                http,
+                traffic,
+                passing,
+                keepalive,
+                fastPath);
     }
 
     /** Returns a copy that serves only the given protocols. */
     public PortServices only(ServedProtocols wanted) {
-        return new PortServices(services, others, tracers, filters, http, wanted, bytes, keepalive);
+        return new PortServices(
+                services, others, tracers, filters, http, wanted, bytes, keepalive, fastPath);
     }
 
     public PortServices withKeepalive(Keepalive pings) {
-        return new PortServices(services, others, tracers, filters, http, traffic, bytes, pings);
+        return new PortServices(
+                services, others, tracers, filters, http, traffic, bytes, pings, fastPath);
+    }
+
+    public PortServices withFastPath(UnaryFastPath calls) {
+        return new PortServices(
+                services, others, tracers, filters, http, traffic, bytes, keepalive, calls);
     }
 }

@@ -56,10 +56,14 @@ public final class WireStream {
 
     private final ChannelHandlerContext context;
     private final Http2ConnectionEncoder encoder;
+    private final FrameBatch frames;
     private final Http2Stream stream;
     private final ByteCount bytes;
     private final int sizeMax;
     private final LowPriorityQueue backlog;
+
+    /** The reusable buffer of {@link #newResponseBuffer}; null before the first response. */
+    private ByteBuf response;
 
     private Reader reader;
     private boolean urgent;
@@ -88,11 +92,13 @@ public final class WireStream {
     WireStream(
             ChannelHandlerContext context,
             Http2ConnectionEncoder encoder,
+            FrameBatch frames,
             Http2Stream stream,
             ByteCount bytes,
             int sizeMax) {
         this.context = context;
         this.encoder = encoder;
+        this.frames = frames;
         this.stream = stream;
         this.bytes = bytes;
         this.sizeMax = Math.min(sizeMax, TAKEN_BYTES_MAX);
@@ -184,15 +190,18 @@ public final class WireStream {
         return context.channel().isWritable() && encoder.flowController().isWritable(stream);
     }
 
-    /** Allocates a response buffer with space reserved for gRPC's length prefix. */
+    /** Returns an empty response buffer with space reserved for gRPC's length prefix. */
     public ByteBuf newResponseBuffer(int sizeMax) {
-        return context.alloc().directBuffer(PREFIX_BYTES + sizeMax).writeZero(PREFIX_BYTES);
+        if (response == null) {
+            response = Unpooled.buffer(PREFIX_BYTES + sizeMax);
+        }
+        return response.clear().writeZero(PREFIX_BYTES);
     }
 
     /**
      * Writes a response, which is flushed at the end of this event loop iteration.
      *
-     * @param message a buffer from {@link #newResponseBuffer}; the stream takes ownership
+     * @param message the buffer from {@link #newResponseBuffer}
      */
     public void send(ByteBuf message) {
         int size = message.readableBytes() - PREFIX_BYTES;
@@ -201,8 +210,9 @@ public final class WireStream {
         if (urgent) {
             backlog.throttle();
         }
-
-        encoder.writeData(context, stream.id(), message, 0, false, context.newPromise());
+        if (!frames.send(stream, message)) {
+            encoder.writeData(context, stream.id(), message.copy(), 0, false, context.newPromise());
+        }
     }
 
     /**

@@ -19,6 +19,7 @@ import io.netty.handler.codec.http2.Http2Stream;
  */
 final class WireStreams extends Http2FrameListenerDecorator {
     private final Http2ConnectionHandler grpc;
+    private final FrameBatch frames;
     private final Http2Connection connection;
     private final Http2Connection.PropertyKey key;
     private final Http2Connection.PropertyKey inboundKey;
@@ -30,9 +31,11 @@ final class WireStreams extends Http2FrameListenerDecorator {
 
     private ChannelHandlerContext context;
 
-    private WireStreams(Http2ConnectionHandler grpc, ByteCount bytes, int sizeMax) {
+    private WireStreams(
+            Http2ConnectionHandler grpc, FrameBatch frames, ByteCount bytes, int sizeMax) {
         super(grpc.decoder().frameListener());
         this.grpc = grpc;
+        this.frames = frames;
         this.connection = grpc.connection();
         this.key = connection.newKey();
         this.bytes = bytes;
@@ -58,8 +61,9 @@ final class WireStreams extends Http2FrameListenerDecorator {
      *
      * @param sizeMax gRPC's maximum message size
      */
-    static WireStreams install(Http2ConnectionHandler grpc, ByteCount bytes, int sizeMax) {
-        WireStreams streams = new WireStreams(grpc, bytes, sizeMax);
+    static WireStreams install(
+            Http2ConnectionHandler grpc, FrameBatch frames, ByteCount bytes, int sizeMax) {
+        WireStreams streams = new WireStreams(grpc, frames, bytes, sizeMax);
         grpc.decoder().frameListener(streams);
         return streams;
     }
@@ -71,7 +75,8 @@ final class WireStreams extends Http2FrameListenerDecorator {
         if (starting == null || !context.executor().inEventLoop()) {
             return null;
         }
-        WireStream stream = new WireStream(context, grpc.encoder(), starting, bytes, sizeMax);
+        WireStream stream =
+                new WireStream(context, grpc.encoder(), frames, starting, bytes, sizeMax);
         starting.setProperty(key, stream);
         return stream;
     }

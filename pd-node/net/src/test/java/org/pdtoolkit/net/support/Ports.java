@@ -5,11 +5,13 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.member.peer.Loopback;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpHandler;
 import org.pdtoolkit.net.port.PortException;
 import org.pdtoolkit.net.port.PortLimits;
+import org.pdtoolkit.net.port.PortServices;
 import org.pdtoolkit.net.tls.TlsFiles;
 
 /** Opens client ports on free loopback addresses below the ephemeral range. */
@@ -27,9 +29,18 @@ public final class Ports {
             List<BindableService> services,
             HttpHandler http,
             PortLimits limits) {
+        return open(tls, PortServices.of(services, http), limits);
+    }
+
+    public static ClientPort open(Optional<TlsFiles> tls, PortServices content, PortLimits limits) {
         for (int i = 1; ; i++) {
             try {
-                return ClientPort.start(List.of(Loopback.candidate()), tls, services, http, limits);
+                return ClientPort.start(
+                        List.of(Loopback.candidate()),
+                        tls,
+                        content,
+                        limits,
+                        CompletableFuture.completedFuture(null));
             } catch (PortException taken) {
                 if (i == TRIES || !taken.getMessage().contains("in use")) {
                     throw taken;

@@ -31,7 +31,7 @@ import org.pdtoolkit.wire.pdpb.PDGrpc;
  */
 final class Forwarding implements ServerInterceptor {
     static final Metadata.Key<String> HOST =
-            Metadata.Key.of("pd-forwarded-host", Metadata.ASCII_STRING_MARSHALLER);
+            Metadata.Key.of(PdServices.FORWARDED_HOST, Metadata.ASCII_STRING_MARSHALLER);
 
     private final PdLeadership leadership;
     private final long memberId;

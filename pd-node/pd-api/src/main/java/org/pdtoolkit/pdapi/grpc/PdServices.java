@@ -10,6 +10,9 @@ import org.pdtoolkit.placement.PdLeadership;
 
 /** Builds PD's gRPC services for the client port, including forwarding to the leader. */
 public final class PdServices implements AutoCloseable {
+    /** The header with which a client asks a follower to forward its call to the leader. */
+    public static final String FORWARDED_HOST = "pd-forwarded-host";
+
     private final MemberChannels channels;
     private final List<BindableService> services;
 
