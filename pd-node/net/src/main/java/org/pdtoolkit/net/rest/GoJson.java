@@ -133,7 +133,15 @@ public final class GoJson {
     public static void unsignedField(JsonGenerator json, String name, long value)
             throws IOException {
         json.writeFieldName(name);
-        json.writeNumber(Long.toUnsignedString(value));
+        unsigned(json, value);
+    }
+
+    public static void unsigned(JsonGenerator json, long value) throws IOException {
+        if (value >= 0) {
+            json.writeNumber(value);
+        } else {
+            json.writeNumber(Long.toUnsignedString(value));
+        }
     }
 
     /** Writes a string field unless the value is empty, like Go's {@code omitempty}. */

@@ -1,7 +1,9 @@
 package org.pdtoolkit.pdapi.http.region;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.io.SerializedString;
 import java.io.IOException;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -26,6 +28,37 @@ public final class RegionJson {
      */
     private static final Region NONE = Region.builder(0).build();
 
+    private static final HexFormat HEX = HexFormat.of().withUpperCase();
+
+    /**
+     * The frequent field names. They are encoded once, since a list repeats them a million times.
+     */
+    private enum Field {
+        ID,
+        START_KEY,
+        END_KEY,
+        CONF_VER,
+        VERSION,
+        STORE_ID,
+        ROLE,
+        ROLE_NAME,
+        CPU_USAGE,
+        WRITTEN_BYTES,
+        READ_BYTES,
+        WRITTEN_KEYS,
+        READ_KEYS,
+        APPROXIMATE_SIZE,
+        APPROXIMATE_KEYS,
+        APPROXIMATE_KV_SIZE,
+        APPROXIMATE_COLUMNAR_KV_SIZE,
+        DOWN_SECONDS,
+        BUCKET_VERSION;
+
+        @SuppressWarnings("ImmutableEnumChecker") // It only caches its encoded forms.
+        private final SerializedString encoded =
+                new SerializedString(name().toLowerCase(Locale.ROOT));
+    }
+
     private RegionJson() {}
 
     /**
@@ -36,13 +69,13 @@ public final class RegionJson {
     static void write(JsonGenerator json, Region region) throws IOException {
         Region shown = region == null ? NONE : region;
         json.writeStartObject();
-        GoJson.unsignedField(json, "id", shown.id());
-        json.writeStringField("start_key", key(shown.startKey()));
-        json.writeStringField("end_key", key(shown.endKey()));
+        unsigned(json, Field.ID, shown.id());
+        key(json, Field.START_KEY, shown.startKey());
+        key(json, Field.END_KEY, shown.endKey());
         if (region != null) {
             json.writeObjectFieldStart("epoch");
-            unlessZero(json, "conf_ver", region.epoch().confVer());
-            unlessZero(json, "version", region.epoch().version());
+            unlessZero(json, Field.CONF_VER, region.epoch().confVer());
+            unlessZero(json, Field.VERSION, region.epoch().version());
             json.writeEndObject();
         }
         peers(json, "peers", shown.peers());
@@ -54,7 +87,7 @@ public final class RegionJson {
                 json.writeStartObject();
                 json.writeFieldName("peer");
                 peer(json, down.peer());
-                unlessZero(json, "down_seconds", down.seconds());
+                unlessZero(json, Field.DOWN_SECONDS, down.seconds());
                 json.writeEndObject();
             }
             json.writeEndArray();
@@ -70,7 +103,7 @@ public final class RegionJson {
             GoJson.arrayField(
                     json, "buckets", details.buckets().stream().map(RegionJson::key).toList());
         }
-        unlessZero(json, "bucket_version", details.bucketVersion());
+        unlessZero(json, Field.BUCKET_VERSION, details.bucketVersion());
         if (!details.replication().isEmpty()) {
             json.writeObjectFieldStart("replication_status");
             json.writeStringField("state", details.replication());
@@ -80,12 +113,32 @@ public final class RegionJson {
     }
 
     static String key(Bytes key) {
-        return key.toHex().toUpperCase(Locale.ROOT);
+        return HEX.formatHex(key.toArray());
     }
 
-    private static void unlessZero(JsonGenerator json, String name, long value) throws IOException {
+    private static void key(JsonGenerator json, Field field, Bytes key) throws IOException {
+        byte[] digits = new byte[2 * key.size()];
+        for (int i = 0; i < key.size(); i++) {
+            digits[2 * i] = (byte) HEX.toHighHexDigit(key.at(i));
+            digits[2 * i + 1] = (byte) HEX.toLowHexDigit(key.at(i));
+        }
+        json.writeFieldName(field.encoded);
+        json.writeRawUTF8String(digits, 0, digits.length);
+    }
+
+    private static void signed(JsonGenerator json, Field field, long value) throws IOException {
+        json.writeFieldName(field.encoded);
+        json.writeNumber(value);
+    }
+
+    private static void unsigned(JsonGenerator json, Field field, long value) throws IOException {
+        json.writeFieldName(field.encoded);
+        GoJson.unsigned(json, value);
+    }
+
+    private static void unlessZero(JsonGenerator json, Field field, long value) throws IOException {
         if (value != 0) {
-            GoJson.unsignedField(json, name, value);
+            unsigned(json, field, value);
         }
     }
 
@@ -101,14 +154,15 @@ public final class RegionJson {
 
     private static void peer(JsonGenerator json, Peer peer) throws IOException {
         json.writeStartObject();
-        json.writeStringField("role_name", peer == null ? "" : name(peer.role()));
+        json.writeFieldName(Field.ROLE_NAME.encoded);
+        json.writeString(peer == null ? "" : name(peer.role()));
         if (peer != null) {
             if (peer.isLearner()) {
                 json.writeBooleanField("is_learner", true);
             }
-            unlessZero(json, "id", peer.id());
-            unlessZero(json, "store_id", peer.storeId());
-            unlessZero(json, "role", peer.role().ordinal());
+            unlessZero(json, Field.ID, peer.id());
+            unlessZero(json, Field.STORE_ID, peer.storeId());
+            unlessZero(json, Field.ROLE, peer.role().ordinal());
             if (peer.witness()) {
                 json.writeBooleanField("is_witness", true);
             }
@@ -126,15 +180,15 @@ public final class RegionJson {
     }
 
     private static void flow(JsonGenerator json, RegionFlow flow) throws IOException {
-        json.writeNumberField("cpu_usage", flow.cpuMillis());
-        GoJson.unsignedField(json, "written_bytes", flow.writtenBytes());
-        GoJson.unsignedField(json, "read_bytes", flow.readBytes());
-        GoJson.unsignedField(json, "written_keys", flow.writtenKeys());
-        GoJson.unsignedField(json, "read_keys", flow.readKeys());
-        json.writeNumberField("approximate_size", flow.sizeMib());
-        json.writeNumberField("approximate_keys", flow.keys());
-        json.writeNumberField("approximate_kv_size", flow.kvMib());
-        json.writeNumberField("approximate_columnar_kv_size", flow.columnarMib());
+        signed(json, Field.CPU_USAGE, flow.cpuMillis());
+        unsigned(json, Field.WRITTEN_BYTES, flow.writtenBytes());
+        unsigned(json, Field.READ_BYTES, flow.readBytes());
+        unsigned(json, Field.WRITTEN_KEYS, flow.writtenKeys());
+        unsigned(json, Field.READ_KEYS, flow.readKeys());
+        signed(json, Field.APPROXIMATE_SIZE, flow.sizeMib());
+        signed(json, Field.APPROXIMATE_KEYS, flow.keys());
+        signed(json, Field.APPROXIMATE_KV_SIZE, flow.kvMib());
+        signed(json, Field.APPROXIMATE_COLUMNAR_KV_SIZE, flow.columnarMib());
     }
 
     /** Returns a peer without the derived fields {@code role_name} and {@code is_learner}. */
