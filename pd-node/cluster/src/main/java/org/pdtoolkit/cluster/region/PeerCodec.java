@@ -1,7 +1,6 @@
 package org.pdtoolkit.cluster.region;
 
 import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
 import java.io.IOException;
 import org.pdtoolkit.schedule.region.Region;
@@ -63,18 +62,15 @@ final class PeerCodec {
                         id, storeId, RegionMessages.role(role), witness);
     }
 
-    static int size(org.pdtoolkit.schedule.region.Peer peer) {
-        return RegionCodec.size(Peer.ID_FIELD_NUMBER, peer.id())
-                + RegionCodec.size(Peer.STORE_ID_FIELD_NUMBER, peer.storeId())
-                + RegionCodec.size(Peer.ROLE_FIELD_NUMBER, peer.role().ordinal())
-                + RegionCodec.size(Peer.IS_WITNESS_FIELD_NUMBER, peer.witness() ? 1 : 0);
-    }
-
-    static void write(CodedOutputStream out, org.pdtoolkit.schedule.region.Peer peer)
-            throws IOException {
-        RegionCodec.write(out, Peer.ID_FIELD_NUMBER, peer.id());
-        RegionCodec.write(out, Peer.STORE_ID_FIELD_NUMBER, peer.storeId());
-        RegionCodec.write(out, Peer.ROLE_FIELD_NUMBER, peer.role().ordinal());
-        RegionCodec.write(out, Peer.IS_WITNESS_FIELD_NUMBER, peer.witness() ? 1 : 0);
+    /** Writes a peer as a nested message, which is empty if the peer is null. */
+    static void write(ProtoWriter out, int field, org.pdtoolkit.schedule.region.Peer peer) {
+        int start = out.begin(field);
+        if (peer != null) {
+            out.number(Peer.ID_FIELD_NUMBER, peer.id());
+            out.number(Peer.STORE_ID_FIELD_NUMBER, peer.storeId());
+            out.number(Peer.ROLE_FIELD_NUMBER, peer.role().ordinal());
+            out.number(Peer.IS_WITNESS_FIELD_NUMBER, peer.witness() ? 1 : 0);
+        }
+        out.end(start);
     }
 }

@@ -23,6 +23,7 @@ import org.pdtoolkit.wire.metapb.RegionEpoch;
 public final class RegionCodec {
     private static final int NUMBER = WireFormat.WIRETYPE_VARINT;
     private static final int BYTES = WireFormat.WIRETYPE_LENGTH_DELIMITED;
+    private static final int USUAL_BYTES = 160;
 
     /** The encoded message being decoded. The start and end key offsets point into this buffer. */
     private byte[] message;
@@ -117,8 +118,9 @@ public final class RegionCodec {
     void finish() throws InvalidProtocolBufferException {
         if (copied != null) {
             byte[] fields = copied.toByteArray();
-            // Parse the copied fields once now to reject malformed ones. RegionMessages parses them
-            // for every response and must not fail there.
+            // Parse the copied fields once now to reject malformed ones. Clients get them as they
+            // are,
+            // and RegionMessages must not fail when it parses them.
             Region.parseFrom(fields);
             rest = Bytes.wrap(fields);
         }
@@ -232,64 +234,32 @@ public final class RegionCodec {
      * which are kept in encoded form.
      */
     public static byte[] encode(org.pdtoolkit.schedule.region.Region region) {
+        ProtoWriter out = new ProtoWriter(USUAL_BYTES);
+        write(out, region);
+        return out.toArray();
+    }
+
+    /** Writes the fields of a {@code metapb.Region}. */
+    static void write(ProtoWriter out, org.pdtoolkit.schedule.region.Region region) {
+        out.number(Region.ID_FIELD_NUMBER, region.id());
+        key(out, Region.START_KEY_FIELD_NUMBER, region.startKey());
+        key(out, Region.END_KEY_FIELD_NUMBER, region.endKey());
         Epoch epoch = region.epoch();
-        int epochSize =
-                size(RegionEpoch.CONF_VER_FIELD_NUMBER, epoch.confVer())
-                        + size(RegionEpoch.VERSION_FIELD_NUMBER, epoch.version());
-        int size =
-                size(Region.ID_FIELD_NUMBER, region.id())
-                        + size(region.startKey())
-                        + size(region.endKey())
-                        + delimitedSize(epochSize);
+        int start = out.begin(Region.REGION_EPOCH_FIELD_NUMBER);
+        out.number(RegionEpoch.CONF_VER_FIELD_NUMBER, epoch.confVer());
+        out.number(RegionEpoch.VERSION_FIELD_NUMBER, epoch.version());
+        out.end(start);
         for (Peer peer : region.peers()) {
-            size += delimitedSize(PeerCodec.size(peer));
+            PeerCodec.write(out, Region.PEERS_FIELD_NUMBER, peer);
         }
-        size += region.rest().size();
-        byte[] encoded = new byte[size];
-        CodedOutputStream out = CodedOutputStream.newInstance(encoded);
-        try {
-            write(out, Region.ID_FIELD_NUMBER, region.id());
-            write(out, Region.START_KEY_FIELD_NUMBER, region.startKey());
-            write(out, Region.END_KEY_FIELD_NUMBER, region.endKey());
-            out.writeTag(Region.REGION_EPOCH_FIELD_NUMBER, BYTES);
-            out.writeUInt32NoTag(epochSize);
-            write(out, RegionEpoch.CONF_VER_FIELD_NUMBER, epoch.confVer());
-            write(out, RegionEpoch.VERSION_FIELD_NUMBER, epoch.version());
-            for (Peer peer : region.peers()) {
-                out.writeTag(Region.PEERS_FIELD_NUMBER, BYTES);
-                out.writeUInt32NoTag(PeerCodec.size(peer));
-                PeerCodec.write(out, peer);
-            }
-            out.writeRawBytes(region.rest().toArray());
-        } catch (IOException e) {
-            throw new IllegalStateException("the encoded region does not fit its computed size", e);
-        }
-        return encoded;
-    }
-
-    /** Returns the encoded size of a varint field. Zero values are omitted. */
-    static int size(int field, long value) {
-        return value == 0 ? 0 : CodedOutputStream.computeUInt64Size(field, value);
-    }
-
-    private static int size(Bytes key) {
-        return key.isEmpty() ? 0 : delimitedSize(key.size());
-    }
-
-    /** Returns the encoded size of a length-delimited field with a one-byte tag. */
-    private static int delimitedSize(int size) {
-        return 1 + CodedOutputStream.computeUInt32SizeNoTag(size) + size;
-    }
-
-    static void write(CodedOutputStream out, int field, long value) throws IOException {
-        if (value != 0) {
-            out.writeUInt64(field, value);
+        if (!region.rest().isEmpty()) {
+            out.raw(region.rest());
         }
     }
 
-    private static void write(CodedOutputStream out, int field, Bytes key) throws IOException {
+    private static void key(ProtoWriter out, int field, Bytes key) {
         if (!key.isEmpty()) {
-            out.writeByteBuffer(field, key.asByteBuffer());
+            out.bytes(field, key);
         }
     }
 }

@@ -3,9 +3,7 @@ package org.pdtoolkit.cluster.region;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.region.Epoch;
 import org.pdtoolkit.schedule.region.KeySpan;
@@ -15,14 +13,13 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionDetails;
 import org.pdtoolkit.wire.metapb.Buckets;
 import org.pdtoolkit.wire.metapb.RegionEpoch;
-import org.pdtoolkit.wire.pdpb.PeerStats;
 import org.pdtoolkit.wire.pdpb.QueryStats;
-import org.pdtoolkit.wire.pdpb.RegionResponse;
 import org.pdtoolkit.wire.pdpb.TimeInterval;
 
 /**
  * Converts regions between the in-memory model and protobuf messages. High-volume paths use {@link
- * RegionHeartbeatDecoder} and {@link RegionCodec} instead, which create no protobuf objects.
+ * RegionHeartbeatDecoder}, {@link RegionCodec} and {@link RegionResponses} instead, which create no
+ * protobuf objects.
  */
 public final class RegionMessages {
     private static final PeerRole[] ROLES = PeerRole.values();
@@ -79,69 +76,6 @@ public final class RegionMessages {
                 .setRoleValue(peer.role().ordinal())
                 .setIsWitness(peer.witness())
                 .build();
-    }
-
-    /**
-     * Returns the region with its leader and its down and pending peers. If the leader is unknown,
-     * the leader field is set to an empty peer.
-     */
-    public static org.pdtoolkit.wire.pdpb.Region full(Region region) {
-        return org.pdtoolkit.wire.pdpb.Region.newBuilder()
-                .setRegion(region(region))
-                .setLeader(
-                        region.leader() == null
-                                ? org.pdtoolkit.wire.metapb.Peer.getDefaultInstance()
-                                : peer(region.leader()))
-                .addAllDownPeers(downPeers(region))
-                .addAllPendingPeers(pendingPeers(region))
-                .build();
-    }
-
-    /**
-     * Like {@link #full}, but for {@code QueryRegion}: the leader field is left unset if the leader
-     * is unknown.
-     */
-    public static RegionResponse response(Region region, boolean withBuckets) {
-        RegionResponse.Builder response =
-                RegionResponse.newBuilder()
-                        .setRegion(region(region))
-                        .addAllDownPeers(downPeers(region))
-                        .addAllPendingPeers(pendingPeers(region));
-        if (region.leader() != null) {
-            response.setLeader(peer(region.leader()));
-        }
-        if (withBuckets) {
-            buckets(region).ifPresent(response::setBuckets);
-        }
-        return response.build();
-    }
-
-    /** Returns the bucket boundaries of a region, without their load; empty if it has none. */
-    public static Optional<Buckets> buckets(Region region) {
-        RegionDetails details = region.details();
-        if (details.buckets().isEmpty()) {
-            return Optional.empty();
-        }
-        Buckets.Builder message =
-                Buckets.newBuilder().setRegionId(region.id()).setVersion(details.bucketVersion());
-        details.buckets().forEach(key -> message.addKeys(bytes(key)));
-        return Optional.of(message.build());
-    }
-
-    public static List<PeerStats> downPeers(Region region) {
-        List<PeerStats> messages = new ArrayList<>(region.downPeers().size());
-        for (Region.DownPeer down : region.downPeers()) {
-            messages.add(
-                    PeerStats.newBuilder()
-                            .setPeer(peer(down.peer()))
-                            .setDownSeconds(down.seconds())
-                            .build());
-        }
-        return messages;
-    }
-
-    public static List<org.pdtoolkit.wire.metapb.Peer> pendingPeers(Region region) {
-        return region.pendingPeers().stream().map(RegionMessages::peer).toList();
     }
 
     /** Wraps the bytes without copying, which is safe because both types are immutable. */

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
+import java.util.Arrays;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.bytes.Bytes;
@@ -157,7 +158,11 @@ class RegionHeartbeatDecoderTest {
     }
 
     private static String text(Region region) {
-        return RegionMessages.full(region)
+        return Arrays.asList(
+                        RegionMessages.region(region),
+                        region.leader(),
+                        region.downPeers(),
+                        region.pendingPeers())
                 + " term "
                 + region.term()
                 + " "

@@ -7,10 +7,13 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCalls;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.pdtoolkit.cluster.region.RegionResponses;
+import org.pdtoolkit.net.port.RawBytesMarshaller;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 
 /**
@@ -53,8 +56,37 @@ public final class PdCallTable {
             MethodDescriptor<Q, A> method,
             Access access,
             Function<Q, ? extends CompletionStage<A>> handler) {
-        ServerCallHandler<Q, A> call =
-                ServerCalls.asyncUnaryCall(new UnaryCall<>(checks, method, access, handler));
+        return addUnary(method, access, UnaryCall.ofMessages(checks, method, access, handler));
+    }
+
+    /**
+     * Adds a synchronous region lookup.
+     *
+     * @param handler returns the response from {@link RegionResponses}, with its header
+     */
+    public <Q extends Message> PdCallTable unaryEncoded(
+            MethodDescriptor<Q, ?> method, Access access, Function<Q, byte[]> handler) {
+        MethodDescriptor<Q, byte[]> encoded = withEncodedResponses(method);
+        return addUnary(
+                encoded,
+                access,
+                new UnaryCall<>(
+                        checks,
+                        encoded,
+                        access,
+                        request -> CompletableFuture.completedFuture(handler.apply(request)),
+                        Optional.of(RegionResponses::headerOnly)));
+    }
+
+    /** Returns the method for a handler that encodes its responses itself. */
+    public static <Q> MethodDescriptor<Q, byte[]> withEncodedResponses(
+            MethodDescriptor<Q, ?> method) {
+        return method.toBuilder(method.getRequestMarshaller(), RawBytesMarshaller.INSTANCE).build();
+    }
+
+    private <Q extends Message, A> PdCallTable addUnary(
+            MethodDescriptor<Q, A> method, Access access, UnaryCall<Q, A> unary) {
+        ServerCallHandler<Q, A> call = ServerCalls.asyncUnaryCall(unary);
         return switch (access) {
             case ANY_MEMBER -> add(method, call);
             case LEADER, BOOTSTRAPPED -> add(method, forwarded(method, call));

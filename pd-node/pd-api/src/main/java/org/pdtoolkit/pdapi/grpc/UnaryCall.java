@@ -7,6 +7,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.pdtoolkit.net.grpc.UnaryResponses;
@@ -31,8 +32,7 @@ import org.pdtoolkit.wire.pdpb.ResponseHeader;
  * <p>Runs on the network event loops. The response is sent by the thread that completes the
  * handler's future.
  */
-public final class UnaryCall<Q extends Message, A extends Message>
-        implements ServerCalls.UnaryMethod<Q, A> {
+public final class UnaryCall<Q extends Message, A> implements ServerCalls.UnaryMethod<Q, A> {
 
     private static final String HEADER = "header";
 
@@ -40,23 +40,48 @@ public final class UnaryCall<Q extends Message, A extends Message>
     private final Access access;
     private final Function<Q, ? extends CompletionStage<A>> handler;
     private final FieldDescriptor requestHeader;
-    private final FieldDescriptor responseHeader;
-    private final A empty;
+
+    /** Builds a response that has only a header; empty if the response type has no header. */
+    private final Optional<Function<ResponseHeader, A>> headerOnly;
 
     UnaryCall(
             PdChecks checks,
             MethodDescriptor<Q, A> method,
             Access access,
-            Function<Q, ? extends CompletionStage<A>> handler) {
+            Function<Q, ? extends CompletionStage<A>> handler,
+            Optional<Function<ResponseHeader, A>> headerOnly) {
         this.checks = checks;
         this.access = access;
         this.handler = handler;
-        this.empty = prototype(method.getResponseMarshaller());
-        this.responseHeader = empty.getDescriptorForType().findFieldByName(HEADER);
+        this.headerOnly = headerOnly;
         this.requestHeader =
                 prototype(method.getRequestMarshaller())
                         .getDescriptorForType()
                         .findFieldByName(HEADER);
+    }
+
+    /** Returns a call whose handler returns messages, with or without a header. */
+    static <Q extends Message, A extends Message> UnaryCall<Q, A> ofMessages(
+            PdChecks checks,
+            MethodDescriptor<Q, A> method,
+            Access access,
+            Function<Q, ? extends CompletionStage<A>> handler) {
+        A empty = prototype(method.getResponseMarshaller());
+        FieldDescriptor field = empty.getDescriptorForType().findFieldByName(HEADER);
+        if (field == null) {
+            return new UnaryCall<>(checks, method, access, handler, Optional.empty());
+        }
+        Function<A, A> complete =
+                response ->
+                        response.hasField(field)
+                                ? response
+                                : with(response, field, checks.header());
+        return new UnaryCall<>(
+                checks,
+                method,
+                access,
+                request -> handler.apply(request).thenApply(complete),
+                Optional.of(header -> with(empty, field, header)));
     }
 
     private static <T> T prototype(MethodDescriptor.Marshaller<T> marshaller) {
@@ -69,7 +94,7 @@ public final class UnaryCall<Q extends Message, A extends Message>
                 client,
                 () -> {
                     checks.check(access, header(request));
-                    return handler.apply(request).thenApply(this::withHeader);
+                    return handler.apply(request);
                 },
                 failure -> fail(client, failure));
     }
@@ -85,20 +110,16 @@ public final class UnaryCall<Q extends Message, A extends Message>
                 : RequestHeader.getDefaultInstance();
     }
 
-    private A withHeader(A response) {
-        return responseHeader == null || response.hasField(responseHeader)
-                ? response
-                : with(response, checks.header());
-    }
-
     @SuppressWarnings("unchecked")
-    private A with(A response, ResponseHeader header) {
-        return (A) response.toBuilder().setField(responseHeader, header).build();
+    private static <A extends Message> A with(
+            A response, FieldDescriptor field, ResponseHeader header) {
+        return (A) response.toBuilder().setField(field, header).build();
     }
 
     private void fail(StreamObserver<A> client, Throwable failure) {
-        if (failure instanceof HeaderError refused && responseHeader != null) {
-            UnaryResponses.reply(client, with(empty, refused.header(checks.clusterId())));
+        if (failure instanceof HeaderError refused && headerOnly.isPresent()) {
+            UnaryResponses.reply(
+                    client, headerOnly.get().apply(refused.header(checks.clusterId())));
         } else if (failure instanceof StatusRuntimeException refused) {
             client.onError(refused);
         } else if (failure instanceof ApiException refused) {

@@ -1,12 +1,14 @@
 package org.pdtoolkit.pdapi.grpc.region;
 
-import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.pdtoolkit.cluster.region.RegionMessages;
+import org.pdtoolkit.cluster.region.RegionResponses;
 import org.pdtoolkit.pdapi.grpc.Headers;
 import org.pdtoolkit.pdapi.grpc.PdChecks;
 import org.pdtoolkit.placement.PdScheduling;
@@ -16,8 +18,6 @@ import org.pdtoolkit.wire.ClusterErrors;
 import org.pdtoolkit.wire.ErrorCatalogue;
 import org.pdtoolkit.wire.ErrorRow;
 import org.pdtoolkit.wire.pdpb.QueryRegionRequest;
-import org.pdtoolkit.wire.pdpb.QueryRegionResponse;
-import org.pdtoolkit.wire.pdpb.RegionResponse;
 
 /**
  * Serves one {@code QueryRegion} stream, on which the Go client batches region lookups. Each
@@ -31,7 +31,7 @@ final class QueryRegionStream implements StreamObserver<QueryRegionRequest> {
     private final PdScheduling cluster;
     private final BooleanSupplier inSync;
     private final RegionQueryMetrics counters;
-    private final ServerCallStreamObserver<QueryRegionResponse> client;
+    private final ServerCallStreamObserver<byte[]> client;
     private boolean stalled;
     private boolean ended;
 
@@ -40,7 +40,7 @@ final class QueryRegionStream implements StreamObserver<QueryRegionRequest> {
             PdScheduling cluster,
             BooleanSupplier inSync,
             RegionQueryMetrics counters,
-            ServerCallStreamObserver<QueryRegionResponse> client) {
+            ServerCallStreamObserver<byte[]> client) {
         this.checks = checks;
         this.cluster = cluster;
         this.inSync = inSync;
@@ -71,8 +71,9 @@ final class QueryRegionStream implements StreamObserver<QueryRegionRequest> {
             return;
         }
         long begin = System.nanoTime();
-        QueryRegionResponse answer = lookUp(request);
-        counters.recordQuery(request.getHeader(), answer.getHeader().hasError(), begin);
+        Optional<ErrorRow> error = error();
+        byte[] answer = error.map(this::errorResponse).orElseGet(() -> lookUp(request));
+        counters.recordQuery(request.getHeader(), error.isPresent(), begin);
         client.onNext(answer);
         stalled = !client.isReady();
         if (!stalled) {
@@ -80,62 +81,57 @@ final class QueryRegionStream implements StreamObserver<QueryRegionRequest> {
         }
     }
 
-    private QueryRegionResponse lookUp(QueryRegionRequest request) {
-        RegionReader regions = cluster.regions();
+    private Optional<ErrorRow> error() {
         if (checks.serving()) {
-            if (!checks.bootstrapped()) {
-                return errorResponse(ErrorCatalogue.NOT_BOOTSTRAPPED);
-            }
-        } else if (!inSync.getAsBoolean()) {
-            return errorResponse(ClusterErrors.REGION_NOT_FOUND);
+            return checks.bootstrapped()
+                    ? Optional.empty()
+                    : Optional.of(ErrorCatalogue.NOT_BOOTSTRAPPED);
         }
-        QueryRegionResponse.Builder response =
-                QueryRegionResponse.newBuilder().setHeader(checks.header());
-        boolean buckets = request.getNeedBuckets() && RegionCalls.returnsBuckets(checks, cluster);
-        // Clients match results to keys by position, so add region id 0 for a key that has no
-        // region.
+        return inSync.getAsBoolean()
+                ? Optional.empty()
+                : Optional.of(ClusterErrors.REGION_NOT_FOUND);
+    }
+
+    private byte[] lookUp(QueryRegionRequest request) {
+        RegionReader regions = cluster.regions();
+        Map<Long, Region> found = new LinkedHashMap<>();
+        // Clients match results to keys by position, so a key that has no region gets id 0.
         long begin = System.nanoTime();
-        for (ByteString key : request.getKeysList()) {
-            response.addKeyIdMap(
-                    addRegion(response, regions.at(RegionMessages.bytes(key)), buckets));
+        long[] byKey = new long[request.getKeysCount()];
+        for (int i = 0; i < byKey.length; i++) {
+            byKey[i] = add(found, regions.at(RegionMessages.bytes(request.getKeys(i))));
         }
-        counters.byKeys().observe(request.getKeysCount(), begin);
+        counters.byKeys().observe(byKey.length, begin);
         begin = System.nanoTime();
-        for (ByteString key : request.getPrevKeysList()) {
-            Region at = regions.at(RegionMessages.bytes(key));
-            response.addPrevKeyIdMap(
-                    addRegion(response, at == null ? null : regions.previous(at), buckets));
+        long[] byPreviousKey = new long[request.getPrevKeysCount()];
+        for (int i = 0; i < byPreviousKey.length; i++) {
+            Region at = regions.at(RegionMessages.bytes(request.getPrevKeys(i)));
+            byPreviousKey[i] = add(found, at == null ? null : regions.previous(at));
         }
-        counters.byPrevKeys().observe(request.getPrevKeysCount(), begin);
+        counters.byPrevKeys().observe(byPreviousKey.length, begin);
         begin = System.nanoTime();
         for (long id : request.getIdsList()) {
-            if (id != 0 && addRegion(response, regions.get(id), buckets) == 0) {
-                response.putRegionsById(id, RegionResponse.getDefaultInstance());
+            if (id != 0) {
+                found.put(id, regions.get(id));
             }
         }
         counters.byIds().observe(request.getIdsCount(), begin);
-        return response.build();
+        boolean buckets = request.getNeedBuckets() && RegionCalls.returnsBuckets(checks, cluster);
+        return RegionResponses.query(checks.header(), byKey, byPreviousKey, found, buckets);
     }
 
-    /**
-     * Adds the region to the response unless it is already there. Returns its id, or 0 if the
-     * region is null.
-     */
-    private static long addRegion(
-            QueryRegionResponse.Builder response, Region region, boolean buckets) {
+    /** Adds the region, and returns its id, or 0 if the region is null. */
+    private static long add(Map<Long, Region> found, Region region) {
         if (region == null) {
             return 0;
         }
-        if (!response.containsRegionsById(region.id())) {
-            response.putRegionsById(region.id(), RegionMessages.response(region, buckets));
-        }
+        found.put(region.id(), region);
         return region.id();
     }
 
-    private QueryRegionResponse errorResponse(ErrorRow row) {
-        return QueryRegionResponse.newBuilder()
-                .setHeader(Headers.failure(checks.clusterId(), row.header(), row.text()))
-                .build();
+    private byte[] errorResponse(ErrorRow row) {
+        return RegionResponses.headerOnly(
+                Headers.failure(checks.clusterId(), row.header(), row.text()));
     }
 
     @Override

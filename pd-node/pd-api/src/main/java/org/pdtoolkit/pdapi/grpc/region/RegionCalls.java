@@ -4,10 +4,10 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.pdtoolkit.cluster.region.RegionMessages;
+import org.pdtoolkit.cluster.region.RegionResponses;
 import org.pdtoolkit.pdapi.grpc.Access;
 import org.pdtoolkit.pdapi.grpc.PdCallTable;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
@@ -18,18 +18,13 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionReader;
 import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.ClusterErrors;
-import org.pdtoolkit.wire.metapb.Buckets;
 import org.pdtoolkit.wire.pdpb.BatchScanRegionsRequest;
-import org.pdtoolkit.wire.pdpb.BatchScanRegionsResponse;
 import org.pdtoolkit.wire.pdpb.GetRegionByIDRequest;
 import org.pdtoolkit.wire.pdpb.GetRegionRequest;
-import org.pdtoolkit.wire.pdpb.GetRegionResponse;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.QueryRegionRequest;
-import org.pdtoolkit.wire.pdpb.QueryRegionResponse;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
 import org.pdtoolkit.wire.pdpb.ScanRegionsRequest;
-import org.pdtoolkit.wire.pdpb.ScanRegionsResponse;
 
 /**
  * gRPC calls with which clients locate regions. Each response is built from one snapshot of the
@@ -67,23 +62,23 @@ public final class RegionCalls implements PdCalls {
     public void addTo(PdCallTable table) {
         Access access = Access.BOOTSTRAPPED_OR_FOLLOWER;
         table
-                .unary(
+                .unaryEncoded(
                         PDGrpc.getGetRegionMethod(),
                         access,
                         counted("GetRegion", GetRegionRequest::getHeader, this::byKey))
-                .unary(
+                .unaryEncoded(
                         PDGrpc.getGetPrevRegionMethod(),
                         access,
                         counted("GetPrevRegion", GetRegionRequest::getHeader, this::before))
-                .unary(
+                .unaryEncoded(
                         PDGrpc.getGetRegionByIDMethod(),
                         access,
                         counted("GetRegionByID", GetRegionByIDRequest::getHeader, this::byId))
-                .unary(
+                .unaryEncoded(
                         PDGrpc.getScanRegionsMethod(),
                         access,
                         counted("ScanRegions", ScanRegionsRequest::getHeader, this::scan))
-                .unary(
+                .unaryEncoded(
                         PDGrpc.getBatchScanRegionsMethod(),
                         access,
                         counted(
@@ -91,7 +86,7 @@ public final class RegionCalls implements PdCalls {
                                 BatchScanRegionsRequest::getHeader,
                                 this::batchScan))
                 .stream(
-                        PDGrpc.getQueryRegionMethod(),
+                        PdCallTable.withEncodedResponses(PDGrpc.getQueryRegionMethod()),
                         ServerCalls.asyncBidiStreamingCall(this::query));
     }
 
@@ -108,13 +103,13 @@ public final class RegionCalls implements PdCalls {
         return cluster.regions();
     }
 
-    private GetRegionResponse byKey(GetRegionRequest request) {
+    private byte[] byKey(GetRegionRequest request) {
         return response(
                 regions().at(RegionMessages.bytes(request.getRegionKey())),
                 request.getNeedBuckets());
     }
 
-    private GetRegionResponse before(GetRegionRequest request) {
+    private byte[] before(GetRegionRequest request) {
         return response(before(regions(), request), request.getNeedBuckets());
     }
 
@@ -123,7 +118,7 @@ public final class RegionCalls implements PdCalls {
         return at == null ? null : regions.previous(at);
     }
 
-    private GetRegionResponse byId(GetRegionByIDRequest request) {
+    private byte[] byId(GetRegionByIDRequest request) {
         return response(regions().get(request.getRegionId()), request.getNeedBuckets());
     }
 
@@ -131,23 +126,12 @@ public final class RegionCalls implements PdCalls {
      * For a missing region, the leader returns an empty response. A follower returns an error,
      * because its cache may be behind.
      */
-    private GetRegionResponse response(Region region, boolean needBuckets) {
+    private byte[] response(Region region, boolean needBuckets) {
         if (region == null) {
             requireLeader();
-            return GetRegionResponse.getDefaultInstance();
         }
-        GetRegionResponse.Builder response =
-                GetRegionResponse.newBuilder()
-                        .setRegion(RegionMessages.region(region))
-                        .addAllDownPeers(RegionMessages.downPeers(region))
-                        .addAllPendingPeers(RegionMessages.pendingPeers(region));
-        if (region.leader() != null) {
-            response.setLeader(RegionMessages.peer(region.leader()));
-        }
-        if (needBuckets && returnsBuckets(checks, cluster)) {
-            RegionMessages.buckets(region).ifPresent(response::setBuckets);
-        }
-        return response.build();
+        return RegionResponses.single(
+                checks.header(), region, needBuckets && returnsBuckets(checks, cluster));
     }
 
     /** Returns whether a client that asks for buckets gets them from this member. */
@@ -161,7 +145,7 @@ public final class RegionCalls implements PdCalls {
         }
     }
 
-    private ScanRegionsResponse scan(ScanRegionsRequest request) {
+    private byte[] scan(ScanRegionsRequest request) {
         KeySpan span =
                 new KeySpan(
                         RegionMessages.bytes(request.getStartKey()),
@@ -170,42 +154,20 @@ public final class RegionCalls implements PdCalls {
         if (found.isEmpty()) {
             requireLeader();
         }
-        ScanRegionsResponse.Builder response = ScanRegionsResponse.newBuilder();
-        for (Region region : found) {
-            org.pdtoolkit.wire.pdpb.Region message = RegionMessages.full(region);
-            // Also fill region_metas and leaders, the only fields that old clients read.
-            response.addRegions(message)
-                    .addRegionMetas(message.getRegion())
-                    .addLeaders(message.getLeader());
-        }
-        return response.build();
+        return RegionResponses.scan(checks.header(), found);
     }
 
-    private BatchScanRegionsResponse batchScan(BatchScanRegionsRequest request) {
+    private byte[] batchScan(BatchScanRegionsRequest request) {
         List<Region> found = BatchScan.run(regions(), request);
         if (found.isEmpty()) {
             requireLeader();
         }
-        BatchScanRegionsResponse.Builder response = BatchScanRegionsResponse.newBuilder();
-        boolean withBuckets = request.getNeedBuckets() && returnsBuckets(checks, cluster);
-        for (Region region : found) {
-            org.pdtoolkit.wire.pdpb.Region message = RegionMessages.full(region);
-            Optional<Buckets> buckets =
-                    withBuckets ? RegionMessages.buckets(region) : Optional.empty();
-            response.addRegions(
-                    buckets.isEmpty()
-                            ? message
-                            : message.toBuilder().setBuckets(buckets.get()).build());
-        }
-        return response.build();
+        boolean buckets = request.getNeedBuckets() && returnsBuckets(checks, cluster);
+        return RegionResponses.batchScan(checks.header(), found, buckets);
     }
 
-    private StreamObserver<QueryRegionRequest> query(StreamObserver<QueryRegionResponse> client) {
+    private StreamObserver<QueryRegionRequest> query(StreamObserver<byte[]> client) {
         return new QueryRegionStream(
-                checks,
-                cluster,
-                inSync,
-                counters,
-                (ServerCallStreamObserver<QueryRegionResponse>) client);
+                checks, cluster, inSync, counters, (ServerCallStreamObserver<byte[]>) client);
     }
 }
