@@ -7,6 +7,15 @@
 bench_flags=(-XX:+UseSerialGC -XX:TieredStopAtLevel=1)
 
 say() { printf 'bench: %s\n' "$*" >&2; }
+usage_error() { fail 2 "scripts/bench/${0##*/}: $1; see --help"; }
+check_number() { [[ $2 =~ ^[1-9][0-9]{0,8}$ ]] || usage_error "$1 takes a number, got '$2'"; }
+
+# Sets VARIABLE to an executable file, or exits: find_program VARIABLE NAME OPTION
+find_program() {
+    local found=${!1:-$(command -v "$2" || true)}
+    [[ -n $found && -x $found ]] || usage_error "$2 not found; pass $3 FILE"
+    printf -v "$1" %s "$found"
+}
 
 # Prints the comment at the top of the running script.
 print_help() { sed -n '2,/^set /s/^# \{0,1\}//p' "$0"; }

@@ -1,2 +1,2 @@
-/** The client that trains the JVM's AOT cache during the build. */
+/** A light gRPC load generator, which trains the JVM's AOT cache and drives benchmarks. */
 package org.pdtoolkit.tools.training;

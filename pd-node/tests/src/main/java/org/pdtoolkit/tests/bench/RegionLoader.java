@@ -1,0 +1,161 @@
+package org.pdtoolkit.tests.bench;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Channel;
+import io.grpc.StatusException;
+import io.grpc.stub.BlockingClientCall;
+import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
+import org.pdtoolkit.tests.process.LocalCluster;
+import org.pdtoolkit.wire.metapb.Peer;
+import org.pdtoolkit.wire.metapb.Region;
+import org.pdtoolkit.wire.metapb.RegionEpoch;
+import org.pdtoolkit.wire.metapb.Store;
+import org.pdtoolkit.wire.pdpb.BootstrapRequest;
+import org.pdtoolkit.wire.pdpb.GetMembersRequest;
+import org.pdtoolkit.wire.pdpb.GetRegionByIDRequest;
+import org.pdtoolkit.wire.pdpb.PDGrpc;
+import org.pdtoolkit.wire.pdpb.PutStoreRequest;
+import org.pdtoolkit.wire.pdpb.RegionHeartbeatRequest;
+import org.pdtoolkit.wire.pdpb.RegionHeartbeatResponse;
+import org.pdtoolkit.wire.pdpb.RequestHeader;
+import org.pdtoolkit.wire.pdpb.ResponseHeader;
+import org.pdtoolkit.wire.pdpb.StoreHeartbeatRequest;
+import org.pdtoolkit.wire.pdpb.StoreStats;
+
+/**
+ * Bootstraps a new pd-node or PD with three stores, and reports regions with three peers and keys
+ * as long as TiDB's row keys. They are balanced, so neither server schedules anything.
+ */
+final class RegionLoader {
+    private static final int STORES = 3;
+    private static final long FIRST_ID = 100;
+
+    private final Channel channel;
+    private final int regions;
+    private final RequestHeader header;
+
+    private RegionLoader(Channel channel, int regions) {
+        this.channel = channel;
+        this.regions = regions;
+        ResponseHeader members =
+                pd().getMembers(GetMembersRequest.getDefaultInstance()).getHeader();
+        header = RequestHeader.newBuilder().setClusterId(members.getClusterId()).build();
+    }
+
+    /** Fills the cluster. */
+    static RegionLoader fill(Channel channel, int regions)
+            throws InterruptedException, StatusException {
+        RegionLoader loader = new RegionLoader(channel, regions);
+        loader.bootstrap();
+        loader.reportStores();
+        for (int store = 0; store < STORES; store++) {
+            loader.report(store);
+        }
+        return loader;
+    }
+
+    RequestHeader header() {
+        return header;
+    }
+
+    /** Sends the stores' heartbeats. Stores count as disconnected 20 seconds after the last one. */
+    void reportStores() {
+        for (int i = 0; i < STORES; i++) {
+            StoreStats.Builder stats =
+                    StoreStats.newBuilder()
+                            .setStoreId(1L + i)
+                            .setCapacity(1L << 46)
+                            .setAvailable(1L << 45);
+            StoreHeartbeatRequest.Builder request =
+                    StoreHeartbeatRequest.newBuilder().setHeader(header);
+            require(pd().storeHeartbeat(request.setStats(stats).build()).getHeader());
+        }
+    }
+
+    /** Returns the start key of the region at this position: a row key of table 100, encoded. */
+    static ByteString startKey(int index) {
+        if (index == 0) {
+            return ByteString.EMPTY;
+        }
+        ByteBuffer row = ByteBuffer.allocate(24).put((byte) 't').putLong(Long.MIN_VALUE + 100);
+        row.put((byte) '_').put((byte) 'r').putLong(Long.MIN_VALUE + index * 1_000_000L);
+        ByteBuffer key = ByteBuffer.allocate(27);
+        key.put(row.array(), 0, 8).put((byte) 0xff).put(row.array(), 8, 8).put((byte) 0xff);
+        return ByteString.copyFrom(key.put(row.array(), 16, 8).put((byte) 0xfa).array());
+    }
+
+    private PDGrpc.PDBlockingStub pd() {
+        return PDGrpc.newBlockingStub(channel).withDeadlineAfter(1, TimeUnit.MINUTES);
+    }
+
+    private void bootstrap() {
+        Region first = Region.newBuilder().setId(id(0)).addPeers(peer(0, 0)).build();
+        BootstrapRequest.Builder request = BootstrapRequest.newBuilder().setHeader(header);
+        require(pd().bootstrap(request.setStore(store(0)).setRegion(first).build()).getHeader());
+        for (int i = 0; i < STORES; i++) {
+            PutStoreRequest.Builder put = PutStoreRequest.newBuilder().setHeader(header);
+            require(pd().putStore(put.setStore(store(i)).build()).getHeader());
+        }
+    }
+
+    /** Sends the heartbeats of the regions that one store leads, and waits for the last one. */
+    private void report(int store) throws InterruptedException, StatusException {
+        BlockingClientCall<RegionHeartbeatRequest, RegionHeartbeatResponse> stream =
+                PDGrpc.newBlockingV2Stub(channel).regionHeartbeat();
+        int last = store;
+        for (int index = store; index < regions; index += STORES) {
+            stream.write(heartbeat(index));
+            last = index;
+        }
+        GetRegionByIDRequest lookup =
+                GetRegionByIDRequest.newBuilder().setHeader(header).setRegionId(id(last)).build();
+        LocalCluster.await(
+                "region " + id(last),
+                ScaleClient.PATIENCE,
+                () -> pd().getRegionByID(lookup).hasLeader());
+        stream.cancel("all regions are reported", null);
+    }
+
+    private RegionHeartbeatRequest heartbeat(int index) {
+        Region.Builder region =
+                Region.newBuilder()
+                        .setId(id(index))
+                        .setStartKey(startKey(index))
+                        .setEndKey(startKey((index + 1) % regions))
+                        .setRegionEpoch(RegionEpoch.newBuilder().setVersion(50).setConfVer(5));
+        for (int store = 0; store < STORES; store++) {
+            region.addPeers(peer(index, store));
+        }
+        return RegionHeartbeatRequest.newBuilder()
+                .setHeader(header)
+                .setRegion(region)
+                .setLeader(peer(index, index % STORES))
+                .setTerm(6)
+                .setApproximateSize(96)
+                .setApproximateKeys(960_000)
+                .build();
+    }
+
+    private static long id(int index) {
+        return FIRST_ID + (STORES + 1L) * index;
+    }
+
+    private static Peer peer(int index, int store) {
+        return Peer.newBuilder().setId(id(index) + 1 + store).setStoreId(1L + store).build();
+    }
+
+    private static Store store(int index) {
+        return Store.newBuilder()
+                .setId(1L + index)
+                .setAddress("mock://store-" + index)
+                .setVersion("8.5.0")
+                .build();
+    }
+
+    private static void require(ResponseHeader header) {
+        if (header.hasError()) {
+            throw new IllegalStateException(header.getError().getMessage());
+        }
+    }
+}
