@@ -24,6 +24,7 @@ public final class PdEndpoints implements AutoCloseable {
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
 
     private volatile boolean quiet;
+    private volatile long pauseNanosMin;
 
     public PdEndpoints(List<String> urls) {
         this.urls = List.copyOf(urls);
@@ -102,11 +103,17 @@ public final class PdEndpoints implements AutoCloseable {
         }
     }
 
+    /** Makes the load generators on these endpoints pause at least this long between requests. */
+    public PdEndpoints paced(Duration pause) {
+        pauseNanosMin = pause.toNanos();
+        return this;
+    }
+
     /**
      * Sleeps between two requests of a load generator; sleeps longer while the load is throttled.
      */
     public void pause(long nanos) {
-        LockSupport.parkNanos(quiet ? TRICKLE_NANOS : nanos);
+        LockSupport.parkNanos(quiet ? TRICKLE_NANOS : Math.max(nanos, pauseNanosMin));
     }
 
     public long clusterId() {
