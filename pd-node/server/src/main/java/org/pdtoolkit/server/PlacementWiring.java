@@ -202,7 +202,7 @@ final class PlacementWiring implements Wiring {
             startDriver();
         }
         node.threads().cluster().every(tickMillis(), this::tick);
-        node.runtime().onElection(() -> node.threads().cluster().execute(this::tickDriver));
+        node.runtime().onElection(() -> node.threads().cluster().execute(this::tick));
         seed.logDifferences(() -> driver.clusterId() != 0, node.threads().timer());
     }
 
