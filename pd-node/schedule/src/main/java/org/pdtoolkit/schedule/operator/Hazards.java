@@ -64,9 +64,18 @@ public final class Hazards {
         if (after < before && after < votersMin) {
             return Hazard.LOSES_REPLICA;
         }
-        return quorum(cluster, region, region.peers()) && !quorum(cluster, region, then)
-                ? Hazard.LOSES_QUORUM
-                : null;
+        Predicate<Peer> healthy =
+                peer -> region.down(peer.id()) == null && !region.isPending(peer.id());
+        // Check the region leader's view on its own too. A store that has not reached this PD
+        // leader, as after an election, may still be part of the region's quorum.
+        boolean loses =
+                losesQuorum(region, then, healthy)
+                        || losesQuorum(region, then, healthy.and(peer -> connected(cluster, peer)));
+        return loses ? Hazard.LOSES_QUORUM : null;
+    }
+
+    private static boolean losesQuorum(Region region, List<Peer> then, Predicate<Peer> available) {
+        return quorum(region.peers(), available) && !quorum(then, available);
     }
 
     /**
@@ -199,27 +208,22 @@ public final class Hazards {
      * Returns whether the available peers form a quorum. The joint state requires a majority of
      * both the old and the new voters.
      */
-    private static boolean quorum(Cluster cluster, Region region, List<Peer> peers) {
-        return majority(cluster, region, peers, Hazards::isOldVoter)
-                && majority(cluster, region, peers, Hazards::isNewVoter);
+    private static boolean quorum(List<Peer> peers, Predicate<Peer> available) {
+        return majority(peers, Hazards::isOldVoter, available)
+                && majority(peers, Hazards::isNewVoter, available);
     }
 
     private static boolean majority(
-            Cluster cluster, Region region, List<Peer> peers, Predicate<Peer> votes) {
-        int present = count(peers, votes.and(peer -> present(cluster, region, peer)));
-        return present > count(peers, votes) / 2;
+            List<Peer> peers, Predicate<Peer> votes, Predicate<Peer> available) {
+        return count(peers, votes.and(available)) > count(peers, votes) / 2;
     }
 
     private static int count(List<Peer> peers, Predicate<Peer> which) {
         return (int) peers.stream().filter(which).count();
     }
 
-    /** Returns whether the peer can currently help to commit a write. */
-    private static boolean present(Cluster cluster, Region region, Peer peer) {
+    private static boolean connected(Cluster cluster, Peer peer) {
         Store store = cluster.stores().get(peer.storeId());
-        return store != null
-                && !store.disconnected(cluster.now())
-                && region.down(peer.id()) == null
-                && !region.isPending(peer.id());
+        return store != null && !store.disconnected(cluster.now());
     }
 }

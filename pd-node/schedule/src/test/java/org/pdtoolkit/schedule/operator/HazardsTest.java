@@ -68,6 +68,11 @@ class HazardsTest {
                     {1*,2d,3d}    | x2      | 2          | -
                     # store 9 is unreachable
                     {1*,2,9}      | x2      | 2          | LOSES_QUORUM
+                    # PD has not heard from store 9, but the region's quorum includes it
+                    {1*,9,3d}     | x9      | 2          | LOSES_QUORUM
+                    {9*,2,3p}     | -2      | 2          | LOSES_QUORUM
+                    {9*,2,3d,4Ld} | +4 -2   | 3          | LOSES_QUORUM
+                    {1*,9,3d}     | x3      | 2          | -
                     """)
     void detectsUnsafeCommands(String peers, String changes, int votersMin, Hazards.Hazard hazard) {
         Fixture.stores(cluster, 5);
