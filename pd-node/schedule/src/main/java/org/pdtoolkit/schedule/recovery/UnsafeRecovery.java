@@ -297,9 +297,11 @@ public final class UnsafeRecovery {
     }
 
     /**
-     * Returns the regions that recovery has evicted from the cache. Each region is returned once.
+     * Returns the regions that recovery has evicted from the cache, except those that a heartbeat
+     * has added again. Each region is returned once.
      */
     public List<Region> takeEvicted() {
+        forgotten.removeIf(region -> cluster.regions().get(region.id()) != null);
         List<Region> taken = List.copyOf(forgotten);
         forgotten.clear();
         return taken;

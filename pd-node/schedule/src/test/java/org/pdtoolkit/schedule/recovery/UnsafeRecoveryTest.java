@@ -131,6 +131,17 @@ class UnsafeRecoveryTest {
     }
 
     @Test
+    void aRegionThatReportsAgainAfterItsEvictionIsNotDeletedFromDisk() {
+        Region region = region(1, "", "", 3, 1, 4, 5);
+        stores.put(1, region, 6, 20);
+        cluster.regions().put(region);
+        recover();
+        assertNull(cluster.regions().get(1));
+        cluster.regions().put(stores.peers.get(1L).get(1L).region());
+        assertEquals(List.of(), recovery.takeEvicted());
+    }
+
+    @Test
     void createsEmptyRegionsForLostRanges() {
         stores.put(1, region(1, "", "b", 3, 1, 2, 4), 6, 20);
         stores.put(2, region(1, "", "b", 3, 1, 2, 4), 6, 20);
