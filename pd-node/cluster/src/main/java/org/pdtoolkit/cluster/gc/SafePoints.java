@@ -220,7 +220,8 @@ public final class SafePoints {
      */
     private GcRules.OwnedTxnSafePoint newestTxnSafePoint(GcStore.View view) {
         List<GcScope> scopes = new ArrayList<>();
-        enabled().stream()
+        keyspaces.all().stream()
+                .filter(SafePoints::mayBeRead)
                 .filter(KeyspaceDirectory::managesOwnGc)
                 .forEach(keyspace -> scopes.add(scope(keyspace)));
         keyspaces.unreadableIds().forEach(id -> scopes.add(new GcScope(id, "")));
@@ -239,6 +240,12 @@ public final class SafePoints {
                         ? owner.name()
                         : "{ name: %s, id: %d }"
                                 .formatted(GoQuote.of(owner.name()), owner.keyspaceId()));
+    }
+
+    /** Returns whether the keyspace is enabled or can be enabled again. */
+    private static boolean mayBeRead(KeyspaceMeta keyspace) {
+        return keyspace.getState() == KeyspaceState.ENABLED
+                || keyspace.getState() == KeyspaceState.DISABLED;
     }
 
     private List<KeyspaceMeta> enabled() {

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
@@ -41,11 +42,15 @@ class SafePointsTest {
             new SafePoints(kv, new KeyspaceDirectory(() -> keyspaces), () -> 1_000_000);
 
     private static Bytes keyspace(int id, String name, String gc) {
+        return keyspace(id, name, gc, KeyspaceState.ENABLED);
+    }
+
+    private static Bytes keyspace(int id, String name, String gc, KeyspaceState state) {
         return Bytes.wrap(
                 KeyspaceMeta.newBuilder()
                         .setId(id)
                         .setName(name)
-                        .setState(KeyspaceState.ENABLED)
+                        .setState(state)
                         .putConfig("gc_management_type", gc)
                         .build()
                         .toByteArray());
@@ -129,6 +134,22 @@ class SafePointsTest {
                 refusal(() -> safePoints.setGlobalBarrier(Bytes.utf8("br"), 19, 60)));
         safePoints.setGlobalBarrier(Bytes.utf8("br"), 25, 60).join();
         assertEquals(25, safePoints.advanceTxnSafePoint(5, 40).join().reached());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ENABLED, true", "DISABLED, true", "ARCHIVED, false", "TOMBSTONE, false"})
+    void aGlobalBarrierCoversEveryKeyspaceThatCanBeReadAgain(KeyspaceState state, boolean covered) {
+        safePoints.advanceTxnSafePoint(5, 20).join();
+        Records changed =
+                Records.of(
+                        Map.of(
+                                "keyspaces/meta/00000005",
+                                keyspace(5, "shop", "keyspace_level", state)));
+        SafePoints later =
+                new SafePoints(kv, new KeyspaceDirectory(() -> changed), () -> 1_000_000);
+        assertEquals(
+                covered,
+                later.setGlobalBarrier(Bytes.utf8("br"), 19, 60).isCompletedExceptionally());
     }
 
     @Test
