@@ -125,35 +125,42 @@ public final class Keyspaces {
 
         long id = keyspace.getId();
         CompletableFuture<Boolean> split = new CompletableFuture<>();
-        pollSplit(id, rules, System.nanoTime(), split);
-        return split.thenCompose(
-                done ->
-                        done
-                                ? update(
-                                        () -> directory.get(id),
-                                        found ->
-                                                KeyspaceRules.withState(
-                                                        found,
-                                                        KeyspaceState.ENABLED_VALUE,
-                                                        keyspace.getCreatedAt()))
-                                : removeAfterTimeout(keyspace));
+        pollSplit(id, rules, rules.timeoutMillis(), split);
+        return split.thenCompose(done -> done ? enable(keyspace) : removeAfterTimeout(keyspace));
+    }
+
+    /** Enables a new keyspace, unless an administrator has changed its state during the wait. */
+    private CompletableFuture<KeyspaceMeta> enable(KeyspaceMeta created) {
+        return write(
+                () -> directory.get(created.getId()),
+                found ->
+                        found.getState() == KeyspaceState.DISABLED
+                                ? KeyspaceRules.withState(
+                                        found, KeyspaceState.ENABLED_VALUE, created.getCreatedAt())
+                                : found);
     }
 
     /**
      * Completes {@code split} with true once the keyspace has its own regions, or false on timeout.
+     *
+     * @param leftMillis the timeout minus the poll intervals so far
      */
     private void pollSplit(
-            long id, KeyspaceSettings rules, long startNanos, CompletableFuture<Boolean> split) {
+            long id, KeyspaceSettings rules, long leftMillis, CompletableFuture<Boolean> split) {
         try {
             boolean done =
                     KeyspaceBounds.isSplit(cluster.regions(), KeyspaceBounds.of(id, rules.kind()));
-            long waitedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-            if (done || waitedMillis >= rules.timeoutMillis()) {
+            if (done || leftMillis <= 0) {
                 split.complete(done);
             } else {
                 Future<?> unused =
                         timer.schedule(
-                                () -> pollSplit(id, rules, startNanos, split),
+                                () ->
+                                        pollSplit(
+                                                id,
+                                                rules,
+                                                leftMillis - rules.intervalMillis(),
+                                                split),
                                 rules.intervalMillis(),
                                 TimeUnit.MILLISECONDS);
             }
@@ -237,6 +244,11 @@ public final class Keyspaces {
             // not found" even if the cluster is not bootstrapped.
             throw new ApiException(DataErrors.KEYSPACE_NOT_FOUND);
         }
+        return write(find, rule);
+    }
+
+    private CompletableFuture<KeyspaceMeta> write(
+            Supplier<Optional<KeyspaceMeta>> find, UnaryOperator<KeyspaceMeta> rule) {
         return cluster.change(
                 state -> {
                     KeyspaceMeta before =

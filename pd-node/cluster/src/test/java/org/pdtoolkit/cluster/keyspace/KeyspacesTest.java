@@ -17,6 +17,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -27,6 +28,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.rule.LabelRecords;
 import org.pdtoolkit.cluster.support.ScriptedScheduling;
+import org.pdtoolkit.placement.PlacementError;
+import org.pdtoolkit.placement.PlacementException;
+import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.region.Epoch;
 import org.pdtoolkit.schedule.region.KeySpan;
@@ -296,11 +300,48 @@ class KeyspacesTest {
         assertFalse(created.isDone());
         assertEquals(KeyspaceState.DISABLED, directory.named("shop").orElseThrow().getState());
         assertFalse(keyspaces.isSplit(directory.named("shop").orElseThrow()));
+        splitAtFirstKeyspace();
+        assertEquals(KeyspaceState.ENABLED, created.get(30, TimeUnit.SECONDS).getState());
+        assertTrue(keyspaces.isSplit(directory.named("shop").orElseThrow()));
+    }
+
+    private void splitAtFirstKeyspace() {
         cluster.submitHeartbeat(region(1, "", "7800000100000000fb"));
         cluster.submitHeartbeat(region(2, "7800000100000000fb", "7800000200000000fb"));
         cluster.submitHeartbeat(region(3, "7800000200000000fb", ""));
-        assertEquals(KeyspaceState.ENABLED, created.get(30, TimeUnit.SECONDS).getState());
-        assertTrue(keyspaces.isSplit(directory.named("shop").orElseThrow()));
+    }
+
+    @Test
+    void aKeyspaceThatIsArchivedWhileItWaitsIsStillCreated() throws Exception {
+        settings("{\"check-region-split-interval\":\"1ms\"}");
+        CompletableFuture<KeyspaceMeta> created =
+                keyspaces.create(OptionalLong.empty(), "shop", Map.of());
+        keyspaces.updateState("shop", KeyspaceState.ARCHIVED).join();
+        splitAtFirstKeyspace();
+        assertEquals(KeyspaceState.ARCHIVED, created.get(30, TimeUnit.SECONDS).getState());
+    }
+
+    @Test
+    void aLeaderThatStepsDownDuringTheWaitDoesNotDenyThatTheKeyspaceExists() {
+        settings("{\"check-region-split-interval\":\"1ms\"}");
+        AtomicBoolean leads = new AtomicBoolean(true);
+        PlacementException notLeader =
+                new PlacementException(PlacementError.NOT_LEADER, "not leader");
+        Keyspaces onOldLeader =
+                new Keyspaces(
+                        cluster,
+                        new KeyspaceDirectory(() -> leads.get() ? cluster.records() : Records.NONE),
+                        () -> NOW,
+                        timer);
+        CompletableFuture<KeyspaceMeta> created =
+                onOldLeader.create(OptionalLong.empty(), "shop", Map.of());
+        leads.set(false);
+        cluster.failure = notLeader;
+        splitAtFirstKeyspace();
+        assertEquals(
+                notLeader,
+                assertThrows(ExecutionException.class, () -> created.get(30, TimeUnit.SECONDS))
+                        .getCause());
     }
 
     @Test

@@ -42,6 +42,9 @@ public final class ScriptedScheduling implements PdScheduling {
     /** Receives the result of each region heartbeat. */
     public Consumer<RegionChange> listener = change -> {};
 
+    /** If set, every query and change fails with this exception, as on a former leader. */
+    public volatile RuntimeException failure;
+
     public ScriptedScheduling(RecordReader... readers) {
         this.readers = List.of(readers);
     }
@@ -54,6 +57,9 @@ public final class ScriptedScheduling implements PdScheduling {
 
     @Override
     public synchronized <T> CompletableFuture<T> query(Function<Scheduling, T> question) {
+        if (failure != null) {
+            return CompletableFuture.failedFuture(failure);
+        }
         try {
             return CompletableFuture.completedFuture(question.apply(scheduling));
         } catch (RuntimeException e) {
