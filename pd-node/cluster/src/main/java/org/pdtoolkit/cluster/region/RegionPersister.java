@@ -131,14 +131,45 @@ public final class RegionPersister {
 
     private void run() {
         try {
-            load();
-            loaded.complete(null);
-            boolean last = false;
-            while (!last) {
-                last = pause();
-                write();
+            boolean usable = load(found);
+            while (usable) {
+                boolean last = pause();
+                usable = flush() && !last;
             }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /**
+     * Loads the stored regions on the calling thread. A caller that has its own I/O thread uses
+     * this method and {@link #flush} instead of {@link #start}.
+     *
+     * @return false if a storage error has ended persistence
+     */
+    public boolean load(Consumer<List<Region>> regions) {
+        try {
+            return guarded(() -> read(regions));
+        } finally {
+            loaded.complete(null);
+        }
+    }
+
+    /**
+     * Writes and syncs the pending changes on the calling thread.
+     *
+     * @return false if a storage error has ended persistence
+     */
+    public boolean flush() {
+        return guarded(this::write);
+    }
+
+    private boolean guarded(Runnable io) {
+        try {
+            io.run();
+            return true;
         } catch (StorageException e) {
+
             LOG.warn(
                     "stopped persisting regions after a storage error: {}; after a"
                             + " restart, the region cache is rebuilt from heartbeats",
@@ -147,14 +178,11 @@ public final class RegionPersister {
                 stopping = true;
                 waiting.clear();
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } finally {
-            loaded.complete(null);
+            return false;
         }
     }
 
-    private void load() {
+    private void read(Consumer<List<Region>> consumer) {
         List<Region> some = new ArrayList<>();
         RegionCodec fields = new RegionCodec();
         RegionStore.Loaded result =
@@ -169,10 +197,10 @@ public final class RegionPersister {
                                 checkHeap(loadedCount);
                             }
                             if (some.size() == LOAD_BATCH) {
-                                deliver(some);
+                                deliver(some, consumer);
                             }
                         });
-        deliver(some);
+        deliver(some, consumer);
         result.damage()
                 .ifPresent(
                         damage ->
@@ -190,9 +218,9 @@ public final class RegionPersister {
      * Passes a batch of loaded regions to the consumer in key order, which makes insertion into the
      * region index CPU-cache friendly.
      */
-    private void deliver(List<Region> some) {
+    private static void deliver(List<Region> some, Consumer<List<Region>> consumer) {
         some.sort(Comparator.comparing(Region::startKey));
-        found.accept(List.copyOf(some));
+        consumer.accept(List.copyOf(some));
         some.clear();
     }
 

@@ -33,7 +33,7 @@ public final class StoreRecords implements RecordReader {
         this(System::currentTimeMillis);
     }
 
-    StoreRecords(LongSupplier unixMillis) {
+    public StoreRecords(LongSupplier unixMillis) {
         this.unixMillis = unixMillis;
     }
 
