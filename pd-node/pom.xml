@@ -23,7 +23,6 @@
     <module>member</module>
     <module>schedule</module>
     <module>placement</module>
-    <module>sim</module>
     <module>wire</module>
     <module>net</module>
     <module>cluster</module>
@@ -31,6 +30,7 @@
     <module>etcd-api</module>
     <module>pd-api</module>
     <module>tools</module>
+    <module>sim</module>
     <module>server</module>
     <module>dist</module>
     <module>tests</module>

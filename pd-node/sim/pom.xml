@@ -34,6 +34,24 @@
     </dependency>
     <dependency>
       <groupId>org.pdtoolkit</groupId>
+      <artifactId>pd-cluster</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.pdtoolkit</groupId>
+      <artifactId>pd-api</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.pdtoolkit</groupId>
+      <artifactId>pd-tools</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.pdtoolkit</groupId>
       <artifactId>storage-file</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

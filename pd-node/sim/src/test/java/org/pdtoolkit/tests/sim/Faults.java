@@ -18,11 +18,18 @@ final class Faults {
     private boolean over;
 
     Faults(World world, Network network, List<Node> nodes, QuorumGuard census) {
+        this(world, network, nodes, census, world.logUniform(World.SECOND / 2, 6 * World.SECOND));
+    }
+
+    /**
+     * @param paceMax the maximum time between two faults
+     */
+    Faults(World world, Network network, List<Node> nodes, QuorumGuard census, long paceMax) {
         this.world = world;
         this.network = network;
         this.nodes = nodes;
         this.census = census;
-        this.paceMax = world.logUniform(World.SECOND / 2, 6 * World.SECOND);
+        this.paceMax = paceMax;
     }
 
     /** Sets the background fault rates for this run, then starts injecting faults. */

@@ -15,6 +15,7 @@ import org.pdtoolkit.storage.HardState;
 import org.pdtoolkit.storage.LogRecord;
 import org.pdtoolkit.storage.LogStore;
 import org.pdtoolkit.storage.OrderedStore;
+import org.pdtoolkit.storage.RegionStore;
 import org.pdtoolkit.storage.SnapshotStore;
 import org.pdtoolkit.storage.Storage;
 
@@ -30,6 +31,11 @@ final class Forwarding {
      * whole}.
      */
     record Parts(LogStore log, OrderedStore ordered, Storage whole) implements Storage {
+        @Override
+        public RegionStore regions() {
+            return whole.regions();
+        }
+
         @Override
         public SnapshotStore snapshots() {
             return whole.snapshots();

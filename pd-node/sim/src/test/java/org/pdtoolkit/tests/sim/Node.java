@@ -38,7 +38,6 @@ import org.pdtoolkit.storage.tck.disk.SimulatedDisk;
  */
 final class Node {
     private static final long WALL_START_MILLIS = 1_700_000_000_000L;
-    private static final long PLACEMENT_TICK = 10 * World.MILLI;
 
     /** Unwinds the tasks that were running when the process died. */
     private static final class Killed extends Error {
@@ -85,6 +84,12 @@ final class Node {
     private int pauses;
     private boolean ownerBusy;
     private boolean observing;
+
+    /** Adds services to each new process, before its PD leader election starts. */
+    Runnable wiring = () -> {};
+
+    int raftTickMillis = SimulationOptions.TICK_MILLIS;
+    long placementTickNanos = 10 * World.MILLI;
 
     /** The speed of this member's clock relative to simulated time. */
     double clockRate = 1;
@@ -201,18 +206,19 @@ final class Node {
             Environment environment = new SimulatedEnvironment();
             runtime =
                     NodeRuntime.open(
-                            options.nodeOptions(number, name, disk.path("/data")),
+                            options.nodeOptions(number, name, disk.path("/data"), raftTickMillis),
                             coldStart,
                             failure -> fail(mine, failure),
                             environment);
             driver = placement(mine);
             runtime.incarnation(driver::clusterId);
             invariants.onStart(this);
+            wiring.run();
             runtime.start();
             ended = false;
             driver.start();
             runtime.onElection(() -> own(mine, driver::tick));
-            world.at(PLACEMENT_TICK, "placement", () -> placementTick(mine));
+            world.at(placementTickNanos, "placement", () -> placementTick(mine));
             pokeWorkers();
         } catch (RuntimeException | Error | java.net.BindException e) {
             fail(mine, e);
@@ -266,6 +272,12 @@ final class Node {
             world.count("fault.kill");
             end(disk.afterKill());
         }
+    }
+
+    /** Kills the process and never starts it again. */
+    void retire() {
+        kill();
+        lost = true;
     }
 
     /** Cuts the power. Any subset of the unsynced writes may survive. */
@@ -491,7 +503,7 @@ final class Node {
         if (mine != life) {
             return;
         }
-        world.at(PLACEMENT_TICK, "placement", () -> placementTick(mine));
+        world.at(placementTickNanos, "placement", () -> placementTick(mine));
         if (!ownerBusy && !isPaused()) {
             asOwner(mine, driver::tick);
             runOwner(mine);
@@ -500,7 +512,7 @@ final class Node {
 
     // ---- time ---------------------------------------------------------------------------------
 
-    private long monotonic() {
+    long monotonic() {
         return (long) (world.now() * clockRate) + number * 1_000 * World.SECOND;
     }
 

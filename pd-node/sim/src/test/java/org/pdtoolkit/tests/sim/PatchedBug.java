@@ -104,7 +104,7 @@ enum PatchedBug {
         return patch("member", file, text, replacement);
     }
 
-    private static Patch patch(String module, String file, String text, String replacement) {
+    static Patch patch(String module, String file, String text, String replacement) {
         Path source = Path.of("..", module, "src/main/java/org/pdtoolkit", module).resolve(file);
         return new Patch(source, text, replacement);
     }

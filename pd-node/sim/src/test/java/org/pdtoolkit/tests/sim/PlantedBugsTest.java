@@ -1,9 +1,11 @@
 package org.pdtoolkit.tests.sim;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.util.List;
+import java.util.function.LongFunction;
 import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.core.config.Configurator;
 import org.junit.jupiter.api.BeforeAll;
@@ -39,6 +41,30 @@ class PlantedBugsTest {
         requireFound(bug, bug.firstSeed(), search(bug.patches(), bug.firstSeed(), SEEDS_MAX));
     }
 
+    /** Tagged long, because each bug loads and compiles the whole server again. */
+    @Tag("long")
+    @ParameterizedTest
+    @EnumSource
+    void isFoundInTheWholeServer(ServerBug bug) {
+        PatchedClasses product = new PatchedClasses("org.pdtoolkit.", bug.patches());
+        Object found =
+                product.call(
+                        "tests.sim.PlantedBugsTest",
+                        "firstServerSeed",
+                        bug.firstSeed(),
+                        bug.violation());
+        requireFound(bug, bug.firstSeed(), (long) found);
+    }
+
+    /** Fails in the normal suite when a change to production code outdates a patch. */
+    @Test
+    void patchesOfTheServerCompile() {
+        for (ServerBug bug : ServerBug.values()) {
+            assertDoesNotThrow(
+                    () -> new PatchedClasses("org.pdtoolkit.", bug.patches()), bug.name());
+        }
+    }
+
     /**
      * Asserts that some seed exposed the bug. A change to production code can make the bug's
      * recorded seed pass. The test then tries further seeds, at about 0.25 s each, so update the
@@ -70,12 +96,24 @@ class PlantedBugsTest {
         return firstSeedThatShows(Mutation.NONE, first, seeds);
     }
 
+    /** Like {@link #firstSeedOfThis}, for a seed of the whole server that fails as expected. */
+    static long firstServerSeed(long first, String violation) {
+        return firstFailure(ServerSimulation::new, first, SEEDS_MAX, violation);
+    }
+
     private static long firstSeedThatShows(Mutation mutation, long first, int seeds) {
+        return firstFailure(seed -> new Simulation(seed, mutation), first, seeds, "");
+    }
+
+    private static long firstFailure(
+            LongFunction<Scenario> scenarios, long first, int seeds, String violation) {
         for (long seed = first; seed < first + seeds; seed++) {
             try {
-                new Simulation(seed, mutation).run();
+                scenarios.apply(seed).run();
             } catch (AssertionError found) {
-                return seed;
+                if (String.valueOf(found.getMessage()).contains(violation)) {
+                    return seed;
+                }
             }
         }
         return NONE;

@@ -19,7 +19,7 @@ import org.pdtoolkit.tests.check.TsoHistory;
  * Runs one cluster with one seed: starts it, injects faults, stops them, and checks that it
  * recovers.
  */
-final class Simulation {
+final class Simulation implements Scenario {
     private static final long TROUBLE_MIN = 8 * World.SECOND;
     private static final long TROUBLE_MAX = 40 * World.SECOND;
     private static final long HEALING_MAX = 90 * World.SECOND;
@@ -112,19 +112,13 @@ final class Simulation {
         return node;
     }
 
-    World world() {
+    @Override
+    public World world() {
         return world;
     }
 
-    long answeredKvCalls() {
-        return calls.answered();
-    }
-
-    long timestampCalls() {
-        return tsoClients.stream().mapToLong(client -> client.history().size()).sum();
-    }
-
-    void run() {
+    @Override
+    public void run() {
         world.afterEvent(this::checkOneServes);
         for (Node node : nodes) {
             world.at(world.between(0, World.SECOND), "start", node::start);
@@ -139,6 +133,8 @@ final class Simulation {
         world.runFor(world.logUniform(TROUBLE_MIN, TROUBLE_MAX));
         heal();
         checkHistories();
+        world.count("op.kv", calls.answered());
+        tsoClients.forEach(client -> world.count("op.tso", client.history().size()));
     }
 
     private void checkOneServes() {

@@ -63,10 +63,10 @@ record SimulationOptions(
         return "http://" + name + ":2380";
     }
 
-    NodeOptions nodeOptions(int number, String name, Path directory) {
+    NodeOptions nodeOptions(int number, String name, Path directory, int tickMillis) {
         RuntimeOptions numbers =
                 new RuntimeOptions(
-                        TICK_MILLIS,
+                        tickMillis,
                         1,
                         mixed ? ELECTION_TICKS + 2 * (number % 3 - 1) : ELECTION_TICKS,
                         true,

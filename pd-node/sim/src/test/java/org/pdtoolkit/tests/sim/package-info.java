@@ -5,5 +5,9 @@
  * <p>Start with {@link org.pdtoolkit.tests.sim.SimulationTest}. {@code Simulation} drives a run,
  * {@code Node} connects the production code to the simulated environment, and {@code Invariants}
  * holds the safety checks.
+ *
+ * <p>{@link org.pdtoolkit.tests.sim.ServerSimulationTest} adds the rest of PD to the same nodes.
+ * {@code ServerSimulation} drives such a run, {@code ServerProcess} wires the services, and {@code
+ * ServerInvariants} holds the checks.
  */
 package org.pdtoolkit.tests.sim;

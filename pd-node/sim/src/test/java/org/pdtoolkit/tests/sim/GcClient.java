@@ -1,0 +1,179 @@
+package org.pdtoolkit.tests.sim;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.gc.GcScope;
+import org.pdtoolkit.cluster.gc.SafePoints;
+import org.pdtoolkit.cluster.gc.ServiceSafePoints;
+import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
+import org.pdtoolkit.tests.sim.GcInvariants.Key;
+import org.pdtoolkit.tests.sim.GcInvariants.Promise;
+import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
+
+/** Advances the safe points as TiDB's GC worker does, and sets barriers as BR and TiCDC do. */
+final class GcClient extends AuditedClient {
+    /** More barriers than the 128 operations that one transaction may have. */
+    private static final int BURST = 130;
+
+    private final ServerInvariants invariants;
+
+    /**
+     * The ids that no request is using. An id is dropped after an unknown outcome, because that
+     * request may still overwrite a later one.
+     */
+    private final List<Bytes> idleIds = new ArrayList<>();
+
+    private int idPairs;
+    private long advances;
+
+    GcClient(World world, Members members, ServerInvariants invariants) {
+        super(world, members, 4 * World.SECOND);
+        this.invariants = invariants;
+    }
+
+    /** Returns how often PD has accepted an advance of the shared txn safe point. */
+    long advances() {
+        return advances;
+    }
+
+    @Override
+    protected void next(Node target) {
+        // Two requests at once, so that barriers race with advances.
+        if (world.chance(0.6)) {
+            advance(anyKeyspace());
+        }
+        if (world.chance(0.004)) {
+            setShortBarriers(BURST, members.leaderOr(target).wallMillis() / 1_000 + 5);
+        } else if (world.chance(0.7)) {
+            changeBarrier();
+        }
+        scheduleNext();
+    }
+
+    private static SafePoints safePoints(AuditedRequest request) {
+        return new SafePoints(
+                request, new KeyspaceDirectory(request::records), request.server::wallMillis);
+    }
+
+    /** Returns the shared scope, or a keyspace with keyspace-level GC. */
+    private long anyKeyspace() {
+        List<KeyspaceMeta> own =
+                invariants.state().keyspaces().stream()
+                        .filter(KeyspaceDirectory::managesOwnGc)
+                        .toList();
+        return own.isEmpty() || world.chance(0.6) ? GcScope.NO_KEYSPACE : any(own).getId();
+    }
+
+    /** Returns a timestamp of the last few seconds. */
+    private long recent() {
+        return Math.max(1, world.now() / World.MILLI - world.between(0, 3_000));
+    }
+
+    void advance(long keyspace) {
+        long target = recent();
+        request(
+                "advance txn safe point",
+                request -> safePoints(request).advanceTxnSafePoint(keyspace, target),
+                (advance, failure) -> {
+                    if (failure != null) {
+                        return;
+                    }
+                    advances += keyspace == GcScope.NO_KEYSPACE ? 1 : 0;
+                    advance.blocker().ifPresent(blocker -> world.count("gc.held by a barrier"));
+                    long gc = world.chance(0.8) ? advance.reached() : recent();
+                    request(
+                            "advance GC safe point",
+                            request -> safePoints(request).advanceGcSafePoint(keyspace, gc));
+                });
+    }
+
+    private void changeBarrier() {
+        if (idleIds.size() < 2) {
+            // Two ids that are not UTF-8 and differ only in their invalid byte.
+            Bytes name = Bytes.utf8("br-" + ++idPairs);
+            idleIds.add(name.concat(Bytes.wrap(new byte[] {(byte) 0xff})));
+            idleIds.add(name.concat(Bytes.wrap(new byte[] {(byte) 0xfe})));
+        }
+        Bytes id = idleIds.remove(world.random.nextInt(idleIds.size()));
+        Key key = new Key(world.chance(0.2) ? GcInvariants.GLOBAL : anyKeyspace(), id);
+        invariants.gc.release(key);
+        if (world.chance(0.75)) {
+            setBarrier(key, recent(), world.between(1, 20));
+        } else {
+            request(
+                    "delete barrier",
+                    request ->
+                            key.keyspace() == GcInvariants.GLOBAL
+                                    ? safePoints(request).deleteGlobalBarrier(id)
+                                    : safePoints(request).deleteBarrier(key.keyspace(), id),
+                    (deleted, failure) -> onOutcome(id, failure));
+        }
+    }
+
+    private void setBarrier(Key key, long ts, long ttlSeconds) {
+        boolean legacy = world.chance(0.5);
+        request(
+                "set barrier",
+                request -> {
+                    long before = request.server.wallMillis();
+                    return set(safePoints(request), key, ts, ttlSeconds, legacy)
+                            .thenApply(
+                                    held -> {
+                                        long at = Math.min(before, request.server.wallMillis());
+                                        return held
+                                                ? new Promise(ts, at + ttlSeconds * 1_000)
+                                                : null;
+                                    });
+                },
+                (promise, failure) -> {
+                    if (promise != null) {
+                        invariants.gc.onAcknowledged(key, promise);
+                    }
+                    onOutcome(key.id(), failure);
+                });
+    }
+
+    /** Sets a barrier, and returns whether the response says that it protects {@code ts}. */
+    private static CompletableFuture<Boolean> set(
+            SafePoints api, Key key, long ts, long ttlSeconds, boolean legacy) {
+        if (key.keyspace() == GcInvariants.GLOBAL) {
+            return api.setGlobalBarrier(key.id(), ts, ttlSeconds).thenApply(barrier -> true);
+        }
+        return legacy
+                ? new ServiceSafePoints(api)
+                        .update(key.keyspace(), key.id(), ts, ttlSeconds)
+                        .thenApply(minimum -> minimum.ts() <= ts)
+                : api.setBarrier(key.keyspace(), key.id(), ts, ttlSeconds)
+                        .thenApply(barrier -> true);
+    }
+
+    private void onOutcome(Bytes id, Throwable failure) {
+        if (failure == null || AuditedRequest.isRefusal(failure)) {
+            idleIds.add(id);
+        }
+    }
+
+    /** Sets barriers that all expire in the same second, as the workers of a dump do. */
+    private void setShortBarriers(int left, long expirySeconds) {
+        if (left == 0) {
+            world.count("gc.burst of barriers");
+            return;
+        }
+        long ts = world.now() / World.MILLI;
+        Bytes id = Bytes.utf8("dump-" + left);
+        request(
+                "set short barrier",
+                request -> {
+                    long seconds = expirySeconds - (request.server.wallMillis() + 999) / 1_000;
+                    long ttl = Math.max(1, Math.min(seconds, 5));
+                    return safePoints(request).setBarrier(GcScope.NO_KEYSPACE, id, ts, ttl);
+                },
+                (barrier, failure) -> {
+                    if (failure == null) {
+                        setShortBarriers(left - 1, expirySeconds);
+                    }
+                });
+    }
+}

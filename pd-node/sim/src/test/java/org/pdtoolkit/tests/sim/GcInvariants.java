@@ -1,0 +1,116 @@
+package org.pdtoolkit.tests.sim;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.gc.GcScope;
+import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
+import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
+import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
+
+/** Checks the stored safe points against the barriers that PD has acknowledged. */
+final class GcInvariants {
+    /** The keyspace of a global barrier. */
+    static final long GLOBAL = -1;
+
+    /** Identifies a barrier. */
+    record Key(long keyspace, Bytes id) {}
+
+    /**
+     * An acknowledged barrier.
+     *
+     * @param untilMillis the earliest Unix time at which the barrier may expire
+     */
+    record Promise(long ts, long untilMillis) {}
+
+    private final World world;
+    private final Map<Key, Promise> promises = new LinkedHashMap<>();
+    private long nextExpiryMillis = Long.MAX_VALUE;
+
+    GcInvariants(World world) {
+        this.world = world;
+    }
+
+    Map<Key, Promise> promises() {
+        return new LinkedHashMap<>(promises);
+    }
+
+    /** Continues from a backup, which lacks the barriers that were set later. */
+    void onRestore(Map<Key, Promise> inBackup) {
+        promises.clear();
+        promises.putAll(inBackup);
+        nextExpiryMillis = 0;
+    }
+
+    /** Called before a request that replaces or deletes the barrier. */
+    void release(Key key) {
+        promises.remove(key);
+    }
+
+    void onAcknowledged(Key key, Promise promise) {
+        promises.put(key, promise);
+        nextExpiryMillis = Math.min(nextExpiryMillis, promise.untilMillis());
+    }
+
+    /** Drops the barriers that have expired by the clock of any member. */
+    void expireBarriers(List<Node> nodes) {
+        for (Node node : nodes) {
+            long now = node.wallMillis();
+            if (now >= nextExpiryMillis) {
+                promises.values().removeIf(promise -> promise.untilMillis() <= now);
+                nextExpiryMillis =
+                        promises.values().stream()
+                                .mapToLong(Promise::untilMillis)
+                                .min()
+                                .orElse(Long.MAX_VALUE);
+            }
+        }
+    }
+
+    void check(StoredState before, StoredState now) {
+        check(before, now, GcScope.NO_KEYSPACE, true);
+        for (KeyspaceMeta keyspace : now.keyspaces()) {
+            // An archived keyspace can never be read again, so global barriers do not cover it.
+            boolean readable = keyspace.getStateValue() <= KeyspaceState.DISABLED_VALUE;
+            if (KeyspaceDirectory.managesOwnGc(keyspace)) {
+                check(before, now, keyspace.getId(), readable);
+            }
+        }
+    }
+
+    private void check(StoredState before, StoredState now, long keyspace, boolean global) {
+        long txn = now.txnSafePoint(keyspace);
+        long gc = now.gcSafePoint(keyspace);
+        world.check(
+                gc <= txn
+                        && txn >= before.txnSafePoint(keyspace)
+                        && gc >= before.gcSafePoint(keyspace),
+                () ->
+                        "the safe points of keyspace "
+                                + keyspace
+                                + " went back or crossed: txn "
+                                + txn
+                                + ", GC "
+                                + gc);
+        promises.forEach(
+                (key, promise) -> {
+                    boolean applies =
+                            key.keyspace() == keyspace || (global && key.keyspace() == GLOBAL);
+                    world.check(
+                            !applies || txn <= promise.ts(),
+                            () ->
+                                    "a safe point passed a barrier: "
+                                            + txn
+                                            + " in keyspace "
+                                            + keyspace
+                                            + " is after "
+                                            + key
+                                            + ", "
+                                            + promise);
+                });
+        if (gc > before.gcSafePoint(keyspace)) {
+            world.count("gc.safe point advanced");
+        }
+    }
+}

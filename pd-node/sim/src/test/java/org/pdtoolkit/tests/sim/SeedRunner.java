@@ -1,0 +1,97 @@
+package org.pdtoolkit.tests.sim;
+
+import static org.junit.jupiter.api.Assertions.assertAll;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.TreeMap;
+import java.util.function.LongFunction;
+
+/** Runs a {@link Scenario} with many seeds, and adds up what happened in the runs. */
+final class SeedRunner {
+    /** The number of seeds between progress reports. */
+    private static final int PROGRESS = 1_000;
+
+    /** Stop after this many failures, because one bug usually fails many seeds. */
+    private static final int FAILURES_MAX = 10;
+
+    private final Class<?> test;
+    private final LongFunction<Scenario> scenarios;
+    private final TreeMap<String, Long> counts = new TreeMap<>();
+    private long events;
+    private long nanos;
+
+    /**
+     * @param test the test class that repeats a single seed when given {@code -Dsim.seed}
+     */
+    SeedRunner(Class<?> test, LongFunction<Scenario> scenarios) {
+        this.test = test;
+        this.scenarios = scenarios;
+    }
+
+    long count(String what) {
+        return counts.getOrDefault(what, 0L);
+    }
+
+    void runAll(long first, int count) {
+        List<AssertionError> failures = new ArrayList<>();
+        for (int done = 0; done < count && failures.size() < FAILURES_MAX; done++) {
+            if (done > 0 && done % PROGRESS == 0) {
+                report(done);
+            }
+            try {
+                run(first + done);
+            } catch (AssertionError failure) {
+                System.out.println(failure.getMessage());
+                failures.add(failure);
+            }
+        }
+        report(count);
+        assertAll(
+                failures.stream()
+                        .map(
+                                failure ->
+                                        () -> {
+                                            throw failure;
+                                        }));
+    }
+
+    /** Runs one seed and returns the hash of its events. */
+    long run(long seed) {
+        Scenario simulation = scenarios.apply(seed);
+        try {
+            simulation.run();
+        } catch (AssertionError | RuntimeException failure) {
+            throw new AssertionError(
+                    "seed "
+                            + seed
+                            + ": "
+                            + failure.getMessage()
+                            + "; repeat it with: mvn -pl pd-node/sim -am test"
+                            + " -Dsurefire.failIfNoSpecifiedTests=false"
+                            + " -Dtest="
+                            + test.getName()
+                            + " -Dsim.seed="
+                            + seed
+                            + "; members "
+                            + simulation,
+                    failure);
+        }
+        World world = simulation.world();
+        world.counts().forEach((what, count) -> counts.merge(what, count, Long::sum));
+        events += world.events();
+        nanos += world.now();
+        return world.trace();
+    }
+
+    private void report(int seeds) {
+        System.out.printf(
+                Locale.ROOT,
+                "simulation: seeds=%d hours=%.2f events=%d %s%n",
+                seeds,
+                nanos / 3.6e12,
+                events,
+                counts);
+    }
+}

@@ -1,0 +1,107 @@
+package org.pdtoolkit.tests.sim;
+
+import static org.pdtoolkit.tests.sim.PatchedBug.patch;
+
+import java.util.List;
+import org.pdtoolkit.mutation.PatchedClasses.Patch;
+
+/**
+ * Bugs that lose data, injected by patching the source, that {@link ServerSimulation} must find.
+ */
+enum ServerBug {
+    /** The region cache alone decides that a store is empty, although it may be incomplete. */
+    TOMBSTONE_WITH_PEERS(
+            1,
+            "a store with peers is Tombstone",
+            patch(
+                    "schedule",
+                    "cluster/DrainCheck.java",
+                    "return Result.HAS_PEERS;\n        }",
+                    "return Result.HAS_PEERS;\n        }\nif (true) return Result.DRAINED;")),
+
+    /** A new leader takes a store for failed before it has had time to hear from the store. */
+    RECOVERY_BURIES_LIVE_STORE(
+            1,
+            "a connected store is Tombstone",
+            patch(
+                    "schedule",
+                    "recovery/UnsafeRecovery.java",
+                    "store.silent(",
+                    "store.disconnected(")),
+
+    /** A restored cluster continues from the backup's id limit, and ignores the ids in use. */
+    IDS_REPEAT_AFTER_RESTORE(
+            1,
+            "an id repeats",
+            patch("tools", "snapshot/RestoreMargins.java", "this.ids = ids;", "this.ids = 0;"),
+            patch("placement", "id/IdPool.java", "<= 0 || raise(id);", "<= 0 || true;")),
+
+    /** Barrier ids are stored as UTF-8, so two ids that are not UTF-8 overwrite each other. */
+    GC_BINARY_SERVICE_ID(
+            1,
+            "a safe point passed a barrier",
+            patch(
+                    "cluster",
+                    "gc/GcRecords.java",
+                    "Op.Put.of(prefix.concat(id),",
+                    "Op.Put.of(prefix.concat(Bytes.utf8(id.toUtf8())),")),
+
+    /** All expired barriers are deleted in one transaction, which can exceed the size limit. */
+    GC_EXPIRED_BARRIERS(
+            1,
+            "GC does not advance",
+            patch("cluster", "gc/GcStore.java", "writes.size() > GROUP_OPS", "false"),
+            patch("cluster", "gc/GcStore.java", "(unchanged), groups)", "(unchanged), writes)")),
+
+    /** A full disk ends the writing of regions until the next restart. */
+    REGION_FILE_AFTER_FULL_DISK(
+            1,
+            "a restart lost regions",
+            patch("cluster", "region/RegionPersister.java", "full = true;", "throw e;")),
+
+    /** A command is sent without checking that the remaining voters are up. */
+    OPERATOR_IGNORES_DOWN_PEERS(
+            1,
+            "an operator takes a quorum away",
+            patch("schedule", "operator/Hazards.java", "return loses ?", "return false ?")),
+
+    /** Settings are validated only after they are stored. */
+    SETTINGS_STORED_BEFORE_VALIDATION(
+            1,
+            "a refused request changed",
+            patch(
+                    "cluster",
+                    "settings/ReplicatedConfig.java",
+                    "ConfigChecks.checkRequest(before, after);\n        Change.Writes",
+                    "Change.Writes"),
+            patch(
+                    "cluster",
+                    "settings/ReplicatedConfig.java",
+                    "return writes.returning(null);",
+                    "return writes.then(s -> { ConfigChecks.checkRequest(before, after);"
+                            + " return null; });"));
+
+    private final long firstSeed;
+    private final String violation;
+    private final List<Patch> patches;
+
+    ServerBug(long firstSeed, String violation, Patch... patches) {
+        this.firstSeed = firstSeed;
+        this.violation = violation;
+        this.patches = List.of(patches);
+    }
+
+    /** Returns a seed that is known to expose this bug. The search starts there. */
+    long firstSeed() {
+        return firstSeed;
+    }
+
+    /** Returns a part of the message of the invariant that must fail. */
+    String violation() {
+        return violation;
+    }
+
+    List<Patch> patches() {
+        return patches;
+    }
+}

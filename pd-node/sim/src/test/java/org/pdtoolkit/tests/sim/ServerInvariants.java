@@ -1,0 +1,270 @@
+package org.pdtoolkit.tests.sim;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.operator.CommandMessages;
+import org.pdtoolkit.cluster.region.RegionMessages;
+import org.pdtoolkit.placement.keys.KeyPath;
+import org.pdtoolkit.schedule.operator.Command;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.tools.simulator.StoreModel;
+import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
+import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
+import org.pdtoolkit.wire.metapb.Peer;
+import org.pdtoolkit.wire.metapb.Store;
+import org.pdtoolkit.wire.metapb.StoreState;
+import org.pdtoolkit.wire.pdpb.ChangePeer;
+import org.pdtoolkit.wire.pdpb.RecoveryPlan;
+import org.pdtoolkit.wire.pdpb.RegionHeartbeatResponse;
+import org.pdtoolkit.wire.pdpb.SplitID;
+
+/**
+ * Checks PD's decisions against the true state of the stores and against what clients were
+ * promised. Every revision of the replicated store is checked in the event that first applies it,
+ * and every command in the event that sends it.
+ */
+final class ServerInvariants {
+    /** The setting to which {@link AdminClient} gives a new value in each request. */
+    static final String COUNTER_SETTING = "max-snapshot-count";
+
+    /** PD's 20 s after which a store is disconnected, less a margin for clock drift. */
+    private static final long SILENCE = 19 * World.SECOND;
+
+    final GcInvariants gc;
+    private final World world;
+    private final StoreModel model;
+    private final Map<Long, String> idOwners = new HashMap<>();
+
+    /** When each store sent its latest heartbeat that PD acknowledged. */
+    private final Map<Long, Long> heardAt = new HashMap<>();
+
+    /** When each store's latest period without an acknowledged heartbeat ended. */
+    private final Map<Long, Long> silentUntil = new HashMap<>();
+
+    /** When each store was first named in an unsafe recovery request that PD has not refused. */
+    private final Map<Long, List<Long>> declaredFailedAt = new HashMap<>();
+
+    /** The Tombstone stores, and whether unsafe recovery has given up their data. */
+    private final Map<Long, Boolean> tombstones = new TreeMap<>();
+
+    private final Set<Long> counterValues = new HashSet<>();
+    private StoredState state = StoredState.EMPTY;
+
+    ServerInvariants(World world, StoreModel model) {
+        this.world = world;
+        this.model = model;
+        gc = new GcInvariants(world);
+    }
+
+    /** Returns the latest state that any member has applied. */
+    StoredState state() {
+        return state;
+    }
+
+    void afterEvent(List<Node> nodes) {
+        gc.expireBarriers(nodes);
+        for (Node node : nodes) {
+            while (node.isRunning() && node.runtime().machine().revision() > state.revision()) {
+                StoredState before = state;
+                state = StoredState.read(node, before.revision() + 1);
+                checkStores();
+                checkKeyspaces(before);
+                checkSettings(before);
+                gc.check(before, state);
+            }
+        }
+    }
+
+    /** Continues from a backup. The ids in use and the stores' data remain as they are. */
+    void onRestore(StoredState backup) {
+        state = backup;
+        tombstones.keySet().removeIf(id -> !isTombstone(id));
+    }
+
+    private boolean isTombstone(long id) {
+        return state.stores().stream()
+                .anyMatch(store -> store.getId() == id && store.getState() == StoreState.Tombstone);
+    }
+
+    // ---- no store with peers is Tombstone -----------------------------------------------------
+
+    void onStoreHeard(long storeId, long sentAt) {
+        if (isSilent(storeId)) {
+            silentUntil.put(storeId, world.now());
+        }
+        heardAt.merge(storeId, sentAt, Math::max);
+    }
+
+    private boolean isSilent(long storeId) {
+        return world.now() - heardAt.getOrDefault(storeId, -SILENCE) >= SILENCE;
+    }
+
+    /**
+     * Records a request for unsafe recovery.
+     *
+     * @return a callback to run if PD refuses the request
+     */
+    Runnable onRecoveryRequest(Set<Long> failed) {
+        Long now = world.now();
+        failed.forEach(
+                id -> declaredFailedAt.computeIfAbsent(id, any -> new ArrayList<>()).add(now));
+        return () -> failed.forEach(id -> declaredFailedAt.get(id).remove(now));
+    }
+
+    /**
+     * Returns whether PD may give up the store's data: an administrator has declared the store
+     * failed, and at some time since then PD had not heard from the store for 20 s.
+     */
+    private boolean mayGiveUp(long storeId) {
+        List<Long> requests = declaredFailedAt.getOrDefault(storeId, List.of());
+        return !requests.isEmpty()
+                && (isSilent(storeId) || silentUntil.getOrDefault(storeId, 0L) >= requests.get(0));
+    }
+
+    private void checkStores() {
+        // A store may register again once its tombstone is deleted.
+        tombstones.keySet().removeIf(id -> state.get(KeyPath.storePath(id)) == null);
+        for (Store store : state.stores()) {
+            long id = store.getId();
+            if (store.getState() != StoreState.Tombstone) {
+                world.check(
+                        !tombstones.containsKey(id), () -> "Tombstone store " + id + " is back");
+            } else if (!tombstones.containsKey(id)) {
+                tombstones.put(id, mayGiveUp(id));
+                world.count(mayGiveUp(id) ? "store.declared failed" : "store.drained and buried");
+                checkTombstones();
+            }
+        }
+    }
+
+    void checkTombstones() {
+        tombstones.forEach(
+                (id, givenUp) ->
+                        world.check(
+                                givenUp || model.peerCount(id) == 0,
+                                () ->
+                                        (declaredFailedAt.getOrDefault(id, List.of()).isEmpty()
+                                                        ? "a store with peers"
+                                                        : "a connected store")
+                                                + " is Tombstone: store "
+                                                + id
+                                                + " has "
+                                                + model.peerCount(id)
+                                                + " peers"));
+    }
+
+    // ---- no id repeats ------------------------------------------------------------------------
+
+    /** Records an id that PD has issued. PD may repeat it only for the same owner. */
+    void onId(long id, String owner) {
+        String earlier = idOwners.putIfAbsent(id, owner);
+        world.check(
+                id != 0 && (earlier == null || earlier.equals(owner)),
+                () -> "an id repeats: " + id + " for " + earlier + " and for " + owner);
+        if (earlier == null) {
+            world.count("id.checked");
+            world.trace(id);
+        }
+    }
+
+    void onSplitIds(SplitID ids) {
+        String owner = "the split at " + world.now() + " ns";
+        onId(ids.getNewRegionId(), owner);
+        for (int i = 0; i < ids.getNewPeerIdsCount(); i++) {
+            onId(ids.getNewPeerIds(i), "peer " + i + " of " + owner);
+        }
+    }
+
+    void onRecoveryPlan(RecoveryPlan plan) {
+        for (org.pdtoolkit.wire.metapb.Region created : plan.getCreatesList()) {
+            world.count("recovery.region recreated");
+            String owner =
+                    "the region of recovery step "
+                            + plan.getStep()
+                            + " at "
+                            + RegionMessages.bytes(created.getStartKey());
+            onId(created.getId(), owner);
+            onId(created.getPeers(0).getId(), "the peer of " + owner);
+        }
+        plan.getDemotesList().forEach(demotion -> world.count("recovery.voters demoted"));
+    }
+
+    // ---- no operator takes a quorum away ------------------------------------------------------
+
+    /**
+     * Checks a command against the heartbeat on which it is based. PD cannot know of a failure that
+     * no heartbeat has reported yet.
+     */
+    void onCommand(Command command) {
+        Region region = command.region();
+        RegionHeartbeatResponse message = CommandMessages.message(command).build();
+        world.trace(Arrays.hashCode(message.toByteArray()));
+        world.count("operator.command");
+        Predicate<Peer> healthy =
+                peer -> region.down(peer.getId()) == null && !region.isPending(peer.getId());
+        world.check(
+                !StoreModel.losesQuorum(RegionMessages.region(region), message, healthy),
+                () ->
+                        "an operator takes a quorum away: "
+                                + command.action()
+                                + " for "
+                                + region.peers()
+                                + " with down "
+                                + region.downPeers()
+                                + " and pending "
+                                + region.pendingPeers());
+        List<ChangePeer> changes = new ArrayList<>(message.getChangePeerV2().getChangesList());
+        if (message.hasChangePeer()) {
+            changes.add(message.getChangePeer());
+        }
+        for (ChangePeer change : changes) {
+            Peer peer = change.getPeer();
+            if (region.peer(peer.getId()) == null) {
+                onId(peer.getId(), "region " + region.id() + " on store " + peer.getStoreId());
+            }
+        }
+    }
+
+    // ---- keyspaces and settings ---------------------------------------------------------------
+
+    /** Checks that names are unique, and that a keyspace in use keeps its id. */
+    private void checkKeyspaces(StoredState before) {
+        Map<String, Integer> ids = new HashMap<>();
+        for (KeyspaceMeta keyspace : state.keyspaces()) {
+            Bytes index = state.get(KeyPath.KEYSPACE_IDS + keyspace.getName());
+            ids.put(keyspace.getName(), keyspace.getId());
+            world.check(
+                    Bytes.utf8(Integer.toString(keyspace.getId())).equals(index),
+                    () -> "the name of keyspace " + keyspace.getId() + " points to " + index);
+        }
+        for (KeyspaceMeta old : before.keyspaces()) {
+            world.check(
+                    old.getState() == KeyspaceState.DISABLED
+                            || Objects.equals(ids.get(old.getName()), old.getId()),
+                    () -> "keyspace " + old.getName() + " is lost");
+        }
+    }
+
+    /** Checks that no writer of the configuration, such as a store change, undoes a setting. */
+    private void checkSettings(StoredState before) {
+        long value = state.setting(COUNTER_SETTING);
+        boolean isNew = counterValues.add(value);
+        world.check(
+                isNew || value == before.setting(COUNTER_SETTING),
+                () -> "a setting went back to " + value);
+    }
+
+    void onSettingAcknowledged(long value) {
+        world.check(
+                counterValues.contains(value), () -> "an acknowledged setting is lost: " + value);
+    }
+}

@@ -1,0 +1,175 @@
+package org.pdtoolkit.tests.sim;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import org.pdtoolkit.cluster.gc.GcScope;
+import org.pdtoolkit.cluster.region.RegionMessages;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.wire.metapb.Region;
+
+/**
+ * Runs whole PD servers with stores and administrators from one seed. Injects faults and restores
+ * backups while {@link ServerInvariants} checks each event, then stops the faults and checks that
+ * the cluster recovers.
+ */
+final class ServerSimulation implements Scenario {
+    private static final long HEALING_MAX = 400 * World.SECOND;
+
+    private record Backup(
+            byte[] snapshot,
+            StoredState state,
+            Map<GcInvariants.Key, GcInvariants.Promise> barriers) {}
+
+    private final World world;
+    private final Stores stores;
+    private final ServerInvariants invariants;
+    private final Members members;
+    private final AdminClient admin;
+    private final GcClient gc;
+
+    ServerSimulation(long seed) {
+        world = new World(seed);
+        stores = new Stores(world);
+        invariants = new ServerInvariants(world, stores.model);
+        members = new Members(world, invariants);
+        admin = new AdminClient(world, members, stores, invariants);
+        gc = new GcClient(world, members, invariants);
+    }
+
+    @Override
+    public World world() {
+        return world;
+    }
+
+    @Override
+    public void run() {
+        world.afterEvent(() -> invariants.afterEvent(members.nodes));
+        members.start();
+        stores.start(members, invariants);
+        admin.start();
+        gc.start();
+        trouble(world.between(20, 60));
+        if (world.chance(0.3)) {
+            backUpAndRestore();
+            trouble(world.between(15, 35));
+        }
+        heal();
+        checkRegionFiles();
+        stores.model.counts().forEach(world::count);
+    }
+
+    private void trouble(long seconds) {
+        for (long second = 0; second < seconds; second++) {
+            world.runFor(World.SECOND);
+            if (world.chance(0.15)) {
+                stores.injectFault();
+            }
+            if (world.chance(0.06)) {
+                members.injectFault();
+            }
+        }
+    }
+
+    private void backUpAndRestore() {
+        if (world.chance(0.7)) {
+            // Back up during a scale-in, so that the restored leader finds an Offline store.
+            admin.deleteAnyStore();
+            world.runFor(World.SECOND / 10);
+        }
+        ServerProcess leader = members.leader();
+        StoredState state = invariants.state();
+        if (leader == null
+                || !leader.driver.bootstrapped()
+                || leader.node.runtime().machine().revision() != state.revision()) {
+            return;
+        }
+        Backup backup = new Backup(Members.snapshot(leader.node), state, invariants.gc.promises());
+        trouble(world.logUniform(1, 20));
+        world.count("restore");
+        members.replace(backup.snapshot());
+        // Let the responses of the old members arrive before forgetting what they promised.
+        world.runFor(3 * World.SECOND);
+        invariants.onRestore(backup.state());
+        invariants.gc.onRestore(backup.barriers());
+        members.start();
+    }
+
+    private void heal() {
+        admin.stop();
+        gc.stop();
+        await("no PD leader", () -> members.leader() != null, () -> {});
+        await(
+                "regions stay unavailable",
+                () -> !stores.model.regions().isEmpty() && stores.model.unavailableRegions() == 0,
+                admin::recoverIfNeeded);
+        long advances = gc.advances();
+        await(
+                "GC does not advance",
+                () -> gc.advances() > advances,
+                () -> gc.advance(GcScope.NO_KEYSPACE));
+        await(
+                "the region cache differs from the stores",
+                this::cacheIsCurrent,
+                stores::reportRegions);
+    }
+
+    /** Repeats {@code step} every second, without faults, until the condition holds. */
+    private void await(String problem, BooleanSupplier condition, Runnable step) {
+        long end = world.now() + HEALING_MAX;
+        do {
+            world.check(world.now() < end, () -> "healed, but " + problem);
+            members.heal();
+            stores.heal();
+            step.run();
+            world.runFor(World.SECOND / 10);
+            if (condition.getAsBoolean()) {
+                return;
+            }
+            world.runFor(World.SECOND);
+        } while (true);
+    }
+
+    private boolean cacheIsCurrent() {
+        ServerProcess leader = members.leader();
+        return leader != null && cache(leader).equals(stores.model.regions());
+    }
+
+    private static List<Region> cache(ServerProcess server) {
+        return server.cluster.regions().scan(KeySpan.ALL, 0).stream()
+                .map(RegionMessages::region)
+                .toList();
+    }
+
+    /** Checks that the leader still knows its regions after a power loss, without heartbeats. */
+    private void checkRegionFiles() {
+        stores.freeze();
+        world.runFor(3 * World.SECOND);
+        ServerProcess before = members.leader();
+        if (before == null || before.regionFile.hasFailed()) {
+            return;
+        }
+        List<Region> known = cache(before);
+        before.node.losePower();
+        before.node.start();
+        world.runFor(2 * World.SECOND);
+        ServerProcess after = members.process(before.node);
+        if (after.isAlive()) {
+            world.count("region file.reloaded");
+            List<Region> loaded = cache(after);
+            world.check(
+                    loaded.equals(known),
+                    () ->
+                            "a restart lost regions: "
+                                    + known.stream()
+                                            .filter(region -> !loaded.contains(region))
+                                            .map(Region::getId)
+                                            .toList());
+        }
+    }
+
+    @Override
+    public String toString() {
+        return members.nodes.toString();
+    }
+}

@@ -1,0 +1,331 @@
+package org.pdtoolkit.tests.sim;
+
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import java.util.List;
+import java.util.function.Consumer;
+import org.pdtoolkit.tools.simulator.StoreModel;
+import org.pdtoolkit.wire.metapb.Peer;
+import org.pdtoolkit.wire.metapb.Region;
+import org.pdtoolkit.wire.metapb.RegionEpoch;
+import org.pdtoolkit.wire.metapb.Store;
+import org.pdtoolkit.wire.pdpb.AllocIDRequest;
+import org.pdtoolkit.wire.pdpb.AllocIDResponse;
+import org.pdtoolkit.wire.pdpb.AskBatchSplitRequest;
+import org.pdtoolkit.wire.pdpb.AskBatchSplitResponse;
+import org.pdtoolkit.wire.pdpb.BootstrapRequest;
+import org.pdtoolkit.wire.pdpb.BootstrapResponse;
+import org.pdtoolkit.wire.pdpb.ErrorType;
+import org.pdtoolkit.wire.pdpb.PDGrpc;
+import org.pdtoolkit.wire.pdpb.PutStoreRequest;
+import org.pdtoolkit.wire.pdpb.PutStoreResponse;
+import org.pdtoolkit.wire.pdpb.RecoveryPlan;
+import org.pdtoolkit.wire.pdpb.RegionHeartbeatRequest;
+import org.pdtoolkit.wire.pdpb.RegionHeartbeatResponse;
+import org.pdtoolkit.wire.pdpb.ReportBatchSplitRequest;
+import org.pdtoolkit.wire.pdpb.ReportBatchSplitResponse;
+import org.pdtoolkit.wire.pdpb.RequestHeader;
+import org.pdtoolkit.wire.pdpb.ResponseHeader;
+import org.pdtoolkit.wire.pdpb.SplitID;
+import org.pdtoolkit.wire.pdpb.StoreHeartbeatRequest;
+import org.pdtoolkit.wire.pdpb.StoreHeartbeatResponse;
+import org.pdtoolkit.wire.pdpb.StoreStats;
+
+/**
+ * One store's connection to PD: registration, store heartbeats, splits and the region heartbeat
+ * stream. The first store also bootstraps the cluster.
+ */
+final class StoreClient extends Client {
+    private final Members members;
+    private final StoreModel model;
+    private final ServerInvariants invariants;
+    private final int number;
+
+    /** The store's metadata; null until PD has allocated its id. */
+    private Store meta;
+
+    /** The region to bootstrap with; null for other stores and after the bootstrap. */
+    private Region first;
+
+    private boolean registered;
+    private boolean destroyed;
+    private long clusterId;
+    private Stream stream;
+
+    /** Until this time the store runs but cannot reach PD. */
+    long isolatedUntil;
+
+    /** Until this time the store sends store heartbeats but no region heartbeats. */
+    long mutedUntil;
+
+    StoreClient(
+            World world,
+            Members members,
+            StoreModel model,
+            ServerInvariants invariants,
+            int number,
+            long heartbeatNanos) {
+        super(world, members.nodes, heartbeatNanos);
+        this.members = members;
+        this.model = model;
+        this.invariants = invariants;
+        this.number = number;
+    }
+
+    /** Returns the store id, or 0 if the store has none yet. */
+    long id() {
+        return meta == null ? 0 : meta.getId();
+    }
+
+    boolean isDestroyed() {
+        return destroyed;
+    }
+
+    /** Stops the store forever, which loses its data. */
+    void destroy() {
+        destroyed = true;
+        halt();
+        stop();
+    }
+
+    void halt() {
+        model.setRunning(id(), false);
+        stream = null;
+    }
+
+    void restart() {
+        if (!destroyed && !model.isRunning(id())) {
+            model.setRunning(id(), true);
+            registered = false;
+        }
+    }
+
+    private boolean reachesPd() {
+        return world.now() >= isolatedUntil && (meta == null || model.isRunning(id()));
+    }
+
+    private RequestHeader header() {
+        return RequestHeader.newBuilder().setClusterId(clusterId).build();
+    }
+
+    @Override
+    protected void next(Node target) {
+        ServerProcess leader = members.leader();
+        if (leader != null) {
+            clusterId = leader.driver.clusterId();
+            advance();
+        }
+        scheduleNext();
+    }
+
+    private void advance() {
+        if (meta == null) {
+            allocateIds();
+        } else if (first != null) {
+            bootstrap();
+        } else if (!registered) {
+            register();
+        } else {
+            heartbeat(StoreHeartbeatRequest.newBuilder().setStats(model.stats(id())));
+        }
+    }
+
+    /** Calls the leader. {@code outcome} receives null if the call fails or times out. */
+    private <Q extends Message, A> void rpc(
+            MethodDescriptor<Q, A> method, Class<A> type, Q request, Consumer<A> outcome) {
+        Node target = members.leaderOr(nodes.get(0));
+        if (reachesPd()) {
+            call(
+                    target,
+                    () -> members.process(target).call(method, type, request),
+                    (response, failure) -> outcome.accept(reachesPd() ? response : null));
+        } else {
+            world.at(0, "no connection", () -> outcome.accept(null));
+        }
+    }
+
+    private void allocateIds() {
+        rpc(
+                PDGrpc.getAllocIDMethod(),
+                AllocIDResponse.class,
+                AllocIDRequest.newBuilder().setHeader(header()).setCount(3).build(),
+                response -> {
+                    if (response != null && !response.getHeader().hasError() && meta == null) {
+                        onIds(response.getId());
+                        advance();
+                    }
+                });
+    }
+
+    private void onIds(long last) {
+        for (long id = last - 2; id <= last; id++) {
+            invariants.onId(id, "AllocID of store number " + number);
+        }
+        meta = model.addStore(last, number);
+        if (number == 1) {
+            first =
+                    Region.newBuilder()
+                            .setId(last - 1)
+                            .setRegionEpoch(RegionEpoch.newBuilder().setVersion(1).setConfVer(1))
+                            .addPeers(Peer.newBuilder().setId(last - 2).setStoreId(last))
+                            .build();
+        }
+    }
+
+    private void bootstrap() {
+        rpc(
+                PDGrpc.getBootstrapMethod(),
+                BootstrapResponse.class,
+                BootstrapRequest.newBuilder()
+                        .setHeader(header())
+                        .setStore(meta)
+                        .setRegion(first)
+                        .build(),
+                response -> {
+                    ErrorType error =
+                            response == null ? null : response.getHeader().getError().getType();
+                    if (first != null
+                            && (error == ErrorType.OK || error == ErrorType.ALREADY_BOOTSTRAPPED)) {
+                        model.addFirstRegion(first);
+                        first = null;
+                        advance();
+                    }
+                });
+    }
+
+    private void register() {
+        rpc(
+                PDGrpc.getPutStoreMethod(),
+                PutStoreResponse.class,
+                PutStoreRequest.newBuilder().setHeader(header()).setStore(meta).build(),
+                response -> {
+                    if (response != null && accepted(response.getHeader())) {
+                        registered = true;
+                        advance();
+                    }
+                });
+    }
+
+    private void heartbeat(StoreHeartbeatRequest.Builder request) {
+        long sent = world.now();
+        rpc(
+                PDGrpc.getStoreHeartbeatMethod(),
+                StoreHeartbeatResponse.class,
+                request.setHeader(header()).build(),
+                response -> {
+                    if (response == null || !accepted(response.getHeader())) {
+                        return;
+                    }
+                    if (!request.hasStoreReport()) {
+                        invariants.onStoreHeard(id(), sent);
+                    }
+                    if (response.hasRecoveryPlan()) {
+                        recover(response.getRecoveryPlan());
+                    }
+                });
+    }
+
+    private boolean accepted(ResponseHeader response) {
+        if (response.getError().getType() == ErrorType.STORE_TOMBSTONE) {
+            destroy();
+        } else if (response.getError().getMessage().contains("not found")) {
+            // PD was restored from a backup that is older than this store.
+            registered = false;
+        }
+        return !response.hasError();
+    }
+
+    private void recover(RecoveryPlan plan) {
+        invariants.onRecoveryPlan(plan);
+        heartbeat(
+                StoreHeartbeatRequest.newBuilder()
+                        .setStats(StoreStats.newBuilder().setStoreId(id()))
+                        .setStoreReport(model.execute(id(), plan)));
+    }
+
+    void askSplit(Region region, int count, Consumer<List<SplitID>> granted) {
+        rpc(
+                PDGrpc.getAskBatchSplitMethod(),
+                AskBatchSplitResponse.class,
+                AskBatchSplitRequest.newBuilder()
+                        .setHeader(header())
+                        .setRegion(region)
+                        .setSplitCount(count)
+                        .build(),
+                response -> {
+                    List<SplitID> ids = response == null ? List.of() : response.getIdsList();
+                    ids.forEach(invariants::onSplitIds);
+                    granted.accept(ids);
+                });
+    }
+
+    void reportSplit(List<Region> parts) {
+        rpc(
+                PDGrpc.getReportBatchSplitMethod(),
+                ReportBatchSplitResponse.class,
+                ReportBatchSplitRequest.newBuilder()
+                        .setHeader(header())
+                        .addAllRegions(parts)
+                        .build(),
+                response -> {});
+    }
+
+    /**
+     * Opens a stream to the leader if there is none. Some stores then report their regions only
+     * when each region's next heartbeat is due, which leaves a new leader with an incomplete view.
+     */
+    void connect(ServerProcess leader) {
+        if (registered && reachesPd() && (!isReady() || stream.server != leader)) {
+            stream = new Stream(leader);
+            if (world.chance(0.7)) {
+                model.reportRegions(id());
+            }
+        }
+    }
+
+    /** Returns whether the region heartbeat stream is open. */
+    boolean isReady() {
+        return stream != null && !stream.closed && stream.server.isAlive() && reachesPd();
+    }
+
+    void send(RegionHeartbeatRequest.Builder heartbeat) {
+        stream.send(heartbeat.setHeader(header()).build());
+    }
+
+    private final class Stream {
+        private final ServerProcess server;
+        private final Lane requests = new Lane(world, "region heartbeat", 20 * World.MILLI);
+        private final Lane responses = new Lane(world, "command", 20 * World.MILLI);
+        private GrpcCall<?, ?> call;
+        private boolean closed;
+
+        Stream(ServerProcess server) {
+            this.server = server;
+        }
+
+        void send(RegionHeartbeatRequest heartbeat) {
+            requests.execute(() -> server.enter(() -> deliver(heartbeat)));
+        }
+
+        private void deliver(RegionHeartbeatRequest heartbeat) {
+            if (call == null) {
+                call =
+                        server.open(
+                                PDGrpc.getRegionHeartbeatMethod(),
+                                RegionHeartbeatResponse.class,
+                                command -> responses.execute(() -> execute(command)));
+            }
+            if (!closed) {
+                call.send(heartbeat);
+                closed = call.closed().isDone();
+            }
+        }
+
+        private void execute(RegionHeartbeatResponse command) {
+            if (reachesPd() && !command.getHeader().hasError()) {
+                model.execute(command);
+                invariants.checkTombstones();
+            }
+        }
+    }
+}
