@@ -1,13 +1,19 @@
 package org.pdtoolkit.tools.simulator;
 
 import com.google.protobuf.ByteString;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.pdtoolkit.wire.metapb.Peer;
 import org.pdtoolkit.wire.metapb.PeerRole;
@@ -43,6 +49,12 @@ final class SimCluster {
     /** The rate at which a store receives snapshots. */
     private static final double SNAPSHOT_MIB_PER_MILLI = 0.1;
 
+    /** A tick visits at least this many regions, so every region of a small cluster. */
+    private static final int VISITS_MIN = 2_000;
+
+    /** The most ticks that a sweep over all regions takes. */
+    private static final int SWEEP_TICKS_MAX = 50;
+
     /**
      * The simulated workload.
      *
@@ -70,7 +82,20 @@ final class SimCluster {
     private final Map<Long, SimRegion> regions = new HashMap<>();
     private final TreeMap<ByteString, SimRegion> byStart =
             new TreeMap<>(ByteString.unsignedLexicographicalComparator());
+
+    /** The regions that the current sweep has not visited yet. */
+    private final Queue<SimRegion> sweep = new ArrayDeque<>();
+
+    /** The regions that cannot wait for the sweep: unreported, or with a pending peer. */
+    private final Set<SimRegion> due = new LinkedHashSet<>();
+
+    private LongConsumer idListener = id -> {};
     private long lastTick;
+    private boolean ignoringCommands;
+    private double totalHeat;
+
+    /** MiB written so far to a region with a heat of 1. */
+    private double mibPerHeat;
 
     /**
      * True once any store has deleted a peer that is still listed in the region's Raft
@@ -87,7 +112,13 @@ final class SimCluster {
         stores.put(store.id, store);
     }
 
+    /** Sets the listener for each id from PD that a new region or peer takes. */
+    void onNewId(LongConsumer listener) {
+        idListener = listener;
+    }
+
     void add(SimRegion region) {
+        region.grownTo = mibPerHeat;
         regions.put(region.id, region);
         byStart.put(region.startKey, region);
     }
@@ -139,7 +170,12 @@ final class SimCluster {
 
     /** Schedules a heartbeat for every region, so that a new PD leader learns about all of them. */
     void reportAll() {
-        regions.values().forEach(region -> region.reportedAt = UNREPORTED);
+        regions.values().forEach(this::reportSoon);
+    }
+
+    private void reportSoon(SimRegion region) {
+        region.reportedAt = UNREPORTED;
+        due.add(region);
     }
 
     /**
@@ -150,25 +186,53 @@ final class SimCluster {
                 && regions.values().stream().allMatch(region -> region.reportedAt != UNREPORTED);
     }
 
+    /**
+     * Advances the simulation. A large cluster is swept over several ticks, so that a tick takes
+     * little time.
+     */
     void tick(long now) {
+        if (sweep.isEmpty()) {
+            sweep.addAll(regions.values());
+            totalHeat = sweep.stream().mapToDouble(region -> region.heat).sum();
+        }
         double seconds = lastTick == 0 ? 0 : (now - lastTick) / 1_000.0;
         lastTick = now;
-        double heat = regions.values().stream().mapToDouble(region -> region.heat).sum();
+        mibPerHeat += load.writeMibPerSecond() * seconds / Math.max(totalHeat, 1e-9);
         boolean losses = peersDeleted || stores.values().stream().anyMatch(store -> !store.alive());
-        double mibForHeat = load.writeMibPerSecond() * seconds / Math.max(heat, 1e-9);
-        for (SimRegion region : List.copyOf(regions.values())) {
-            boolean changed = region.caughtUp(now) | (losses && elect(region, now));
-            if (region.forced && now - region.forcedAt >= FORCED_MILLIS) {
-                release(region, now);
+        int visits = Math.max(VISITS_MIN, regions.size() / SWEEP_TICKS_MAX);
+        List<SimRegion> batch = new ArrayList<>();
+        for (Iterator<SimRegion> next = due.iterator(); next.hasNext() && batch.size() < visits; ) {
+            batch.add(next.next());
+            next.remove();
+        }
+        for (int i = 0; i < visits && !sweep.isEmpty(); i++) {
+            batch.add(sweep.remove());
+        }
+        for (SimRegion region : batch) {
+            // Skip a region that has been merged or lost since it was queued.
+            if (regions.containsKey(region.id)) {
+                visit(region, losses, now);
             }
-            if (!losses || isAvailable(region)) {
-                grow(region, region.heat * mibForHeat, now);
-            } else if (!region.forced) {
-                continue;
-            }
-            if (changed || heartbeatSlot(region, now) != heartbeatSlot(region, region.reportedAt)) {
-                report(region, now);
-            }
+        }
+    }
+
+    private void visit(SimRegion region, boolean losses, long now) {
+        double mib = region.heat * (mibPerHeat - region.grownTo);
+        region.grownTo = mibPerHeat;
+        boolean changed = region.caughtUp(now) | (losses && elect(region, now));
+        if (region.hasPending()) {
+            due.add(region);
+        }
+        if (region.forced && now - region.forcedAt >= FORCED_MILLIS) {
+            release(region, now);
+        }
+        if (!losses || isAvailable(region)) {
+            grow(region, mib, now);
+        } else if (!region.forced) {
+            return;
+        }
+        if (changed || heartbeatSlot(region, now) != heartbeatSlot(region, region.reportedAt)) {
+            report(region, now);
         }
     }
 
@@ -232,7 +296,7 @@ final class SimCluster {
             region.reportedAt = now;
             region.written = 0;
         } else {
-            region.reportedAt = UNREPORTED;
+            reportSoon(region);
             stats.sendFailedAt = now;
         }
     }
@@ -260,11 +324,16 @@ final class SimCluster {
         return true;
     }
 
+    void ignoreCommands(boolean ignore) {
+        ignoringCommands = ignore;
+    }
+
     /** Executes a command from PD as the region's leader would. */
     void execute(RegionHeartbeatResponse order, long now) {
         stats.commands++;
         SimRegion region = regions.get(order.getRegionId());
-        if (region == null
+        if (ignoringCommands
+                || region == null
                 || region.splitting
                 || !region.epoch().equals(order.getRegionEpoch())
                 || !isAvailable(region)) {
@@ -311,9 +380,11 @@ final class SimCluster {
         if (!PeerChanges.apply(region, changes, to -> snapshotEnd(region, to, now))) {
             return false;
         }
-        int added = (int) region.peers().stream().filter(p -> !had.contains(p.getId())).count();
-        stats.peersAdded += added;
-        stats.peersRemoved += before + added - region.peers().size();
+        List<Peer> added = region.peers().stream().filter(p -> !had.contains(p.getId())).toList();
+        added.forEach(peer -> idListener.accept(peer.getId()));
+        stats.peersAdded += added.size();
+        stats.peersRemoved += before + added.size() - region.peers().size();
+        due.add(region);
         return true;
     }
 
@@ -348,13 +419,21 @@ final class SimCluster {
         target.version = Math.max(source.version, target.version) + 1;
         target.sizeMib += source.sizeMib;
         target.heat += source.heat;
-        target.reportedAt = UNREPORTED;
+        reportSoon(target);
         stats.merges++;
         return true;
     }
 
     private static List<Long> storeIds(SimRegion region) {
         return region.peers().stream().map(Peer::getStoreId).sorted().toList();
+    }
+
+    /** Splits the region that contains the key in the middle, whatever its size. */
+    void splitRegionAt(ByteString key) {
+        Map.Entry<ByteString, SimRegion> entry = byStart.floorEntry(key);
+        if (entry != null && !entry.getValue().splitting && isAvailable(entry.getValue())) {
+            split(entry.getValue(), List.of());
+        }
     }
 
     private void split(SimRegion region, List<ByteString> asked) {
@@ -406,6 +485,7 @@ final class SimCluster {
             SimRegion made = part(region, ids.get(i), start, keys.get(i));
             made.sizeMib = region.sizeMib * part;
             made.heat = region.heat * part;
+            announceIds(made);
             parts.add(made);
             start = keys.get(i);
         }
@@ -414,11 +494,17 @@ final class SimCluster {
         region.heat *= part;
         parts.add(region);
         for (SimRegion each : parts) {
-            each.reportedAt = UNREPORTED;
+            reportSoon(each);
             add(each);
         }
         stats.splits += keys.size();
         pd.reportSplit(parts.stream().map(SimRegion::meta).toList());
+    }
+
+    /** Passes the ids of a new region and its peers to the listener. */
+    void announceIds(SimRegion region) {
+        idListener.accept(region.id);
+        region.peers().forEach(peer -> idListener.accept(peer.getId()));
     }
 
     private static SimRegion part(SimRegion whole, SplitID ids, ByteString start, ByteString end) {

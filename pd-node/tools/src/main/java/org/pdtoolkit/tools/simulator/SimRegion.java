@@ -35,6 +35,9 @@ final class SimRegion {
     /** MiB written since the last heartbeat. */
     double written;
 
+    /** The cluster's MiB per unit of heat when this region last received its share of writes. */
+    double grownTo;
+
     long reportedAt;
 
     /** True while the region waits for split ids from PD; it accepts no commands until then. */
@@ -155,6 +158,10 @@ final class SimRegion {
 
     List<Peer> pending() {
         return peers.stream().filter(peer -> catchingUp.containsKey(peer.getId())).toList();
+    }
+
+    boolean hasPending() {
+        return !catchingUp.isEmpty();
     }
 
     /**

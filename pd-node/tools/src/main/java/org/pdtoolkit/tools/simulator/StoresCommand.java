@@ -2,17 +2,9 @@ package org.pdtoolkit.tools.simulator;
 
 import io.grpc.StatusRuntimeException;
 import java.io.PrintStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor.DiscardPolicy;
-import java.util.concurrent.TimeUnit;
-import org.pdtoolkit.net.grpc.MemberChannels;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFileException;
 import org.pdtoolkit.net.tls.TlsFiles;
@@ -36,9 +28,6 @@ import picocli.CommandLine.ParameterException;
         },
         footer = "Example: pd-node stores --pd http://127.0.0.1:2379 --stores 4 --regions 100")
 public final class StoresCommand implements Runnable {
-    private static final long TICK_MILLIS = 100;
-    private static final long PROGRESS_MILLIS = 10_000;
-    private static final long RECONNECT_MILLIS = 500;
     private static final int EXIT_FAILED = 1;
     private static final long CAPACITY_MIB = 100L << 10;
 
@@ -210,24 +199,23 @@ public final class StoresCommand implements Runnable {
         check(
                 !leadersOnFirst || stores - empty >= 2,
                 "--leaders-on-first requires at least two stores that start with regions");
-        Optional<TlsFiles> tls = tls();
-        // Discard responses that arrive from PD after shutdown.
-        ScheduledExecutorService thread =
-                new ScheduledThreadPoolExecutor(
-                        1, task -> new Thread(task, "stores"), new DiscardPolicy());
-        try (PdSession pd = new PdSession(urls, new MemberChannels(tls), thread::execute)) {
-            Run run = new Run(pd);
-            thread.scheduleWithFixedDelay(run::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS).get();
-        } catch (ExecutionException ended) {
-            if (!(ended.getCause() instanceof Quiet)) {
-                throw ended.getCause() instanceof RuntimeException cause
-                        ? cause
-                        : new IllegalStateException(ended.getCause());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } finally {
-            thread.shutdownNow();
+        ClusterBootstrap.Plan plan =
+                new ClusterBootstrap.Plan(
+                        stores,
+                        regions,
+                        replicas,
+                        regionMib,
+                        capacityMib(),
+                        zones,
+                        empty,
+                        leadersOnFirst,
+                        slow);
+        SimCluster.Load load = new SimCluster.Load(splitMib, writeMib);
+        StoreSimulator.Options options =
+                new StoreSimulator.Options(plan, load, heartbeatSeconds, dir, untilQuiet);
+        try (StoreSimulator simulator = new StoreSimulator(urls, tls(), options, out)) {
+            simulator.start();
+            simulator.await();
         }
     }
 
@@ -251,157 +239,12 @@ public final class StoresCommand implements Runnable {
         }
     }
 
-    /** Thrown to end the run when the {@code --until-quiet} period has passed. */
-    private static final class Quiet extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-    }
-
-    /** The state of one simulation run. Used only on the simulator thread. */
-    private final class Run {
-        private final PdSession pd;
-        private final SimCluster cluster;
-        private ClusterBootstrap bootstrap;
-
-        /**
-         * True once all stores and regions have been reported to PD. Simulated store failures and
-         * the timing of the run start only after that.
-         */
-        private boolean allRegistered;
-
-        private long began;
-        private long nextBeat;
-        private long nextProgress;
-        private long nextConnect;
-        private String lastProgress = "";
-
-        Run(PdSession pd) {
-            this.pd = pd;
-            cluster = new SimCluster(new SimCluster.Load(splitMib, writeMib), pd);
-            pd.serve(cluster);
-        }
-
-        void tick() {
-            long now = PdSession.millis();
-            if (!pd.connected()) {
-                if (now < nextConnect) {
-                    return;
-                }
-                nextConnect = now + RECONNECT_MILLIS;
-                pd.connect();
-                if (!pd.connected()) {
-                    return;
-                }
-                begin();
-            }
-            if (now >= nextBeat) {
-                nextBeat = now + heartbeatSeconds * 1_000L;
-                pd.reportStores();
-            }
-            if (now >= nextProgress) {
-                nextProgress = now + PROGRESS_MILLIS;
-                printProgress();
-            }
-            if (allRegistered) {
-                stopAndStart(now);
-            }
-            cluster.tick(now);
-            if (!allRegistered && cluster.allReported()) {
-                allRegistered = true;
-                began = now;
-                cluster.stats.changedAt = now;
-                if (untilQuiet == 0) {
-                    // Do not change this message: scripts/playground waits for it.
-                    out.println("all " + cluster.stores().size() + " stores have joined");
-                }
-            }
-            long busyUntil = Math.max(cluster.stats.changedAt, cluster.stats.sendFailedAt);
-            if (untilQuiet > 0 && allRegistered && now - busyUntil > untilQuiet * 1_000L) {
-                out.println(summary());
-                throw new Quiet();
-            }
-        }
-
-        private void begin() {
-            if (bootstrap == null) {
-                ClusterBootstrap first =
-                        new ClusterBootstrap(
-                                pd,
-                                new ClusterBootstrap.Plan(
-                                        stores,
-                                        regions,
-                                        replicas,
-                                        regionMib,
-                                        capacityMib(),
-                                        zones,
-                                        empty,
-                                        leadersOnFirst,
-                                        slow));
-                first.populate(cluster);
-                bootstrap = first;
-            }
-            pd.reportStores();
-            cluster.reportAll();
-        }
-
-        /**
-         * Returns the capacity per store. The default leaves free space, because PD cannot move
-         * regions to full stores.
-         */
-        private long capacityMib() {
-            long needed = (long) (2.0 * regions * replicas * regionMib / stores);
-            return capacityGib != null ? capacityGib << 10 : Math.max(CAPACITY_MIB, needed);
-        }
-
-        private void stopAndStart(long now) {
-            if (dir == null) {
-                return;
-            }
-            for (SimStore store : cluster.stores()) {
-                store.readFaults(dir);
-                boolean stopped = Files.exists(dir.resolve("store-" + store.number + ".stopped"));
-                if (stopped && store.alive()) {
-                    store.stoppedAt = now;
-                    pd.forget(store.id);
-                    out.println("store " + store.number + " has stopped");
-                } else if (!stopped && !store.alive() && pd.connected()) {
-                    start(store);
-                }
-            }
-        }
-
-        /** Restarts a store. If PD is unreachable, a later tick retries. */
-        private void start(SimStore store) {
-            try {
-                out.println("store " + store.number + " " + bootstrap.restart(cluster, store));
-            } catch (StatusRuntimeException noAnswer) {
-                pd.disconnect();
-            }
-        }
-
-        private void printProgress() {
-            String tally = cluster.regions().size() + " regions, " + cluster.stats;
-            if (untilQuiet == 0 && !tally.equals(lastProgress)) {
-                lastProgress = tally;
-                out.println(tally);
-            }
-        }
-
-        private String summary() {
-            SimulationStats tally = cluster.stats;
-            return String.format(
-                    Locale.ROOT,
-                    "{\"seconds\":%.1f,\"regions\":%d,\"commands\":%d,\"leaders_moved\":%d,"
-                            + "\"peers_added\":%d,\"peers_removed\":%d,\"splits\":%d,"
-                            + "\"merges\":%d,\"stores\":%s}",
-                    (tally.changedAt - began) / 1_000.0,
-                    cluster.regions().size(),
-                    tally.commands,
-                    tally.leadersMoved,
-                    tally.peersAdded,
-                    tally.peersRemoved,
-                    tally.splits,
-                    tally.merges,
-                    cluster.distributionJson());
-        }
+    /**
+     * Returns the capacity per store. The default leaves free space, because PD cannot move regions
+     * to full stores.
+     */
+    private long capacityMib() {
+        long needed = (long) (2.0 * regions * replicas * regionMib / stores);
+        return capacityGib != null ? capacityGib << 10 : Math.max(CAPACITY_MIB, needed);
     }
 }

@@ -258,6 +258,45 @@ class SimClusterTest {
     }
 
     @Test
+    void aLargeClusterReportsEachRegionOnceAMinuteAndLosesNoWrites() {
+        int count = 10_000;
+        SimCluster busy = new SimCluster(new SimCluster.Load(96, 100), pd);
+        world.stores().forEach(busy::add);
+        for (int i = 0; i < count; i++) {
+            String start = DecimalKeys.boundary(i, count).toStringUtf8();
+            busy.add(region(i + 1, start, DecimalKeys.boundary(i + 1, count).toStringUtf8(), 0));
+        }
+        for (long now = 100; now <= 1_000; now += 100) {
+            busy.tick(now);
+        }
+        pd.reported.clear();
+        for (long now = 1_100; now <= 61_000; now += 100) {
+            busy.tick(now);
+        }
+        assertEquals(count, pd.reported.size());
+        assertEquals(count, pd.reported.stream().distinct().count());
+        // Each region may lack the writes of one sweep, which takes half a second.
+        assertEquals(6_090, busy.regions().stream().mapToDouble(r -> r.sizeMib).sum(), 50);
+    }
+
+    @Test
+    void theListenerGetsTheIdOfEachNewRegionAndPeerOnce() {
+        List<Long> ids = new ArrayList<>();
+        world.onNewId(ids::add);
+        SimRegion region = region(1, "", "", 10);
+        world.splitRegionAt(ByteString.copyFromUtf8("x"));
+        SplitID granted =
+                SplitID.newBuilder()
+                        .setNewRegionId(20)
+                        .addAllNewPeerIds(List.of(21L, 22L, 23L))
+                        .build();
+        world.splitGranted(region, pd.splits.get(0), List.of(granted));
+        world.execute(order(region).setChangePeerV2(changes("learner4")).build(), 0);
+        world.execute(order(region).setChangePeerV2(changes("add4")).build(), 0);
+        assertEquals(List.of(20L, 21L, 22L, 23L, 14L), ids);
+    }
+
+    @Test
     void everyCommandCountsWhetherItFitsOrNot() {
         SimRegion region = region(1, "", "", 10);
         RegionHeartbeatResponse order = order(region).setChangePeerV2(changes("remove2")).build();
