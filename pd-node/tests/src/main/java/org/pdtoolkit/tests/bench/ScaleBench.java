@@ -6,7 +6,6 @@ import static org.pdtoolkit.tests.bench.ScaleClient.range;
 import static org.pdtoolkit.tests.bench.ScaleClient.rule;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -175,19 +174,6 @@ public final class ScaleBench {
 
     /** Returns the member's live heap after a full GC, in MiB. */
     private static double liveMib(LocalCluster cluster) throws IOException {
-        Process jcmd =
-                new ProcessBuilder(
-                                Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
-                                Long.toString(cluster.nodes().get(0).pid()),
-                                "GC.class_histogram")
-                        .redirectErrorStream(true)
-                        .start();
-        String output = new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (!output.contains("\nTotal ")) {
-            throw new IOException("jcmd GC.class_histogram failed: " + output);
-        }
-        // The last line is "Total <objects> <bytes>".
-        String bytes = output.substring(output.stripTrailing().lastIndexOf(' ')).strip();
-        return Long.parseLong(bytes) / (double) (1 << 20);
+        return LiveHeap.of(cluster.nodes().get(0).pid()).mib();
     }
 }

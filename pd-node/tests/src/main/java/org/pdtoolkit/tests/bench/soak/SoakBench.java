@@ -1,0 +1,40 @@
+package org.pdtoolkit.tests.bench.soak;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** The entry point of {@code scripts/bench/soak}, which validates the arguments. */
+public final class SoakBench {
+    private SoakBench() {}
+
+    /**
+     * Exits with code 1 after a violation. Arguments: storage backend, whether to use local TSO,
+     * regions, minutes, seconds between faults, seed, directory.
+     */
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+        SoakRun.Options options =
+                new SoakRun.Options(
+                        arguments[0],
+                        Boolean.parseBoolean(arguments[1]),
+                        Integer.parseInt(arguments[2]),
+                        Duration.ofMinutes(Long.parseLong(arguments[3])),
+                        Duration.ofSeconds(Long.parseLong(arguments[4])),
+                        Long.parseLong(arguments[5]),
+                        Files.createDirectories(Path.of(arguments[6])));
+        // After an interrupt, leave no member behind, not even a paused one.
+        Runtime.getRuntime()
+                .addShutdownHook(
+                        new Thread(
+                                () ->
+                                        ProcessHandle.current()
+                                                .children()
+                                                .forEach(ProcessHandle::destroyForcibly)));
+        boolean passed;
+        try (SoakRun run = new SoakRun(options)) {
+            passed = run.run();
+        }
+        System.exit(passed ? 0 : 1);
+    }
+}

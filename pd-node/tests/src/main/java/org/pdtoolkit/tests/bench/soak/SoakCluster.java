@@ -1,0 +1,241 @@
+package org.pdtoolkit.tests.bench.soak;
+
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.pdtoolkit.tests.process.LocalCluster;
+import org.pdtoolkit.tests.process.PdEndpoints;
+import org.pdtoolkit.tests.process.Ports;
+import org.pdtoolkit.wire.pdpb.PDGrpc;
+import org.pdtoolkit.wire.pdpb.RequestHeader;
+import org.pdtoolkit.wire.pdpb.ResponseHeader;
+
+/** Three members whose peer connections pass through relays, and the calls to them. */
+final class SoakCluster implements AutoCloseable {
+    static final int HEAP_MIB = 512;
+    static final List<String> MEMBERS = List.of("pd1", "pd2", "pd3");
+
+    /** How long the cluster may take for anything. Only a longer wait is a violation. */
+    static final Duration PATIENCE = Duration.ofMinutes(10);
+
+    private static final int CALL_SECONDS = 10;
+    private static final long RETRY_NANOS = 250_000_000;
+
+    /**
+     * Thresholds far below the defaults. With the defaults, an hour would not fill one log segment
+     * or compact any history, and a file that is never deleted would go unnoticed.
+     */
+    private static final List<String> FLAGS =
+            List.of(
+                    "--snapshot-count=500",
+                    "--snapshot-catchup-entries=50",
+                    "--auto-compaction-retention=2m",
+                    "--warm-up=false");
+
+    static final Map<String, String> STORAGE_OPTIONS =
+            Map.of(
+                    "file", "segment-bytes=1048576,log-cache-bytes=1048576,rewrite-bytes=1048576",
+                    "h2", "cache-bytes=1048576,journal-bytes=1048576,compact-bytes=1048576");
+
+    private final LocalCluster local;
+    private final Map<String, PeerRelay> relays = new TreeMap<>();
+    private volatile RequestHeader header = RequestHeader.getDefaultInstance();
+
+    SoakCluster(String storage, boolean localTso, Path directory) throws IOException {
+        StringJoiner initial = new StringJoiner(",", "--initial-cluster=", "");
+        for (String member : MEMBERS) {
+            relays.put(member, new PeerRelay(Ports.free(1)));
+            initial.add(member + "=" + relays.get(member).url());
+        }
+        List<String> flags = new ArrayList<>(FLAGS);
+        flags.add(initial.toString());
+        flags.add("--storage-options=" + STORAGE_OPTIONS.get(storage));
+        flags.add("--enable-local-tso=" + localTso);
+        local =
+                new LocalCluster(
+                        Collections.nCopies(MEMBERS.size(), storage),
+                        directory,
+                        flags,
+                        name ->
+                                List.of(
+                                        "-Xmn64m",
+                                        "-Xms192m",
+                                        "-Xmx" + HEAP_MIB + "m",
+                                        "-XX:+ExitOnOutOfMemoryError",
+                                        "-Dio.netty.leakDetection.level=simple"));
+        for (String member : MEMBERS) {
+            PeerRelay relay = relays.get(member);
+            // A member's peer port follows its client port.
+            relay.forwardTo(URI.create(local.clientUrl(member)).getPort() + 1);
+            local.node(member)
+                    .with(
+                            Map.of(
+                                    "PD_NODE_ADVERTISE_PEER_URLS",
+                                    relay.url(),
+                                    "PD_NODE_ZONE",
+                                    datacenter(member)));
+        }
+    }
+
+    static String datacenter(String member) {
+        return "dc-" + member;
+    }
+
+    void start() {
+        local.start();
+        await(
+                "cluster id",
+                () -> {
+                    header =
+                            RequestHeader.newBuilder()
+                                    .setClusterId(endpoints().clusterId())
+                                    .build();
+                    return header.getClusterId() != 0;
+                });
+    }
+
+    LocalCluster local() {
+        return local;
+    }
+
+    PdEndpoints endpoints() {
+        return local.endpoints();
+    }
+
+    RequestHeader header() {
+        return header;
+    }
+
+    /** Waits for a PD leader and returns its name. */
+    String leader() {
+        return local.awaitLeader(PATIENCE);
+    }
+
+    /** Returns a channel to the PD leader, waiting for one if necessary. */
+    ManagedChannel channel() {
+        return endpoints().channel(local.clientUrl(leader()));
+    }
+
+    PDGrpc.PDBlockingStub pd() {
+        return PDGrpc.newBlockingStub(channel()).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** Treats an error in a response header like a failed call. */
+    static void require(ResponseHeader response) {
+        if (response.hasError()) {
+            throw Status.UNAVAILABLE
+                    .withDescription(response.getError().toString())
+                    .asRuntimeException();
+        }
+    }
+
+    /** Sends a request to a member and returns the response body, if the status is 200. */
+    String http(String member, String method, String path, String body) throws IOException {
+        HttpURLConnection connection =
+                (HttpURLConnection)
+                        URI.create(local.clientUrl(member) + path).toURL().openConnection();
+        connection.setConnectTimeout(CALL_SECONDS * 1_000);
+        connection.setReadTimeout(CALL_SECONDS * 1_000);
+        connection.setRequestMethod(method);
+        if (!body.isEmpty()) {
+            byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
+            connection.setDoOutput(true);
+            connection.setRequestProperty("Content-Type", "application/json");
+            // In streaming mode, the JDK does not repeat a failed POST.
+            connection.setFixedLengthStreamingMode(bytes.length);
+            connection.getOutputStream().write(bytes);
+        }
+        int status = connection.getResponseCode();
+        try (InputStream in =
+                status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
+            String response =
+                    in == null ? "" : new String(in.readAllBytes(), StandardCharsets.UTF_8);
+            if (status != 200) {
+                throw new IOException(method + " " + path + ": " + status + " " + response.strip());
+            }
+            return response;
+        }
+    }
+
+    /** Calls to the cluster, which fail during a fault. */
+    interface Calls {
+        void run() throws IOException;
+    }
+
+    /** Repeats the calls until they succeed. */
+    void retry(String what, Calls calls) {
+        String[] last = {""};
+        try {
+            await(
+                    what,
+                    () -> {
+                        try {
+                            calls.run();
+                            return true;
+                        } catch (IOException | StatusRuntimeException e) {
+                            last[0] = "; last error: " + e.getMessage();
+                            return false;
+                        }
+                    });
+        } catch (IllegalStateException e) {
+            throw new IllegalStateException(e.getMessage() + last[0], e);
+        }
+    }
+
+    /** Polls a condition a few times per second. */
+    void await(String what, BooleanSupplier condition) {
+        LocalCluster.await(
+                what,
+                PATIENCE,
+                () -> {
+                    if (condition.getAsBoolean()) {
+                        return true;
+                    }
+                    LockSupport.parkNanos(RETRY_NANOS);
+                    return false;
+                });
+    }
+
+    /** Breaks the connections that other members have dialed to this one. */
+    void breakIncoming(String member) {
+        relays.get(member).breakAll();
+    }
+
+    /** Breaks the connections that this member has dialed to the others. */
+    void breakOutgoing(String member) {
+        relays.forEach(
+                (name, relay) -> {
+                    if (!name.equals(member)) {
+                        relay.breakFrom(relays.get(member).url());
+                    }
+                });
+    }
+
+    void mendLinks() {
+        relays.values().forEach(PeerRelay::mend);
+    }
+
+    @Override
+    public void close() throws IOException {
+        local.close();
+        for (PeerRelay relay : relays.values()) {
+            relay.close();
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package org.pdtoolkit.tests.bench.soak;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.pdtoolkit.tests.check.TsoHistory;
+import org.pdtoolkit.wire.pdpb.Region;
+
+/** Plants a violation for each check that needs no cluster. */
+class SoakChecksTest {
+    @Test
+    void anAcknowledgedValueMustBeReadUnlessAnUnacknowledgedWriteArrivesLate() {
+        Register register = new Register();
+        register.acknowledged(register.next());
+        long late = register.next();
+        register.acknowledged(register.next());
+        assertFalse(register.accepts(value -> value == 1), "the value before the last");
+        assertFalse(register.accepts(value -> false), "no value");
+        assertTrue(register.accepts(value -> value == 3));
+        assertTrue(register.accepts(value -> value == late));
+        assertFalse(register.accepts(value -> value == 3), "a write takes effect only once");
+    }
+
+    @Test
+    void aRepeatedIdIsAViolation() {
+        List<String> logged = new ArrayList<>();
+        IdCheck ids = new IdCheck(new Violations(logged::add));
+        List.of(7L, 400_000L, 8L, 7L).forEach(ids::add);
+        assertEquals(List.of("VIOLATION: id 7 was allocated twice"), logged);
+    }
+
+    private static TsoHistory received(long time, long timestamp) {
+        TsoHistory history = new TsoHistory();
+        history.add(time, time + 1, timestamp, timestamp);
+        return history;
+    }
+
+    @Test
+    void timestampsAreComparedAcrossRounds() {
+        List<TsoHistory> first = List.of(received(0, 10), received(2, 20));
+        assertEquals(
+                List.of(),
+                TimestampCheck.violations(first, List.of(received(4, 30), received(6, 40))));
+        assertEquals(
+                1,
+                TimestampCheck.violations(first, List.of(received(4, 15), received(6, 40))).size());
+    }
+
+    @Test
+    void localTimestampsAreUniqueAndOrderedOnlyAgainstGlobalOnes() {
+        TsoHistory global = received(0, 10);
+        assertEquals(0, localViolations(global, received(2, 30), received(4, 20)));
+        assertEquals(1, localViolations(global, received(2, 30), received(4, 30)));
+        assertEquals(1, localViolations(global, received(2, 30), received(4, 5)));
+    }
+
+    private static int localViolations(TsoHistory... histories) {
+        return TimestampCheck.violations(List.of(), List.of(histories)).size();
+    }
+
+    private static Region region(long id, String start, String end) {
+        Region.Builder region = Region.newBuilder();
+        region.getRegionBuilder()
+                .setId(id)
+                .setStartKey(ByteString.copyFromUtf8(start))
+                .setEndKey(ByteString.copyFromUtf8(end));
+        return region.build();
+    }
+
+    @Test
+    void regionsMustCoverTheKeySpaceAndEqualThoseOfTheStores() {
+        Region left = region(1, "", "m");
+        List<Region> stores = List.of(left, region(2, "m", ""));
+        assertEquals(Optional.empty(), RegionCheck.difference(stores, stores));
+        Region.Builder otherLeader = stores.get(1).toBuilder();
+        otherLeader.getLeaderBuilder().setId(9);
+        for (Region right : List.of(region(3, "m", ""), otherLeader.build())) {
+            assertTrue(RegionCheck.difference(stores, List.of(left, right)).isPresent());
+        }
+        assertTrue(RegionCheck.difference(stores, List.of(left)).isPresent());
+        for (List<Region> broken :
+                List.of(
+                        List.of(left),
+                        List.of(left, region(2, "a", "")),
+                        List.of(left, region(2, "x", "")))) {
+            assertTrue(RegionCheck.difference(broken, broken).orElseThrow().startsWith("gap"));
+        }
+    }
+}
