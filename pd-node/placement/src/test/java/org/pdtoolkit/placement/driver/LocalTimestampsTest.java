@@ -1,6 +1,7 @@
 package org.pdtoolkit.placement.driver;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,6 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.group.Member;
@@ -18,6 +21,7 @@ import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.sim.SimCluster;
 import org.pdtoolkit.placement.sim.SimNode;
 import org.pdtoolkit.placement.sim.World;
+import org.pdtoolkit.placement.tso.Timestamps;
 
 /** Tests Local TSO with six members in three datacentres, without random faults. */
 class LocalTimestampsTest {
@@ -96,6 +100,46 @@ class LocalTimestampsTest {
         PlacementException refused =
                 assertThrows(PlacementException.class, () -> leader.driver().allocateTimestamps(1));
         assertEquals(PlacementError.TSO_SHARED, refused.error());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {20, 100, 300, 800})
+    void aGlobalTimestampTakesOneRoundTripAndStaysNearTheClock(long roundTripMillis) {
+        awaitAll();
+        // Let the clocks pass the upper bounds above which the allocators started.
+        cluster.run(10 * World.SECOND);
+        SimNode leader = cluster.servingNode().orElseThrow();
+        leader.peerDelayNanos = roundTripMillis * World.MILLI / 2;
+        for (int i = 0; i < 60; i++) {
+            long before = Math.max(local("dc-1"), Math.max(local("dc-2"), local("dc-3")));
+            long began = cluster.world.now();
+            long global = global(1);
+            long tookMillis = (cluster.world.now() - began) / World.MILLI;
+            // The first request measures the round trip.
+            long trips = i == 0 ? 2 : 1;
+            assertTrue(tookMillis < (trips + 0.5) * roundTripMillis, i + " took " + tookMillis);
+            assertTrue(global > before);
+            long aheadMillis = Timestamps.physicalMillis(global) - leader.wall();
+            assertTrue(aheadMillis < roundTripMillis, i + " is ahead by " + aheadMillis);
+            // Send the first half of the requests back to back, and the others after pauses.
+            cluster.run(i < 30 ? 0 : 333 * World.MILLI);
+        }
+    }
+
+    @Test
+    void aGlobalRequestTimesOutIfAnAllocatorStaysAhead() {
+        awaitAll();
+        SimNode leader = cluster.servingNode().orElseThrow();
+        leader.peerDelayNanos = 100 * World.MILLI;
+        SimNode runaway = allocator(leader.id <= 2 ? "dc-2" : "dc-1").orElseThrow();
+        long timestamp = local("dc-1");
+        CompletableFuture<Long> answer = leader.driver().allocateGlobalTimestamps(1);
+        for (int i = 0; i < 40; i++) {
+            timestamp += Timestamps.of(1_000, 0);
+            assertFalse(runaway.driver().syncMaxTimestamp(timestamp).isCompletedExceptionally());
+            cluster.run(100 * World.MILLI);
+        }
+        assertTrue(answer.isCompletedExceptionally(), answer.toString());
     }
 
     @Test

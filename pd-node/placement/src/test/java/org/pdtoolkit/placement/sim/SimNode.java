@@ -59,6 +59,9 @@ public final class SimNode {
     /** Delay of reads before they reach the Raft group. */
     public long readDelayNanos;
 
+    /** Additional delay of this member's calls to other members, in each direction. */
+    public long peerDelayNanos;
+
     /** If set, conditional writes have no effect and report an unknown outcome. */
     public boolean refuseWrites;
 

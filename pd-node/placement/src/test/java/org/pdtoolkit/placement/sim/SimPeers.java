@@ -93,6 +93,7 @@ final class SimPeers implements AllocatorPeers {
 
     private long latency() {
         double chaos = Math.max(from.chaos, 0);
-        return chaos > 0 ? world.between(World.MILLI / 10, 5 * World.MILLI) : World.MILLI / 2;
+        return from.peerDelayNanos
+                + (chaos > 0 ? world.between(World.MILLI / 10, 5 * World.MILLI) : World.MILLI / 2);
     }
 }

@@ -56,12 +56,15 @@ public final class GlobalAllocator implements LeaderService {
 
     /**
      * Initial margin for retrying a global allocation after a local allocator was found to be
-     * ahead: the retry starts this far above that allocator's timestamp. The margin doubles with
-     * each retry.
+     * ahead: the retry starts a round trip and this margin above that allocator's timestamp. The
+     * margin doubles with each retry.
      */
     private static final long HEADROOM_MILLIS = 1;
 
     private static final int HEADROOM_DOUBLINGS_MAX = 9;
+
+    /** The timeout of a call to an allocator. A longer round trip is a pause of this process. */
+    private static final long ROUND_TRIP_MILLIS_MAX = 1_000;
 
     /**
      * Asks a member, possibly this one, to advance its Local TSO allocators past a timestamp.
@@ -106,6 +109,9 @@ public final class GlobalAllocator implements LeaderService {
      * allocators; empty if no synchronization is running.
      */
     private List<Request> round = List.of();
+
+    /** Duration of the last synchronization in this term, or 0 before the first. */
+    private long roundTripMillis;
 
     private int tries;
     private long nextTryNanos;
@@ -205,6 +211,7 @@ public final class GlobalAllocator implements LeaderService {
         syncTargets.clear();
         assignedSuffixes.clear();
         trying = false;
+        roundTripMillis = 0;
         waiting.addAll(round);
         round = List.of();
         while (!waiting.isEmpty()) {
@@ -283,7 +290,7 @@ public final class GlobalAllocator implements LeaderService {
         }
         long now = time.monotonicNanos();
         if (!round.isEmpty() && !trying && now >= nextTryNanos) {
-            attempt(0);
+            attempt(positionOnArrival());
         }
         begin();
     }
@@ -304,7 +311,19 @@ public final class GlobalAllocator implements LeaderService {
         }
         round = taken;
         tries = 0;
-        attempt(0);
+        attempt(positionOnArrival());
+    }
+
+    /**
+     * Returns a timestamp that the allocators' clocks will not have reached when a call arrives.
+     * The lead is less than a round trip, so consecutive rounds cannot outrun the clock.
+     */
+    private long positionOnArrival() {
+        if (roundTripMillis == 0) {
+            return 0;
+        }
+        window.moveToNow();
+        return window.oracle().last() + Timestamps.of(roundTripMillis * 3 / 4, 0);
     }
 
     /**
@@ -336,6 +355,7 @@ public final class GlobalAllocator implements LeaderService {
         window.moveToNow();
         long sum = mine.stream().mapToLong(Request::count).sum();
         long last = window.oracle().allocate(sum);
+        long sentNanos = time.monotonicNanos();
         // Contact only the allocators known now: one that registers later starts above this range.
         SortedMap<String, Long> targets = new TreeMap<>(syncTargets);
         List<CompletableFuture<PdDatacentres.SyncResult>> answers =
@@ -347,6 +367,8 @@ public final class GlobalAllocator implements LeaderService {
                 .thenAccept(
                         all -> {
                             if (mine == round) {
+                                long millis = (time.monotonicNanos() - sentNanos) / NANOS_PER_MILLI;
+                                roundTripMillis = Math.min(millis, ROUND_TRIP_MILLIS_MAX);
                                 checkResponses(last - sum + 1, targets, answers);
                             }
                         });
@@ -367,11 +389,17 @@ public final class GlobalAllocator implements LeaderService {
                     "the Local TSO allocators of these datacentres have moved to another"
                             + " member or stopped: "
                             + String.join(", ", missing));
-        } else if (largest >= first) {
-            int doublings = Math.min(tries - 1, HEADROOM_DOUBLINGS_MAX);
-            attempt(largest + Timestamps.of(HEADROOM_MILLIS << doublings, 0));
-        } else {
+        } else if (largest < first) {
             completeRound(first);
+        } else if (time.monotonicNanos() >= round.get(0).untilNanos()) {
+            retry(
+                    "a Local TSO allocator was ahead in each of "
+                            + tries
+                            + " attempts; check the members' clocks");
+        } else {
+            // The allocator's clock advances by a round trip until the next call arrives.
+            int doublings = Math.min(tries - 1, HEADROOM_DOUBLINGS_MAX);
+            attempt(largest + Timestamps.of(roundTripMillis + (HEADROOM_MILLIS << doublings), 0));
         }
     }
 
