@@ -15,9 +15,10 @@ final class TuningKeys {
             key("warm-up", ConfigType.bool(), Group.TUNING)
                     .defaults("true")
                     .doc(
-                            "Warm up the JVM with synthetic region heartbeats after the"
-                                    + " start. This costs a few seconds of CPU, and speeds up the"
-                                    + " first real heartbeats that the member handles as leader.")
+                            "Warm up the JVM with synthetic region heartbeats on a follower"
+                                    + " that knows at least 10,000 regions. This costs a few"
+                                    + " seconds of CPU, and speeds up the first real heartbeats"
+                                    + " that the member handles as leader.")
                     .register(LIST::add);
 
     static final ConfigKey<Boolean> TSO_FAST_PATH =
