@@ -66,6 +66,11 @@ final class GroupView implements Consensus {
     }
 
     @Override
+    public void retainLease(long id) {
+        state.retainedLease(id);
+    }
+
+    @Override
     public List<Member> members() {
         return membership.members();
     }

@@ -4,7 +4,7 @@ package org.pdtoolkit.placement;
 public enum StepDownReason {
     /** This member is no longer Raft leader in the Raft term in which it became PD leader. */
     RAFT_LEADERSHIP_LOST("raft leadership lost"),
-    /** The lease was not renewed in time, or no longer exists. */
+    /** The lease no longer exists, or a Local TSO allocator did not renew it in time. */
     LEASE_LOST("leader lease lost"),
     /** The leader key was deleted, or a conditional write found that it had changed. */
     LEADER_KEY_LOST("leader key lost"),

@@ -107,6 +107,13 @@ final class Raft {
         }
     }
 
+    void tickHeartbeatOnly() {
+        if (role == Role.LEADER) {
+            heartbeatElapsed++;
+            heartbeatIfDue();
+        }
+    }
+
     private void tickElection() {
         electionElapsed = Math.min(electionElapsed + 1, ELAPSED_TICKS_MAX);
         if (isPromotable() && electionElapsed >= electionTimeoutTicks()) {
@@ -149,6 +156,10 @@ final class Raft {
                 abortTransfer("timed out");
             }
         }
+        heartbeatIfDue();
+    }
+
+    private void heartbeatIfDue() {
         if (role == Role.LEADER && heartbeatElapsed >= config.heartbeatTicks()) {
             heartbeatElapsed = 0;
             leaderRole.broadcastHeartbeat();

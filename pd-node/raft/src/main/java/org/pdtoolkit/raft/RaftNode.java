@@ -94,6 +94,15 @@ public final class RaftNode {
     }
 
     /**
+     * Advances only a leader's heartbeat timer. Calling this instead of {@link #tick} postpones the
+     * election timeout, the quorum check and the timeout of a transfer by one tick.
+     */
+    public void tickHeartbeatOnly() {
+        raft.tickHeartbeatOnly();
+        verifyState();
+    }
+
+    /**
      * Processes a message from another node or from a storage thread.
      *
      * @throws RaftException STEP_LOCAL_MESSAGE, STEP_PEER_NOT_FOUND, PROPOSAL_DROPPED

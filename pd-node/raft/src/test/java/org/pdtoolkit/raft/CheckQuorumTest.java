@@ -39,6 +39,25 @@ class CheckQuorumTest {
     }
 
     @Test
+    void aHeartbeatOnlyTickSendsHeartbeatsButRunsNoTimeout() {
+        group.elect(1);
+        for (int i = 0; i < 100; i++) {
+            group.node(1).tickHeartbeatOnly();
+            group.tick(2, 1);
+            group.settle();
+            assertEquals(1, group.node(2).leader());
+        }
+        group.isolate(1);
+        for (int i = 0; i < 100; i++) {
+            group.node(1).tickHeartbeatOnly();
+            group.node(2).tickHeartbeatOnly();
+            group.settle();
+        }
+        assertEquals(Role.LEADER, group.node(1).role());
+        assertEquals(1, group.node(2).leader());
+    }
+
+    @Test
     void aNewLeaderNeedsTheLeaseOfTheOldOneToRunOut() {
         group.elect(1);
         group.elect(3);

@@ -39,8 +39,9 @@ public interface Consensus {
     /**
      * Returns the {@link System#nanoTime} deadline before which no other member can become Raft
      * leader, except by a leader transfer. This is the send time of the last heartbeat that a
-     * quorum acknowledged, plus the election timeout, minus the clock drift margin. Returns {@link
-     * Long#MIN_VALUE} if this member is not leader.
+     * quorum acknowledged, plus the voters' no-vote period, minus the clock drift margin. Returns
+     * {@link Long#MIN_VALUE} if this member is not leader, and {@link Long#MAX_VALUE} if it leads
+     * as the only voter.
      */
     long quorumDeadlineNanos();
 
@@ -49,6 +50,12 @@ public interface Consensus {
      * completed fsync extends the deadline, so it passes when the disk stalls.
      */
     long diskDeadlineNanos();
+
+    /**
+     * Keeps a lease from expiring while this member is Raft leader, however late its renewals are.
+     * The lease can still be revoked. Replaces the previously retained lease; 0 retains none.
+     */
+    default void retainLease(long id) {}
 
     /** Returns the members in id order. */
     List<Member> members();

@@ -122,6 +122,18 @@ public final class LeaseTable {
     }
 
     /**
+     * Resets a lease to its full TTL even if it is overdue. Does nothing if the lease does not
+     * exist or this member is not leader.
+     */
+    public synchronized void restart(long id, long nowNanos) {
+        long now = advanceClock(nowNanos);
+        Lease lease = leases.get(id);
+        if (leading && lease != null) {
+            setExpiry(lease, after(now, lease.ttlSeconds));
+        }
+    }
+
+    /**
      * Returns the expired leases to revoke, most overdue first. A lease is returned again after
      * three seconds if it still exists. Empty if this member is not leader.
      */

@@ -39,6 +39,15 @@ class LeaseTableTest {
     }
 
     @Test
+    void aRestartRevivesOnlyTheNamedLease() {
+        table.promote(0, 0);
+        table.restart(2, 60 * SECOND);
+        table.restart(99, 60 * SECOND);
+        assertEquals(List.of(1L), expired(60 * SECOND));
+        assertEquals(5, table.renew(2, 65 * SECOND - 1));
+    }
+
+    @Test
     void aStallExtendsTheLeases() {
         table.promote(0, 0);
         table.extendAll(60 * SECOND);

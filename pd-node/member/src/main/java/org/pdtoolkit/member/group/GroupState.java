@@ -6,8 +6,9 @@ import org.pdtoolkit.raft.Role;
 /**
  * The state of the Raft group that the node's threads share through volatile fields.
  *
- * <p>Each field has one writer. Reads of several fields are not atomic, so a decision based on
- * several fields must be safe for any mix of old and new values.
+ * <p>Each field has one writer, except the quorum deadline, which is written under this object's
+ * lock. Reads of several fields are not atomic, so a decision based on several fields must be safe
+ * for any mix of old and new values.
  */
 public final class GroupState {
     /** The leader, role and term as of the last Ready. Written only by the consensus thread. */
@@ -23,6 +24,7 @@ public final class GroupState {
     private volatile long quorumDeadlineNanos = Long.MIN_VALUE;
     private volatile long diskDeadlineNanos = Long.MIN_VALUE;
     private volatile Set<Long> activePeers = Set.of();
+    private volatile long retainedLease;
     private volatile long leaderChanges;
     private volatile long committedIndex;
     private volatile long appliedIndex;
@@ -36,7 +38,7 @@ public final class GroupState {
     }
 
     /** Publishes the current leader, role and term. Called only on the consensus thread. */
-    public void softState(SoftState now, long nowNanos) {
+    public synchronized void softState(SoftState now, long nowNanos) {
         if (now.role() != Role.LEADER || now.term() != softState.term()) {
             // The role or term has changed, so clear the deadline until which this member may serve
             // as leader. The quorum acknowledgement behind that deadline is valid only in its own
@@ -109,8 +111,25 @@ public final class GroupState {
         return quorumDeadlineNanos;
     }
 
-    public void quorumDeadlineNanos(long deadline) {
+    /** Opens or closes the fence. Called only on the consensus thread. */
+    public synchronized void quorumDeadlineNanos(long deadline) {
         quorumDeadlineNanos = deadline;
+    }
+
+    /** Moves the quorum deadline forward, unless the fence was closed or {@code term} has ended. */
+    public synchronized void extendQuorumDeadline(long term, long deadline) {
+        if (quorumDeadlineNanos != Long.MIN_VALUE && softState.term() == term) {
+            quorumDeadlineNanos = Math.max(quorumDeadlineNanos, deadline);
+        }
+    }
+
+    /** Returns the lease that must not expire while this member leads, or 0. */
+    public long retainedLease() {
+        return retainedLease;
+    }
+
+    public void retainedLease(long id) {
+        retainedLease = id;
     }
 
     public long diskDeadlineNanos() {

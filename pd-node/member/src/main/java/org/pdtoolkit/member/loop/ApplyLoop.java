@@ -459,8 +459,17 @@ public final class ApplyLoop implements Worker {
     /** Returns the expired leases, or an empty list if this member is not the leader. */
     public List<Long> expiredLeases() {
         return leasesTerm != 0
-                ? machine.leases().expired(context.now(), EXPIRED_LEASES_MAX)
+                ? machine.leases().expired(restartRetainedLease(), EXPIRED_LEASES_MAX)
                 : List.of();
+    }
+
+    /**
+     * Restarts the PD leader's lease, and returns a time at which that lease is therefore valid.
+     */
+    private long restartRetainedLease() {
+        long now = context.now();
+        machine.leases().restart(state.retainedLease(), now);
+        return now;
     }
 
     /**
@@ -476,7 +485,7 @@ public final class ApplyLoop implements Worker {
         if (leasesTerm == 0) {
             throw new KvException(KvError.NOT_LEADER);
         }
-        return machine.leases().renew(id, context.now());
+        return machine.leases().renew(id, restartRetainedLease());
     }
 
     /** Returns a lease's status according to this leader's clock. */

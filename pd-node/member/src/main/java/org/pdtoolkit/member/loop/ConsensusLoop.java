@@ -65,6 +65,8 @@ public final class ConsensusLoop implements Worker {
     private final RuntimeOptions options;
     private final VoterPromise promise;
     private final FastFailover succession;
+    private final FenceHeartbeats fence;
+    private final ElectionTimer timer;
     private final MembershipRules rules;
     private final ArrayBlockingQueue<Runnable> mailbox = new ArrayBlockingQueue<>(MAILBOX_MAX);
     private final Queue<SnapshotReport> snapshotReports = new ConcurrentLinkedQueue<>();
@@ -76,7 +78,6 @@ public final class ConsensusLoop implements Worker {
 
     private final Map<Long, Long> lastActive = new HashMap<>();
     private final Set<CompletableFuture<Void>> transfers = ConcurrentHashMap.newKeySet();
-    private final Map<Long, Integer> promises = new ConcurrentHashMap<>();
     private volatile boolean running = true;
     private volatile Runnable onElection = () -> {};
 
@@ -132,6 +133,8 @@ public final class ConsensusLoop implements Worker {
         this.proposals = new ProposalQueue(raft, rules, MAILBOX_MAX);
         this.forwarded = new ForwardedProposals(context, raft, proposals, FORWARDED_MAX);
         this.reads = new ReadRounds(context, raft);
+        this.fence = new FenceHeartbeats(context, raft.id(), state, transport, promise);
+        this.timer = new ElectionTimer(context, raft, state, transport, promise);
         this.succession =
                 new FastFailover(
                         context, raft, transport, promise, () -> mailbox.offer(this::pollFailover));
@@ -141,13 +144,18 @@ public final class ConsensusLoop implements Worker {
 
     /** Schedules a tick. Pending ticks are coalesced to avoid a burst after a stall. */
     public void tick() {
+        fence.send();
         tickDue.set(true);
         mailbox.offer(WAKE);
     }
 
     /** Queues a message from a peer. Drops the message if the mailbox is full. */
     public void step(Message message) {
-        mailbox.offer(() -> onMessage(message));
+        if (!FenceHeartbeats.matches(message)
+                || !fence.receive(
+                        message, context.now() - tickedNanos <= options.diskFenceNanos())) {
+            mailbox.offer(() -> onMessage(message));
+        }
     }
 
     /**
@@ -205,7 +213,7 @@ public final class ConsensusLoop implements Worker {
 
     /** Records how long the peer refuses to vote after a heartbeat; each member has its own. */
     public void setPeerPromise(long peer, int millis) {
-        promises.put(peer, millis);
+        fence.setPromise(peer, millis);
     }
 
     /**
@@ -296,15 +304,15 @@ public final class ConsensusLoop implements Worker {
     private void onTick() {
         tickedNanos = context.now();
         boolean led = raft.role() == Role.LEADER;
-        raft.tick();
+        timer.tick();
         noteLostLeadership(led);
         promise.tick(context.now()).forEach(this::prepareAndStep);
         pollFailover();
         reads.dropStale();
         if (raft.role() == Role.LEADER) {
-            // Send a read-index request on every tick, so that a quorum keeps confirming this
-            // leader.
-            reads.confirmLeadership();
+            if (state.leadingTerm() == raft.term()) {
+                openFence(); // A rejected removal of this member leaves the fence closed.
+            }
             publishActivity();
             long now = context.now();
             if (state.diskDeadlineNanos() - now < options.diskFenceNanos() / 2) {
@@ -371,7 +379,7 @@ public final class ConsensusLoop implements Worker {
         }
         prepareAndStep(message);
         if (VoterPromise.fromLeader(message, raft.leader(), raft.term())) {
-            promise.renew(context.now());
+            promise.follow(raft.leader(), raft.term(), context.now());
         }
     }
 
@@ -409,6 +417,7 @@ public final class ConsensusLoop implements Worker {
      */
     private void noteLostLeadership(boolean led) {
         if (led && raft.role() != Role.LEADER) {
+            closeFence();
             promise.renew(context.now());
         }
     }
@@ -495,10 +504,8 @@ public final class ConsensusLoop implements Worker {
         if (!ready.committedEntries().isEmpty()) {
             handOver(ready.committedEntries());
             List<Entry> committed = ready.committedEntries();
-            if (mayLead()
-                    && state.quorumDeadlineNanos() == Long.MIN_VALUE
-                    && committed.get(committed.size() - 1).term() == raft.term()) {
-                onEstablished();
+            if (committed.get(committed.size() - 1).term() == raft.term()) {
+                openFence();
             }
         }
         raft.advance();
@@ -602,39 +609,21 @@ public final class ConsensusLoop implements Worker {
     }
 
     /**
-     * Called when the first entry of the term is committed. A quorum has then responded since the
+     * Call once the first entry of the term is committed. A quorum has then responded since the
      * election, which confirms leadership sooner than the first heartbeat round.
      */
-    private void onEstablished() {
-        state.quorumDeadlineNanos(electedNanos + fenceNanos());
-        apply.execute(onElection);
+    private void openFence() {
+        if (mayLead() && state.quorumDeadlineNanos() == Long.MIN_VALUE) {
+            fence.open(raft.term(), raft.status().confState(), electedNanos);
+            apply.execute(onElection);
+        }
     }
 
     private void onRead(ReadState read) {
         ReadRounds.Round round = reads.takeRound(read);
-        if (round == null) {
-            return;
-        }
-        if (mayLead() && raft.term() == round.ledTerm()) {
-            // A quorum acknowledged heartbeats sent at or after sentNanos. No other leader can be
-            // elected within fenceNanos() of that time, so this leader may serve until then.
-            state.quorumDeadlineNanos(round.sentNanos() + fenceNanos());
-        }
-        if (!round.waiting().isEmpty()) {
+        if (round != null) {
             apply.execute(() -> apply.release(read.index(), round.waiting()));
         }
-    }
-
-    /**
-     * Returns how long this leader may keep serving after it sent a heartbeat that a quorum
-     * acknowledged: the shortest no-vote period ({@link VoterPromise}) of any member.
-     */
-    private long fenceNanos() {
-        int millis = options.promiseMillis();
-        for (int promised : promises.values()) {
-            millis = Math.min(millis, promised);
-        }
-        return millis * 1_000_000L;
     }
 
     /**
@@ -666,9 +655,10 @@ public final class ConsensusLoop implements Worker {
             if (one.type() == ChangeType.REMOVE_NODE) {
                 // Forget a peer's no-vote period only when that peer is removed. Do not prune by
                 // the member list, because a peer can report its period before it is added.
-                promises.remove(one.nodeId());
+                fence.forgetPromise(one.nodeId());
             }
         }
+        fence.onMembersChanged(members);
         alone = members.voters().equals(List.of(raft.id())) && members.votersOutgoing().isEmpty();
     }
 

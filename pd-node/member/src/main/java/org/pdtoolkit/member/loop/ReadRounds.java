@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.raft.RaftNode;
 import org.pdtoolkit.raft.ReadState;
-import org.pdtoolkit.raft.Role;
 
 /**
  * Batches linearizable reads: all reads of one loop iteration share one read-index request.
@@ -16,12 +15,8 @@ import org.pdtoolkit.raft.Role;
  * <p>Not thread-safe; use only on the consensus thread.
  */
 final class ReadRounds {
-    /**
-     * One read-index request and the reads that wait for it.
-     *
-     * @param ledTerm this member's term if it was the leader when it sent the request, otherwise 0
-     */
-    record Round(long sentNanos, long ledTerm, List<CompletableFuture<Void>> waiting) {}
+    /** One read-index request and the reads that wait for it. */
+    record Round(long sentNanos, List<CompletableFuture<Void>> waiting) {}
 
     private final NodeContext context;
     private final RaftNode raft;
@@ -52,18 +47,9 @@ final class ReadRounds {
         }
     }
 
-    /**
-     * Sends a read-index request even though no read is waiting, so that a quorum confirms this
-     * member's leadership.
-     */
-    void confirmLeadership() {
-        start(List.of());
-    }
-
     private void start(List<CompletableFuture<Void>> waiting) {
         long id = ++nextRound;
-        long ledTerm = raft.role() == Role.LEADER ? raft.term() : 0;
-        rounds.put(id, new Round(context.now(), ledTerm, waiting));
+        rounds.put(id, new Round(context.now(), waiting));
         raft.readIndex(ByteBuffer.allocate(Long.BYTES).putLong(id).array());
     }
 
@@ -89,18 +75,16 @@ final class ReadRounds {
     }
 
     private void countStale(Round round) {
-        if (!round.waiting().isEmpty()) {
-            context.timings().slowReadIndexes().increment();
-            context.timings()
-                    .failedReads()
-                    .add(
-                            round.waiting().stream()
-                                    .filter(
-                                            read ->
-                                                    read.isCompletedExceptionally()
-                                                            && !read.isCancelled())
-                                    .count());
-        }
+        context.timings().slowReadIndexes().increment();
+        context.timings()
+                .failedReads()
+                .add(
+                        round.waiting().stream()
+                                .filter(
+                                        read ->
+                                                read.isCompletedExceptionally()
+                                                        && !read.isCancelled())
+                                .count());
     }
 
     /**

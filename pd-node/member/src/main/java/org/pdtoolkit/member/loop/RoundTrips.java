@@ -26,8 +26,9 @@ public final class RoundTrips {
     }
 
     public void received(Message message, long now) {
-        Long since =
-                message.type() == MessageType.HEARTBEAT_RESP ? asked.remove(message.from()) : null;
+        boolean response =
+                message.type() == MessageType.HEARTBEAT_RESP && !FenceHeartbeats.matches(message);
+        Long since = response ? asked.remove(message.from()) : null;
         if (since != null) {
             times.record(now - since);
         }

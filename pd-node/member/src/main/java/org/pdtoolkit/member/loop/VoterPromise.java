@@ -17,7 +17,9 @@ import org.pdtoolkit.raft.MessageType;
  * <p>A vote request that arrives early is deferred until the promise expires. If it were dropped, a
  * slightly early candidate would have to wait for another election timeout.
  *
- * <p>Not thread-safe; use only on the consensus thread.
+ * <p>Thread-safe. A network thread calls {@link #extend}, and the consensus thread all other
+ * methods. Once the consensus thread has seen the promise expired, it may vote, so only that thread
+ * can start the next one.
  */
 public final class VoterPromise {
     private final long timeoutNanos;
@@ -27,8 +29,13 @@ public final class VoterPromise {
     private final Map<Long, Message> withheld = new LinkedHashMap<>();
 
     private long heardNanos;
-    private int ticks;
+    private long ticks;
     private boolean renew;
+
+    /** The leader whose heartbeats may {@link #extend} the promise, or 0, and its term. */
+    private long leader;
+
+    private long leaderTerm;
 
     /**
      * Creates the no-vote timer of one voter.
@@ -46,11 +53,42 @@ public final class VoterPromise {
      * Starts or renews the period in which this voter refuses to vote. Also called after a restart,
      * because the previous process may have acknowledged a heartbeat just before it exited.
      */
-    public void renew(long nowNanos) {
+    public synchronized void renew(long nowNanos) {
+        heardNanos = renew ? Math.max(heardNanos, nowNanos) : nowNanos;
         renew = true;
-        heardNanos = nowNanos;
         ticks = 0;
         withheld.clear();
+    }
+
+    /** Renews the promise after the Raft core has accepted a message from its leader. */
+    synchronized void follow(long newLeader, long term, long nowNanos) {
+        renew(nowNanos);
+        leader = newLeader;
+        leaderTerm = term;
+    }
+
+    /**
+     * Renews the promise for a heartbeat that the Raft core has not seen.
+     *
+     * @return false if the sender is not the followed leader, or this voter may have voted since
+     */
+    synchronized boolean extend(long from, long term, long nowNanos) {
+        if (leader == 0 || from != leader || term != leaderTerm) {
+            return false;
+        }
+        renew(nowNanos);
+        return true;
+    }
+
+    /** Makes {@link #extend} fail if the Raft core no longer follows the same leader. */
+    synchronized void stopExtendingUnless(long currentLeader, long term) {
+        if (currentLeader != leader || term != leaderTerm) {
+            leader = 0;
+        }
+    }
+
+    synchronized long silentTicks() {
+        return ticks;
     }
 
     /**
@@ -58,13 +96,13 @@ public final class VoterPromise {
      *
      * @return the deferred vote requests that may be processed now, as from {@link #due}
      */
-    List<Message> tick(long nowNanos) {
+    synchronized List<Message> tick(long nowNanos) {
         ticks++;
         return due(nowNanos);
     }
 
     /** Removes and returns the deferred vote requests if this voter is allowed to vote again. */
-    List<Message> due(long nowNanos) {
+    synchronized List<Message> due(long nowNanos) {
         if (withheld.isEmpty() || !isExpired(nowNanos)) {
             return List.of();
         }
@@ -73,7 +111,7 @@ public final class VoterPromise {
         return due;
     }
 
-    boolean hasDeferredRequests() {
+    synchronized boolean hasDeferredRequests() {
         return !withheld.isEmpty();
     }
 
@@ -81,16 +119,22 @@ public final class VoterPromise {
      * Returns the earliest time at which this voter may vote again. Voting may resume later than
      * that, because a minimum number of ticks must also pass.
      */
-    long endNanos() {
+    synchronized long endNanos() {
         return heardNanos + timeoutNanos;
     }
 
-    long silentMillis(long nowNanos) {
+    synchronized long silentMillis(long nowNanos) {
         return (nowNanos - heardNanos) / 1_000_000L;
     }
 
-    boolean isExpired(long nowNanos) {
-        return !renew || (nowNanos - heardNanos >= timeoutNanos && ticks >= timeoutTicks);
+    /** Returns whether this voter may vote. If so, {@link #extend} fails from now on. */
+    synchronized boolean isExpired(long nowNanos) {
+        boolean expired =
+                !renew || (nowNanos - heardNanos >= timeoutNanos && ticks >= timeoutTicks);
+        if (expired) {
+            leader = 0;
+        }
+        return expired;
     }
 
     /** Returns whether the message comes from the leader of this voter's current term. */
@@ -106,7 +150,7 @@ public final class VoterPromise {
      * Returns whether {@code message} may be passed to the core now. Otherwise the message is a
      * vote request, and is deferred until {@link #due} returns it.
      */
-    boolean admits(Message message, long nowNanos) {
+    synchronized boolean admits(Message message, long nowNanos) {
         boolean asksForVote =
                 message.type() == MessageType.VOTE || message.type() == MessageType.PRE_VOTE;
         if (!asksForVote || message.isTransferCampaign() || isExpired(nowNanos)) {

@@ -157,14 +157,25 @@ final class PeerLink {
         if (channel == null || channel.bytesBeforeUnwritable() <= unsentBytes) {
             return false;
         }
-        ByteBuf frame =
-                PeerFrame.encode(
-                        channel.alloc(),
-                        PeerFrame.Type.MESSAGE,
-                        out -> MessageCodec.encode(message, out));
+        ByteBuf frame = encode(channel, message);
         unsent.add(frame);
         unsentBytes += frame.readableBytes();
         return true;
+    }
+
+    /** Sends a message ahead of the queued ones. Returns false if it was dropped. Thread-safe. */
+    boolean sendNow(Message message) {
+        Channel channel = ready;
+        if (channel == null || !channel.isWritable()) {
+            return false;
+        }
+        channel.writeAndFlush(encode(channel, message), channel.voidPromise());
+        return true;
+    }
+
+    private static ByteBuf encode(Channel channel, Message message) {
+        return PeerFrame.encode(
+                channel.alloc(), PeerFrame.Type.MESSAGE, out -> MessageCodec.encode(message, out));
     }
 
     /** Sends all queued frames in one write, because each write wakes up the event loop. */

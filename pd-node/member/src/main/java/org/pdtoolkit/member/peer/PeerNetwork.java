@@ -32,6 +32,11 @@ public interface PeerNetwork extends AutoCloseable {
      */
     void addPeer(long id, List<URI> urls);
 
+    /** Sends a message without entries at once, or drops it. Thread-safe, unlike {@link #send}. */
+    default void sendNow(Message message) {
+        send(List.of(message));
+    }
+
     /**
      * Returns how long the connection that carries heartbeats to the peer (the control stream) has
      * been up, or a negative value if it is down.

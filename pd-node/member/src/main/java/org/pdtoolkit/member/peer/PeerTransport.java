@@ -354,6 +354,14 @@ public final class PeerTransport implements PeerNetwork {
     }
 
     @Override
+    public void sendNow(Message message) {
+        Peer peer = peers.get(message.to());
+        if (peer != null && !peer.control().sendNow(message)) {
+            traffic.add(message.to(), Count.SEND_FAILURES, 1);
+        }
+    }
+
+    @Override
     public void flush() {
         for (Peer peer : peers.values()) {
             peer.control().flush();

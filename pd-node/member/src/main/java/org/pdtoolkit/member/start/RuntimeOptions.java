@@ -52,8 +52,11 @@ public record RuntimeOptions(
         return (int) (voteWithheldNanos() / 1_000_000L * 95 / 100);
     }
 
-    /** Returns how long a completed fsync counts as proof that the disk works. */
+    /**
+     * Returns how long a completed fsync counts as proof that the disk works. A leader syncs again
+     * after half of this time, so it tolerates an fsync that takes two election timeouts.
+     */
     public long diskFenceNanos() {
-        return 2 * electionTimeoutMillis() * 1_000_000L;
+        return 4 * electionTimeoutMillis() * 1_000_000L;
     }
 }

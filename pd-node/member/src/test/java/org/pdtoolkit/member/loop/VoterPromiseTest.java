@@ -53,6 +53,29 @@ class VoterPromiseTest {
     }
 
     @Test
+    void onlyTheFollowedLeaderExtendsThePromise() {
+        VoterPromise promise = new VoterPromise(TIMEOUT, TICKS);
+        assertFalse(promise.extend(0, 0, 0));
+        promise.follow(2, 7, 0);
+        assertFalse(promise.extend(3, 7, 900));
+        assertFalse(promise.extend(2, 6, 900));
+        assertTrue(promise.extend(2, 7, 500));
+        assertTrue(promise.extend(2, 7, 400), "a thread that read the clock earlier");
+        assertEquals(500 + TIMEOUT, promise.endNanos());
+        promise.stopExtendingUnless(2, 8);
+        assertFalse(promise.extend(2, 7, 600));
+    }
+
+    @Test
+    void aVoterThatMayHaveVotedDoesNotExtendItsPromise() {
+        VoterPromise promise = new VoterPromise(TIMEOUT, TICKS);
+        promise.follow(2, 7, 0);
+        ticks(promise, TICKS, 0);
+        assertTrue(promise.admits(message(MessageType.VOTE), TIMEOUT));
+        assertFalse(promise.extend(2, 7, TIMEOUT));
+    }
+
+    @Test
     void aMemberThatNeverHeardOfALeaderVotesAtOnce() {
         assertTrue(new VoterPromise(TIMEOUT, TICKS).admits(message(MessageType.VOTE), 0));
     }

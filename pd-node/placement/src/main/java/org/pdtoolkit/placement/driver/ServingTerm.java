@@ -25,7 +25,7 @@ record ServingTerm(
         if (!fence.holds(term)) {
             throw new PlacementException(
                     PlacementError.NOT_LEADER,
-                    "cannot confirm leadership: the lease, quorum or disk check failed");
+                    "cannot confirm leadership: the quorum or disk check failed");
         }
         requireNoLocalAllocators();
         long timestamp = oracle.allocate(count);

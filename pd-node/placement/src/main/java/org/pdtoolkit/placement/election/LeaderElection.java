@@ -1,16 +1,11 @@
 package org.pdtoolkit.placement.election;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.kv.Compare;
 import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.Op;
@@ -69,7 +64,7 @@ public final class LeaderElection {
     private final Leadership leadership;
     private final List<LeaderService> duties;
     private final ServingGate promotion;
-    private final PlacementConfig config;
+    private final LeaderCampaign campaign;
     private final EventSink events;
     private final CampaignThrottle throttle = new CampaignThrottle();
     private final Bytes leaderKey;
@@ -131,7 +126,9 @@ public final class LeaderElection {
         this.successors = new Successors(consensus);
         this.duties = List.copyOf(duties);
         this.promotion = promotion;
-        this.config = config;
+        this.campaign =
+                new LeaderCampaign(
+                        kv, consensus, leadership, leaderKey, this.duties, config, events);
         this.events = events;
     }
 
@@ -243,7 +240,7 @@ public final class LeaderElection {
             campaign(consensus.term());
             return;
         }
-        long holder = pair == null ? 0 : holderOf(pair);
+        long holder = pair == null ? 0 : campaign.holderOf(pair);
         if (pair == null) {
             awaitLeader();
         } else if (holder == consensus.memberId()) {
@@ -256,11 +253,6 @@ public final class LeaderElection {
     /** Returns whether this member is the confirmed Raft leader and its disk is responsive. */
     private boolean mayCampaign() {
         return fence.isConfirmedRaftLeader() && fence.diskResponds();
-    }
-
-    private long holderOf(KeyValue pair) {
-        OptionalLong id = config.memberIdOf().apply(pair.value());
-        return id.orElse(0);
     }
 
     private void follow(long holder, long revision) {
@@ -316,7 +308,7 @@ public final class LeaderElection {
         attemptRaftTerm = consensus.term();
         knownLeaderId = 0;
         long mine = attempt;
-        remove(
+        campaign.removeStaleKey(
                 kv,
                 pair,
                 (result, error) -> {
@@ -338,22 +330,6 @@ public final class LeaderElection {
                 });
     }
 
-    private void remove(
-            OwnerThreadKv through, KeyValue pair, BiConsumer<OpResult.Txn, KvException> then) {
-        through.txn(
-                List.of(Compare.modRevision(leaderKey, pair.modRevision())),
-                List.of(Op.Delete.of(leaderKey)),
-                List.of(),
-                (result, error) -> {
-                    if (error == null && result.succeeded()) {
-                        events.accept(
-                                new PlacementEvent.StaleLeaderKeyRemoved(
-                                        holderOf(pair), pair.modRevision()));
-                    }
-                    then.accept(result, error);
-                });
-    }
-
     // --- watching the leader key
 
     private void keyChanged(WatchListener.Event change) {
@@ -370,7 +346,7 @@ public final class LeaderElection {
             case PUT -> {
                 // Only the creation of the key means a new leader; an overwrite does not.
                 if (pair.createRevision() == pair.modRevision()) {
-                    onLeaderKeyCreated(holderOf(pair), pair.modRevision());
+                    onLeaderKeyCreated(campaign.holderOf(pair), pair.modRevision());
                 }
             }
         }
@@ -399,81 +375,25 @@ public final class LeaderElection {
 
     // --- campaigning and leading
 
-    /**
-     * Deletes the stale leader key, if any, and acquires the key. The same transaction carries the
-     * initial writes of the leader services ({@link LeaderService#firstKey}).
-     *
-     * @param raftTerm the Raft term in which this member is leader or candidate
-     */
+    /** Campaigns in the Raft term in which this member is leader or candidate. */
     private void campaign(long raftTerm) {
         attempt++;
         attemptRaftTerm = raftTerm;
         state = State.CAMPAIGNING;
         knownLeaderId = 0;
         campaignStartNanos = time.monotonicNanos();
-        List<Op> reads = new ArrayList<>();
-        reads.add(Op.Range.of(leaderKey).asSerializable());
-        List<LeaderService> writing =
-                duties.stream().filter(duty -> duty.firstKey() != null).toList();
-        writing.forEach(duty -> reads.add(Op.Range.of(duty.firstKey()).asSerializable()));
         long mine = attempt;
-        kv.txn(
-                List.of(),
-                reads,
-                List.of(),
-                (found, error) -> {
-                    if (mine != attempt) {
-                        return;
-                    }
-                    if (error == null) {
-                        claim(found, writing);
-                    } else {
-                        campaignLost(error.getMessage());
-                    }
-                });
-    }
-
-    /** Pipelines the stale key's delete, lease grant and put. Fails if {@code found} is stale. */
-    private void claim(OpResult.Txn found, List<LeaderService> writing) {
-        OwnerThreadKv ballot = kv.asLeaderOf(attemptRaftTerm);
-        KeyValue stale = pair(found, 0);
-        if (stale != null) {
-            remove(ballot, stale, (result, error) -> {});
-        }
-        List<Compare> unchanged = new ArrayList<>();
-        Map<Bytes, Bytes> firstValues = new LinkedHashMap<>();
-        for (int i = 0; i < writing.size(); i++) {
-            Bytes key = writing.get(i).firstKey();
-            KeyValue stored = pair(found, i + 1);
-            Bytes value = writing.get(i).firstValue(stored);
-            if (value != null) {
-                unchanged.add(Compare.modRevision(key, stored == null ? 0 : stored.modRevision()));
-                firstValues.put(key, value);
-            }
-        }
-        long mine = attempt;
-        leadership.campaignAsRaftLeader(
-                ballot,
-                attemptRaftTerm,
-                newLeaseId(),
-                unchanged,
-                firstValues,
+        campaign.run(
+                raftTerm,
+                () -> mine == attempt,
+                revision -> watch.open(revision + 1),
                 outcome -> {
-                    if (mine != attempt) {
-                        if (outcome.term() != null) {
-                            leadership.reset(outcome.term());
-                        }
-                    } else if (outcome.term() == null) {
+                    if (outcome.term() == null) {
                         campaignLost(outcome.reason());
                     } else {
                         beginTerm(outcome.term());
                     }
                 });
-        watch.open(found.revision() + 1);
-    }
-
-    private static KeyValue pair(OpResult.Txn found, int index) {
-        return ((OpResult.Range) found.responses().get(index)).first();
     }
 
     private void campaignLost(String reason) {
@@ -484,10 +404,6 @@ public final class LeaderElection {
             events.accept(new PlacementEvent.CampaignLost(reason));
             pause();
         }
-    }
-
-    private long newLeaseId() {
-        return Math.max(1, config.entropy().getAsLong() & Long.MAX_VALUE);
     }
 
     private void campaignTick() {
@@ -545,13 +461,11 @@ public final class LeaderElection {
     }
 
     private void leaderTick(long now) {
-        if (fence.diskResponds()) {
+        if (fence.diskResponds() || fence.isOnlyVoter()) {
             diskRespondedNanos = now;
         }
         if (!consensus.leading() || consensus.term() != term.raftTerm()) {
             resign(term, StepDownReason.RAFT_LEADERSHIP_LOST);
-        } else if (now > term.leaseDeadlineNanos()) {
-            resign(term, StepDownReason.LEASE_LOST);
         } else if (now - diskRespondedNanos > leadership.leaseNanos()) {
             stepDown(StepDownReason.DISK_STALLED);
             transferToAny("disk stalled");
@@ -564,6 +478,9 @@ public final class LeaderElection {
     public void resign(LeaderTerm of, StepDownReason reason) {
         if (of == null || term != of) {
             return;
+        }
+        if (reason == StepDownReason.WINDOW_LOST && fence.isOnlyVoter()) {
+            return; // No other member could persist the window, so keep retrying.
         }
         boolean servedNobody = state == State.ENTERING;
         stepDown(reason);
@@ -581,6 +498,7 @@ public final class LeaderElection {
         attempt++;
         LeaderTerm ended = term;
         promotion.close();
+        consensus.retainLease(0);
         if (reason == StepDownReason.HAND_OVER) {
             // Let the next leader delete the leader key: a write now would delay the transfer.
             ended.reset();

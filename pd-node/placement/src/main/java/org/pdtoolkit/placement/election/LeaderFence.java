@@ -4,8 +4,11 @@ import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.placement.TimeSource;
 
 /**
- * Checks whether a leader may still serve requests (ADR 0002): its lease is valid, a quorum
+ * Checks whether a leader may still serve requests (ADR 0002): it has not stepped down, a quorum
  * acknowledges it as leader of the same Raft term, and its disk is responsive.
+ *
+ * <p>The lease of the leader key is not a condition. Only a new Raft leader takes the key, and it
+ * does not wait for the lease.
  *
  * <p>Thread-safe; modifies no state.
  */
@@ -19,7 +22,8 @@ public final class LeaderFence {
     }
 
     /**
-     * Returns true if no other member can be serving at the instant this method reads the clock.
+     * Returns true if no other member can have served since {@code term} began and before this
+     * call.
      *
      * <p>The order of reads matters. The quorum deadline (until which no other member can be
      * elected) is read before the Raft term. This detects a deadline from a later Raft term, in
@@ -29,14 +33,16 @@ public final class LeaderFence {
     public boolean holds(LeaderTerm term) {
         long quorumDeadline = consensus.quorumDeadlineNanos();
         long diskDeadline = consensus.diskDeadlineNanos();
-        long leaseDeadline = term.leaseDeadlineNanos();
-        if (consensus.term() != term.raftTerm()) {
+        if (term.ended() || consensus.term() != term.raftTerm()) {
             return false;
+        }
+        if (quorumDeadline == Long.MAX_VALUE) {
+            return true; // No other member could take over from a stalled disk.
         }
         long now = time.monotonicNanos();
         // Compare directly instead of subtracting, because a deadline of MIN_VALUE means "expired".
         // This is safe because the clock wraps only after 292 years.
-        return now <= quorumDeadline && now <= diskDeadline && now <= leaseDeadline;
+        return now <= quorumDeadline && now <= diskDeadline;
     }
 
     /**
@@ -46,6 +52,11 @@ public final class LeaderFence {
     public boolean isConfirmedRaftLeader() {
         long quorumDeadline = consensus.quorumDeadlineNanos();
         return consensus.leading() && time.monotonicNanos() <= quorumDeadline;
+    }
+
+    /** Returns whether this member leads as the only voter, so that no other can replace it. */
+    boolean isOnlyVoter() {
+        return consensus.quorumDeadlineNanos() == Long.MAX_VALUE;
     }
 
     public boolean diskResponds() {

@@ -93,6 +93,11 @@ public final class LeaderTerm {
         return leaseDeadlineNanos;
     }
 
+    /** Returns whether this member has given up this leadership. */
+    boolean ended() {
+        return leaseDeadlineNanos == Long.MIN_VALUE;
+    }
+
     /** Records that the leader key is now attached to another lease. */
     void movedTo(long newLease) {
         lease = newLease;

@@ -151,17 +151,29 @@ class ElectionTest {
     }
 
     @Test
-    void aLeaderWithoutRenewalsStepsDownBeforeItsKeyIsGone() {
+    void aRaftLeaderKeepsItsKeyHoweverLateItsRenewalsAre() {
         SimCluster cluster = SimCluster.serving();
         cluster.run(5 * SECOND);
         KeyValue held = cluster.leaderPair();
-        cluster.node(1).loseRenewals = true;
-        long took = cluster.await(() -> !cluster.node(1).serving());
-        assertTrue(took <= 3 * SECOND, "took " + took / MILLI + " ms");
+        SimNode leader = cluster.node(1);
+        leader.loseRenewals = true;
+        cluster.world.afterEach(() -> assertTrue(leader.serving()));
+        cluster.run(20 * SECOND);
+        leader.loseRenewals = false;
+        leader.stallOwner(20 * SECOND);
+        cluster.run(5 * SECOND);
         assertEquals(held, cluster.leaderPair());
-        cluster.node(1).loseRenewals = false;
+    }
+
+    @Test
+    void aRevokedLeaseEndsTheTermAndStartsANewOne() {
+        SimCluster cluster = SimCluster.serving();
+        cluster.run(SECOND);
+        KeyValue held = cluster.leaderPair();
+        cluster.store.revoke(held.lease());
+        cluster.await(() -> !cluster.node(1).serving());
         cluster.await(() -> cluster.node(1).serving());
-        assertTrue(steppedDown(cluster.node(1), StepDownReason.LEASE_LOST));
+        assertTrue(cluster.leaderPair().createRevision() > held.createRevision());
     }
 
     @Test

@@ -97,7 +97,11 @@ class LeaderFenceTest {
                     NOW | LEASE | QUORUM               | DISK | RAFT_TERM | HOLDS
                     50  | 100   | 100                  | 100  | 7         | true
                     100 | 100   | 100                  | 100  | 7         | true
-                    50  | 49    | 100                  | 100  | 7         | false
+                    # a late lease does not matter
+                    50  | 49    | 100                  | 100  | 7         | true
+                    # the only voter needs no disk check, but still its term
+                    50  | 100   | 9223372036854775807  | 49   | 7         | true
+                    50  | 100   | 9223372036854775807  | 100  | 8         | false
                     50  | 100   | 49                   | 100  | 7         | false
                     50  | 100   | 100                  | 49   | 7         | false
                     50  | 100   | 100                  | 100  | 8         | false
@@ -106,7 +110,7 @@ class LeaderFenceTest {
                     -50 | 100   | -9223372036854775808 | 100  | 7         | false
                     -50 | -10   | -10                  | -10  | 7         | true
                     """)
-    void holdsWhileLeaseQuorumAndDiskAreFreshAndTheRaftTermIsTheSame(
+    void holdsWhileQuorumAndDiskAreFreshAndTheRaftTermIsTheSame(
             long at, long lease, long quorum, long disk, long inTerm, boolean holds) {
         now = at;
         quorumDeadline = quorum;

@@ -94,6 +94,7 @@ public final class SimRaft {
             heartbeat();
         }
         if (commits()) {
+            store.keepAlive(leader.view.retainedLease());
             store.expireLeases();
         }
         for (SimNode node : nodes) {

@@ -208,7 +208,7 @@ public final class SimStore {
         return new ReplicatedKv.Lease(id, lease.ttlSeconds, revision);
     }
 
-    ReplicatedKv.Lease revoke(long id) {
+    public ReplicatedKv.Lease revoke(long id) {
         if (leases.remove(id) == null) {
             throw new KvException(KvError.LEASE_NOT_FOUND);
         }

@@ -14,6 +14,7 @@ public final class SimView implements Consensus {
     private long term;
     private long leaderId;
     private boolean leading;
+    private long retainedLease;
     private long quorumDeadlineNanos = Long.MIN_VALUE;
 
     /**
@@ -81,6 +82,7 @@ public final class SimView implements Consensus {
 
     void restarted(long knownTerm) {
         term = knownTerm;
+        retainedLease = 0;
         fencedOff = false;
         stepDown();
     }
@@ -122,6 +124,15 @@ public final class SimView implements Consensus {
     @Override
     public long diskDeadlineNanos() {
         return node.diskDeadline();
+    }
+
+    @Override
+    public void retainLease(long id) {
+        retainedLease = id;
+    }
+
+    long retainedLease() {
+        return retainedLease;
     }
 
     @Override

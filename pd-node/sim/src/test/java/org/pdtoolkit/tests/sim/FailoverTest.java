@@ -1,11 +1,13 @@
 package org.pdtoolkit.tests.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
@@ -14,7 +16,13 @@ import org.apache.logging.log4j.core.config.Configurator;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.kv.KeyValue;
+import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.member.group.ReconfigurationRules;
+import org.pdtoolkit.placement.keys.KeyPath;
 
 /**
  * Measures how long no member serves after a leader failure, and tests that minor faults do not
@@ -165,17 +173,109 @@ class FailoverTest {
     }
 
     @Test
-    void aSilentLeaderIsReplacedAfterOneElectionTimeout() {
-        assertAtMost(11, 14, sorted(3, (cluster, leader) -> leader.pause(30 * World.SECOND)));
+    void aSilentLeaderIsReplacedAfterThreeElectionTimeouts() {
+        assertAtMost(31, 34, sorted(3, (cluster, leader) -> leader.pause(30 * World.SECOND)));
     }
 
     /**
-     * A leader whose disk hangs stops sending heartbeats at its next log write, which comes within
-     * one election timeout. The followers need another timeout to elect a successor.
+     * A leader whose disk hangs stops serving and sending heartbeats four election timeouts after
+     * its last fsync. The followers then treat it like any silent leader.
      */
     @Test
-    void aLeaderWhoseDiskHangsIsReplacedWithinTwoElectionTimeouts() {
-        assertAtMost(15, 20, sorted(3, (cluster, leader) -> leader.stickDisk(30 * World.SECOND)));
+    void aLeaderWhoseDiskHangsIsReplacedWithinSevenElectionTimeouts() {
+        assertAtMost(65, 72, sorted(3, (cluster, leader) -> leader.stickDisk(30 * World.SECOND)));
+    }
+
+    @Test
+    void aLeaderStopsServingWhenTheDisksOfAllFollowersHang() {
+        Cluster cluster = new Cluster(1, 2);
+        Node leader = cluster.leader();
+        follower(cluster).stickDisk(30 * World.SECOND);
+        cluster.world.at(
+                7 * World.SECOND,
+                "check",
+                () -> cluster.world.check(!leader.serving(), "serves without a working quorum"));
+        cluster.world.runFor(8 * World.SECOND);
+        cluster.world.throwViolation();
+    }
+
+    /** Every member's disk, or only some, stall for up to two election timeouts. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void stalledDisksDoNotInterruptTheService(int size) {
+        for (long seed = 1; seed <= SEEDS / 12; seed++) {
+            Cluster cluster = new Cluster(seed, size);
+            cluster.longestGap = 0;
+            for (int i = 0; i < 20; i++) {
+                long stall = cluster.world.between(2 * TICK, 20 * TICK);
+                cluster.nodes.stream()
+                        .filter(node -> cluster.world.chance(0.7))
+                        .forEach(node -> node.stickDisk(stall));
+                cluster.world.runFor(stall + cluster.world.between(TICK, 20 * TICK));
+            }
+            assertTrue(cluster.longestGap < TICK, "seed " + seed + ": " + cluster.longestGap);
+        }
+    }
+
+    /** The member serves whenever it runs, and its leader key is never written again. */
+    @Test
+    void aMemberThatIsAloneNeverLosesItsLeadership() {
+        for (long seed = 1; seed <= SEEDS / 6; seed++) {
+            Cluster cluster = new Cluster(seed, 1);
+            World world = cluster.world;
+            Node node = cluster.leader();
+            KeyValue key = leaderKey(node);
+            world.afterEvent(() -> world.check(node.isPaused() || node.serving(), "not serving"));
+            for (int i = 0; i < 12; i++) {
+                long length = world.logUniform(World.SECOND, 60 * World.SECOND);
+                switch (i % 3) {
+                    case 0 -> node.pause(length);
+                    case 1 -> node.stickDisk(length);
+                    default -> node.stalls = 0.01;
+                }
+                world.runFor(length + world.between(0, 2 * World.SECOND));
+                node.stalls = 0;
+            }
+            world.runFor(5 * World.SECOND);
+            world.throwViolation();
+            assertEquals(key, leaderKey(node), "seed " + seed);
+        }
+    }
+
+    private static KeyValue leaderKey(Node node) {
+        Bytes key = new KeyPath(node.driver().clusterId()).leader();
+        return Objects.requireNonNull(node.runtime().machine().range(Op.Range.of(key)).first());
+    }
+
+    @Test
+    void aLeaderWaitsForPausedFollowers() {
+        assertKeepsItsLeader(
+                (cluster, any) -> {
+                    Node leader = cluster.leader();
+                    long pause = cluster.world.between(TICK, 26 * TICK);
+                    cluster.nodes.stream()
+                            .filter(node -> node != leader)
+                            .forEach(node -> node.pause(pause));
+                    cluster.world.runFor(pause);
+                });
+    }
+
+    @Test
+    void aLeaderWithoutAQuorumStepsDown() {
+        for (long seed = 1; seed <= SEEDS / 6; seed++) {
+            Cluster cluster = new Cluster(seed, 2);
+            Node leader = cluster.leader();
+            boolean exited = seed % 2 == 0;
+            if (exited) {
+                follower(cluster).kill();
+            } else {
+                follower(cluster).pause(30 * World.SECOND);
+            }
+            cluster.world.runFor(8 * TICK);
+            assertFalse(leader.serving(), "seed " + seed);
+            cluster.world.runFor((exited ? 14 : 34) * TICK);
+            assertFalse(leader.runtime().consensus().leading(), "seed " + seed);
+        }
     }
 
     /**
@@ -200,7 +300,11 @@ class FailoverTest {
     @Test
     void pausesOfAnyMemberCostNoLeader() {
         assertKeepsItsLeader(
-                (cluster, node) -> node.pause(cluster.world.logUniform(World.MILLI, 7 * TICK)));
+                (cluster, node) -> {
+                    long pause = cluster.world.between(World.MILLI, 27 * TICK);
+                    node.pause(pause);
+                    cluster.world.runFor(pause);
+                });
     }
 
     @Test

@@ -53,8 +53,7 @@ class LargeRuleRequestsTest {
 
     @BeforeEach
     void start() {
-        // On a busy machine, a full collection of the small heap can outlast the default lease.
-        cluster = new LocalCluster(List.of("file"), directory, List.of("--lease=60"));
+        cluster = new LocalCluster(List.of("file"), directory, List.of());
         client = new ScaleClient(cluster);
     }
 

@@ -1,0 +1,194 @@
+package org.pdtoolkit.member.loop;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.pdtoolkit.member.group.GroupState;
+import org.pdtoolkit.member.peer.PeerNetwork;
+import org.pdtoolkit.raft.ConfState;
+import org.pdtoolkit.raft.Message;
+import org.pdtoolkit.raft.MessageType;
+
+/**
+ * Keeps the leader's quorum deadline in the future (ADR 0002), with heartbeats that carry their
+ * send time. The timer thread sends them and the network threads process them, so neither side
+ * waits for an fsync on its consensus thread.
+ *
+ * <p>To the Raft core these are ordinary heartbeats without a commit index. A voter that passes one
+ * to its core, as earlier versions always do, echoes the send time and gives the same promise.
+ *
+ * <p>Thread-safe.
+ */
+final class FenceHeartbeats {
+    /** A marker byte and the send time. The core ignores a context that is not 8 bytes long. */
+    private static final int CONTEXT_BYTES = 1 + Long.BYTES;
+
+    private static final byte MARKER = 'F';
+
+    private final NodeContext context;
+    private final long self;
+    private final GroupState state;
+    private final PeerNetwork transport;
+    private final VoterPromise promise;
+
+    /** The no-vote period that each peer has announced, in milliseconds. */
+    private final Map<Long, Integer> promises = new HashMap<>();
+
+    /** The send time of the latest heartbeat that each voter acknowledged in {@link #term}. */
+    private final Map<Long, Long> acknowledged = new HashMap<>();
+
+    private long term;
+    private ConfState members = ConfState.EMPTY;
+    private List<Long> otherVoters = List.of();
+
+    FenceHeartbeats(
+            NodeContext context,
+            long self,
+            GroupState state,
+            PeerNetwork transport,
+            VoterPromise promise) {
+        this.context = context;
+        this.self = self;
+        this.state = state;
+        this.transport = transport;
+        this.promise = promise;
+    }
+
+    /** Returns whether {@code message} is a fence heartbeat or the response to one. */
+    static boolean matches(Message message) {
+        return (message.type() == MessageType.HEARTBEAT
+                        || message.type() == MessageType.HEARTBEAT_RESP)
+                && message.context().length == CONTEXT_BYTES
+                && message.context()[0] == MARKER;
+    }
+
+    synchronized void setPromise(long peer, int millis) {
+        promises.put(peer, millis);
+    }
+
+    synchronized void forgetPromise(long peer) {
+        promises.remove(peer);
+    }
+
+    /**
+     * Publishes the first quorum deadline of a term. Call on the consensus thread.
+     *
+     * @param confirmedNanos the send time of a message that a quorum has acknowledged
+     */
+    synchronized void open(long leaderTerm, ConfState current, long confirmedNanos) {
+        term = leaderTerm;
+        acknowledged.clear();
+        setMembers(current);
+        state.quorumDeadlineNanos(isOnlyVoter() ? Long.MAX_VALUE : confirmedNanos + fenceNanos());
+    }
+
+    /** Applies a membership change. Call on the consensus thread, before it proposes the next. */
+    synchronized void onMembersChanged(ConfState current) {
+        setMembers(current);
+        if (isOnlyVoter()) {
+            state.extendQuorumDeadline(term, Long.MAX_VALUE);
+        } else if (state.quorumDeadlineNanos() == Long.MAX_VALUE) {
+            // This member was the only voter until now, so it was the quorum.
+            state.quorumDeadlineNanos(context.now() + fenceNanos());
+        }
+    }
+
+    private void setMembers(ConfState current) {
+        members = current;
+        otherVoters =
+                Stream.concat(current.voters().stream(), current.votersOutgoing().stream())
+                        .filter(id -> id != self)
+                        .distinct()
+                        .toList();
+    }
+
+    private boolean isOnlyVoter() {
+        return otherVoters.isEmpty() && members.voters().contains(self);
+    }
+
+    /**
+     * Sends a heartbeat to the other voters if this member may serve as leader. A leader whose disk
+     * hangs falls silent, so that the followers replace it.
+     */
+    synchronized void send() {
+        long now = context.now();
+        if (state.quorumDeadlineNanos() == Long.MIN_VALUE || now > state.diskDeadlineNanos()) {
+            return;
+        }
+        byte[] sent = ByteBuffer.allocate(CONTEXT_BYTES).put(MARKER).putLong(now).array();
+        for (long voter : otherVoters) {
+            transport.sendNow(message(MessageType.HEARTBEAT, voter, term, sent));
+        }
+    }
+
+    /**
+     * Processes a message for which {@link #matches} is true.
+     *
+     * @param working whether this member's consensus thread has made progress recently. If not, the
+     *     leader must not count on this voter.
+     * @return whether the message needs no further processing by the Raft core
+     */
+    boolean receive(Message message, boolean working) {
+        if (message.type() == MessageType.HEARTBEAT_RESP) {
+            onResponse(message);
+            return false;
+        }
+        if (!working || !promise.extend(message.from(), message.term(), context.now())) {
+            return false;
+        }
+        transport.sendNow(
+                message(
+                        MessageType.HEARTBEAT_RESP,
+                        message.from(),
+                        message.term(),
+                        message.context()));
+        return true;
+    }
+
+    private Message message(MessageType type, long to, long inTerm, byte[] sent) {
+        return Message.builder(type).from(self).to(to).term(inTerm).context(sent).build();
+    }
+
+    private synchronized void onResponse(Message response) {
+        long sentNanos = ByteBuffer.wrap(response.context()).getLong(1);
+        if (response.term() != term
+                || !otherVoters.contains(response.from())
+                || sentNanos > context.now()) {
+            return;
+        }
+        acknowledged.merge(response.from(), sentNanos, Math::max);
+        long confirmed = Math.min(confirmedBy(members.voters()), sentNanos);
+        if (!members.votersOutgoing().isEmpty()) {
+            confirmed = Math.min(confirmed, confirmedBy(members.votersOutgoing()));
+        }
+        if (confirmed != Long.MIN_VALUE) {
+            state.extendQuorumDeadline(term, confirmed + fenceNanos());
+        }
+    }
+
+    /** Returns the latest send time that a majority of {@code voters} has acknowledged. */
+    private long confirmedBy(List<Long> voters) {
+        long[] times = new long[voters.size()];
+        for (int i = 0; i < times.length; i++) {
+            long id = voters.get(i);
+            times[i] = id == self ? Long.MAX_VALUE : acknowledged.getOrDefault(id, Long.MIN_VALUE);
+        }
+        Arrays.sort(times);
+        return times[(times.length - 1) / 2];
+    }
+
+    /**
+     * Returns how long this leader may keep serving after it sent a heartbeat that a quorum
+     * acknowledged: the shortest no-vote period ({@link VoterPromise}) of any member.
+     */
+    private long fenceNanos() {
+        int millis = context.options().promiseMillis();
+        for (int promised : promises.values()) {
+            millis = Math.min(millis, promised);
+        }
+        return millis * 1_000_000L;
+    }
+}
