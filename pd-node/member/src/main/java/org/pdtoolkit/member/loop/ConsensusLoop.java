@@ -133,11 +133,13 @@ public final class ConsensusLoop implements Worker {
         this.proposals = new ProposalQueue(raft, rules, MAILBOX_MAX);
         this.forwarded = new ForwardedProposals(context, raft, proposals, FORWARDED_MAX);
         this.reads = new ReadRounds(context, raft);
-        this.fence = new FenceHeartbeats(context, raft.id(), state, transport, promise);
-        this.timer = new ElectionTimer(context, raft, state, transport, promise);
+        this.fence =
+                new FenceHeartbeats(
+                        context, raft.id(), state, transport, promise, () -> onElection.run());
         this.succession =
                 new FastFailover(
                         context, raft, transport, promise, () -> mailbox.offer(this::pollFailover));
+        this.timer = new ElectionTimer(context, raft, state, transport, promise, succession);
     }
 
     // ---- from any thread ----------------------------------------------------------------------
@@ -217,8 +219,8 @@ public final class ConsensusLoop implements Worker {
     }
 
     /**
-     * Sets the listener that runs when this member campaigns, when it wins, and when it has applied
-     * all entries of earlier terms as leader. Called on the consensus and apply threads.
+     * Sets the listener that runs when this member campaigns, when it wins, when it has applied all
+     * entries of earlier terms as leader, and when its fence reopens. Called on any thread.
      */
     public void onElection(Runnable listener) {
         onElection = listener;

@@ -28,6 +28,7 @@ final class ElectionTimer {
     private final GroupState state;
     private final PeerNetwork transport;
     private final VoterPromise promise;
+    private final FastFailover failover;
     private final int graceTicks;
 
     /** The quorum deadline at the previous tick, and for how many ticks it has not changed. */
@@ -40,12 +41,14 @@ final class ElectionTimer {
             RaftNode raft,
             GroupState state,
             PeerNetwork transport,
-            VoterPromise promise) {
+            VoterPromise promise,
+            FastFailover failover) {
         this.context = context;
         this.raft = raft;
         this.state = state;
         this.transport = transport;
         this.promise = promise;
+        this.failover = failover;
         this.graceTicks = GRACE_TIMEOUTS * context.options().electionTicks();
     }
 
@@ -63,9 +66,8 @@ final class ElectionTimer {
      * until the promise has expired. {@link FastFailover} campaigns then if the leader has exited.
      */
     private boolean waitsForLeader() {
-        long leader = raft.leader();
-        return leader != 0
-                && ((promise.silentTicks() < graceTicks && isConnected(leader))
+        return raft.leader() != 0
+                && ((promise.silentTicks() < graceTicks && !failover.hasLeaderExited())
                         || !promise.isExpired(context.now()));
     }
 
@@ -82,11 +84,9 @@ final class ElectionTimer {
 
     private boolean isQuorumConnected() {
         List<Long> voters = raft.status().confState().voters();
-        return voters.stream().filter(id -> id == raft.id() || isConnected(id)).count()
+        return voters.stream()
+                        .filter(id -> id == raft.id() || transport.connectedMillis(id) >= 0)
+                        .count()
                 > voters.size() / 2;
-    }
-
-    private boolean isConnected(long peer) {
-        return transport.connectedMillis(peer) >= 0;
     }
 }

@@ -14,7 +14,7 @@ import org.pdtoolkit.raft.Role;
  * voter waits only for the end of its no-vote period after the last heartbeat ({@link
  * VoterPromise}, ADR 0002).
  *
- * <p>The exit is detected when the connection to the leader is closed and cannot be reopened. A
+ * <p>The exit is detected when the connection to the leader closes and no message follows. A
  * firewall can cause the same with a healthy leader, so detection only shortens this voter's own
  * timeout. No member votes during its no-vote period, so a leader that reaches a quorum stays in
  * place.
@@ -123,9 +123,17 @@ public final class FastFailover {
         }
         if (raft.leader() != 0) {
             scheduleCampaign();
-            return transport.connectedMillis(raft.leader()) < 0;
+            return hasLeaderExited();
         }
         return turnTerm == raft.term();
+    }
+
+    /**
+     * Returns whether the connection to the known leader has been down since its last message. A
+     * new connection without a new message leads to a restarted process, which no longer leads.
+     */
+    boolean hasLeaderExited() {
+        return transport.connectedMillis(raft.leader()) < promise.silentMillis(context.now());
     }
 
     /** Schedules a wake-up at {@code nanos}, unless the next tick comes first. */

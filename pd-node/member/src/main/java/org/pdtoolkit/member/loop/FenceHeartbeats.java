@@ -33,6 +33,7 @@ final class FenceHeartbeats {
     private final GroupState state;
     private final PeerNetwork transport;
     private final VoterPromise promise;
+    private final Runnable onReopened;
 
     /** The no-vote period that each peer has announced, in milliseconds. */
     private final Map<Long, Integer> promises = new HashMap<>();
@@ -44,17 +45,22 @@ final class FenceHeartbeats {
     private ConfState members = ConfState.EMPTY;
     private List<Long> otherVoters = List.of();
 
+    /**
+     * @param onReopened runs when a quorum responds after the deadline had passed; must not block
+     */
     FenceHeartbeats(
             NodeContext context,
             long self,
             GroupState state,
             PeerNetwork transport,
-            VoterPromise promise) {
+            VoterPromise promise,
+            Runnable onReopened) {
         this.context = context;
         this.self = self;
         this.state = state;
         this.transport = transport;
         this.promise = promise;
+        this.onReopened = onReopened;
     }
 
     /** Returns whether {@code message} is a fence heartbeat or the response to one. */
@@ -133,7 +139,12 @@ final class FenceHeartbeats {
      */
     boolean receive(Message message, boolean working) {
         if (message.type() == MessageType.HEARTBEAT_RESP) {
+            long now = context.now();
+            boolean lapsed = now > state.quorumDeadlineNanos();
             onResponse(message);
+            if (lapsed && now <= state.quorumDeadlineNanos()) {
+                onReopened.run();
+            }
             return false;
         }
         if (!working || !promise.extend(message.from(), message.term(), context.now())) {

@@ -66,6 +66,26 @@ public final class TsoHistory {
         return longest;
     }
 
+    /**
+     * Returns the time after {@code from} in which no client received a response: the sum of the
+     * gaps between responses that are longer than {@code gapMinNanos}.
+     */
+    public static long outageNanos(List<TsoHistory> histories, long from, long gapMinNanos) {
+        long[] responses =
+                histories.stream()
+                        .flatMapToLong(history -> Arrays.stream(history.ended, 0, history.size))
+                        .filter(end -> end > from)
+                        .sorted()
+                        .toArray();
+        long sum = 0;
+        long previous = from;
+        for (long response : responses) {
+            sum += response - previous > gapMinNanos ? response - previous : 0;
+            previous = response;
+        }
+        return sum;
+    }
+
     /** One call of any client. */
     private record Call(long start, long end, long first, long last) {}
 

@@ -9,6 +9,19 @@ import org.junit.jupiter.api.Test;
 /** Tests that the checker detects duplicate and out-of-order timestamps. */
 class TsoHistoryTest {
     @Test
+    void anOutageIsALongGapThatAllClientsShare() {
+        TsoHistory first = new TsoHistory();
+        TsoHistory second = new TsoHistory();
+        for (long end : new long[] {0, 105, 125, 200}) {
+            first.add(end, end, 0, 0);
+        }
+        for (long end : new long[] {115, 230}) {
+            second.add(end, end, 0, 0);
+        }
+        assertEquals(75 + 30, TsoHistory.outageNanos(List.of(first, second), 100, 10));
+    }
+
+    @Test
     void acceptsDisjointAndOrderedTimestamps() {
         TsoHistory one = new TsoHistory();
         one.add(0, 10, 1, 5);

@@ -173,6 +173,19 @@ class FailoverTest {
     }
 
     @Test
+    void aLeaderThatRestartsAtOnceDoesNotDelayTheElection() {
+        for (long seed = 1; seed <= SEEDS / 6; seed++) {
+            Cluster cluster = new Cluster(seed, 3);
+            Node old = cluster.leader();
+            old.kill();
+            cluster.world.runFor(2 * TICK);
+            old.start();
+            cluster.await(() -> cluster.nodes.stream().anyMatch(Node::serving));
+            assertTrue(cluster.longestGap < 12 * TICK, "seed " + seed + ": " + cluster.longestGap);
+        }
+    }
+
+    @Test
     void aSilentLeaderIsReplacedAfterThreeElectionTimeouts() {
         assertAtMost(31, 34, sorted(3, (cluster, leader) -> leader.pause(30 * World.SECOND)));
     }
