@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.IntUnaryOperator;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.wire.pdpb.GetMembersResponse;
 import org.pdtoolkit.wire.pdpb.Member;
@@ -104,6 +105,52 @@ public final class LocalCluster implements AutoCloseable {
             nodes.add(new NodeProcess(name, flags, log, jvmFlags.apply(name)));
         }
         endpoints = new PdEndpoints(clientUrls);
+    }
+
+    private LocalCluster(List<String> urls) {
+        clientUrls.addAll(urls);
+        endpoints = new PdEndpoints(clientUrls);
+    }
+
+    /**
+     * Returns a cluster of a program with PD's command line, with its default settings.
+     *
+     * @param program scripts/pd-node or PD's pd-server
+     * @param firstPort the first of two free ports per member
+     * @param advertised maps each member's peer port to the port that the other members dial
+     */
+    public static LocalCluster ofProgram(
+            Path program,
+            int size,
+            int firstPort,
+            Path data,
+            Path logs,
+            IntUnaryOperator advertised) {
+        String host = "http://127.0.0.1:";
+        List<String> urls = new ArrayList<>();
+        List<String> peerUrls = new ArrayList<>();
+        List<String> initial = new ArrayList<>();
+        for (int i = 0; i < size; i++) {
+            urls.add(host + (firstPort + 2 * i));
+            peerUrls.add(host + advertised.applyAsInt(firstPort + 2 * i + 1));
+            initial.add("pd" + (i + 1) + "=" + peerUrls.get(i));
+        }
+        LocalCluster cluster = new LocalCluster(urls);
+        for (int i = 0; i < size; i++) {
+            String name = "pd" + (i + 1);
+            List<String> command =
+                    List.of(
+                            program.toString(),
+                            "--name=" + name,
+                            "--data-dir=" + data.resolve(name),
+                            "--client-urls=" + urls.get(i),
+                            "--peer-urls=" + host + (firstPort + 2 * i + 1),
+                            "--advertise-peer-urls=" + peerUrls.get(i),
+                            "--initial-cluster=" + String.join(",", initial));
+            cluster.arguments.add(command.subList(1, command.size()));
+            cluster.nodes.add(new NodeProcess(name, logs.resolve(name + ".log"), command));
+        }
+        return cluster;
     }
 
     /**

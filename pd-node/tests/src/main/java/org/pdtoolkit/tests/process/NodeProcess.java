@@ -56,9 +56,14 @@ public final class NodeProcess implements AutoCloseable {
      * @param jvmFlags flags that override the defaults
      */
     public NodeProcess(String name, List<String> arguments, Path log, List<String> jvmFlags) {
+        this(name, log, command(jvmFlags, arguments));
+    }
+
+    /** Creates a node that runs {@code command}, such as a launcher script or PD's pd-server. */
+    NodeProcess(String name, Path log, List<String> command) {
         this.name = name;
         this.log = log;
-        this.command = command(jvmFlags, arguments);
+        this.command = new ArrayList<>(command);
     }
 
     /** Runs the node in a network namespace. Call this before the first start. */
