@@ -152,9 +152,7 @@ final class HostChecks {
                         + " since its start; it should be under "
                         + Math.round(SLOW_SECONDS * MILLIS)
                         + " ms",
-                "give "
-                        + whose
-                        + " a dedicated SSD; slow writes delay lease renewals and elections",
+                "give " + whose + " a dedicated SSD; slow syncs delay writes and elections",
                 List.of());
     }
 
@@ -172,7 +170,7 @@ final class HostChecks {
             report.warning(
                     "swap",
                     "memory is swapped out on " + String.join(", ", swapped),
-                    "disable swap or add memory; a leader that waits for swap can lose its lease");
+                    "disable swap or add memory; a leader that waits for swap can be replaced");
         } else if (known) {
             report.ok("swap", "no running member uses swap");
         }
