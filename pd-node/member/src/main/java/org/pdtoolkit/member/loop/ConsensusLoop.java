@@ -310,7 +310,7 @@ public final class ConsensusLoop implements Worker {
         noteLostLeadership(led);
         promise.tick(context.now()).forEach(this::prepareAndStep);
         pollFailover();
-        reads.dropStale();
+        reads.retryStale();
         if (raft.role() == Role.LEADER) {
             if (state.leadingTerm() == raft.term()) {
                 openFence(); // A rejected removal of this member leaves the fence closed.

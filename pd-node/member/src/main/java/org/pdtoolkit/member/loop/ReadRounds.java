@@ -2,6 +2,7 @@ package org.pdtoolkit.member.loop;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,12 @@ final class ReadRounds {
     private final RaftNode raft;
     private final List<CompletableFuture<Void>> reads = new ArrayList<>();
     private final Map<Long, Round> rounds = new LinkedHashMap<>();
+
+    /**
+     * Requests that were repeated. Their responses still count, or no read could complete while
+     * round trips take longer than the retry interval.
+     */
+    private final Map<Long, Round> overdue = new LinkedHashMap<>();
 
     /**
      * The id of the next read-index request. Starts at a random value, so that a late response from
@@ -54,24 +61,26 @@ final class ReadRounds {
     }
 
     /**
-     * Drops read-index requests that are older than half an election timeout and may have been
-     * lost, and retries their reads.
+     * Retries the reads of read-index requests that are older than half an election timeout and may
+     * have been lost.
      */
-    void dropStale() {
+    void retryStale() {
         long now = context.now();
         long timeout = context.options().electionTimeoutMillis() * 500_000L;
-        List<CompletableFuture<Void>> again = new ArrayList<>();
-        rounds.values()
-                .removeIf(
-                        round -> {
-                            if (now - round.sentNanos() < timeout) {
-                                return false;
-                            }
-                            countStale(round);
-                            round.waiting().stream().filter(w -> !w.isDone()).forEach(again::add);
-                            return true;
-                        });
-        reads.addAll(again);
+        overdue.values()
+                .removeIf(round -> round.waiting().stream().allMatch(CompletableFuture::isDone));
+        Iterator<Map.Entry<Long, Round>> oldestFirst = rounds.entrySet().iterator();
+        while (oldestFirst.hasNext()) {
+            Map.Entry<Long, Round> entry = oldestFirst.next();
+            Round round = entry.getValue();
+            if (now - round.sentNanos() < timeout) {
+                break;
+            }
+            countStale(round);
+            round.waiting().stream().filter(read -> !read.isDone()).forEach(reads::add);
+            overdue.put(entry.getKey(), round);
+            oldestFirst.remove();
+        }
     }
 
     private void countStale(Round round) {
@@ -92,8 +101,11 @@ final class ReadRounds {
      * null} if it is unknown or was dropped.
      */
     Round takeRound(ReadState read) {
-        return read.context().length == Long.BYTES
-                ? rounds.remove(ByteBuffer.wrap(read.context()).getLong())
-                : null;
+        if (read.context().length != Long.BYTES) {
+            return null;
+        }
+        long id = ByteBuffer.wrap(read.context()).getLong();
+        Round round = rounds.remove(id);
+        return round != null ? round : overdue.remove(id);
     }
 }

@@ -55,6 +55,7 @@ public final class LeaderElection {
     }
 
     private static final long NANOS_PER_MILLI = 1_000_000L;
+    private static final long NEVER = Long.MAX_VALUE;
     private static final long RETRY_NANOS = 200 * NANOS_PER_MILLI;
 
     private final OwnerThreadKv kv;
@@ -100,7 +101,9 @@ public final class LeaderElection {
 
     private Leadership.KeepAlive keeper;
     private long campaignStartNanos;
-    private long diskRespondedNanos;
+
+    /** When this leader found its disk stalled, or {@link #NEVER} while the disk responds. */
+    private long diskStalledNanos;
 
     /** Id of the known PD leader, or 0. Written only by the "cluster" thread. */
     private volatile long knownLeaderId;
@@ -425,7 +428,7 @@ public final class LeaderElection {
                                 events.accept(
                                         new PlacementEvent.LeaseRenewal(
                                                 renewed, took, sinceLast, left)));
-        diskRespondedNanos = time.monotonicNanos();
+        diskStalledNanos = NEVER;
         events.accept(new PlacementEvent.CampaignWon(won.lease(), won.revision()));
         unready = duties.size();
         for (LeaderService duty : duties) {
@@ -461,12 +464,13 @@ public final class LeaderElection {
     }
 
     private void leaderTick(long now) {
-        if (fence.diskResponds() || fence.isOnlyVoter()) {
-            diskRespondedNanos = now;
-        }
+        // Count from the first sight of the stall: after a pause of the whole process, the last
+        // fsync is old although the disk works.
+        boolean stalled = !fence.diskResponds() && !fence.isOnlyVoter();
+        diskStalledNanos = stalled ? Math.min(diskStalledNanos, now) : NEVER;
         if (!consensus.leading() || consensus.term() != term.raftTerm()) {
             resign(term, StepDownReason.RAFT_LEADERSHIP_LOST);
-        } else if (now - diskRespondedNanos > leadership.leaseNanos()) {
+        } else if (stalled && now - diskStalledNanos > leadership.leaseNanos()) {
             stepDown(StepDownReason.DISK_STALLED);
             transferToAny("disk stalled");
         } else {

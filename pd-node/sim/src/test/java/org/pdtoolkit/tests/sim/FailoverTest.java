@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
@@ -258,6 +259,32 @@ class FailoverTest {
     private static KeyValue leaderKey(Node node) {
         Bytes key = new KeyPath(node.driver().clusterId()).leader();
         return Objects.requireNonNull(node.runtime().machine().range(Op.Range.of(key)).first());
+    }
+
+    @Test
+    void aPauseOfAllMembersCostsNoLeader() {
+        for (long seed = 1; seed <= SEEDS / 6; seed++) {
+            Cluster cluster = new Cluster(seed, 3);
+            KeyValue key = leaderKey(cluster.leader());
+            cluster.nodes.forEach(node -> node.pause(10 * World.SECOND));
+            cluster.world.runFor(12 * World.SECOND);
+            assertEquals(key, leaderKey(cluster.leader()), "seed " + seed);
+        }
+    }
+
+    @Test
+    void aResponseThatArrivesAfterTheRetryCompletesARead() {
+        Cluster cluster = new Cluster(1, 3);
+        Node leader = cluster.leader();
+        Node reader = follower(cluster);
+        List<CompletableFuture<Void>> reads = new ArrayList<>();
+        leader.pause(8 * TICK);
+        reader.arrive(() -> reads.add(reader.runtime().etcd().barrier()));
+        cluster.world.runFor(TICK);
+        // Drop the retries, so that only the first request can get a response.
+        cluster.network.cut(reader, leader, 6 * TICK);
+        cluster.world.runFor(8 * TICK);
+        assertTrue(reads.get(0).isDone() && !reads.get(0).isCompletedExceptionally());
     }
 
     @Test

@@ -50,8 +50,9 @@ public final class StabilityBench {
                                 logs.resolve(name),
                                 fault.affectsLinks(),
                                 seed));
-                sides.get(i).start();
             }
+            sides.forEach(StabilitySide::start);
+            sides.forEach(StabilitySide::awaitTimestamps);
             sides.forEach(StabilitySide::beginMeasuring);
             fault.inject(sides, disk, length, seed);
             return new Row(fault, members, sides.stream().map(StabilitySide::finish).toList());

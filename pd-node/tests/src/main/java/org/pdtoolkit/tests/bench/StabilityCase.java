@@ -111,14 +111,7 @@ record StabilityCase(String name, Kind kind, int amount) {
     private void pause(List<StabilitySide> sides, Duration length, SplittableRandom random)
             throws InterruptedException {
         for (long planned = 0; planned < length.toMillis(); ) {
-            List<NodeProcess> leaders = sides.stream().map(StabilitySide::leader).toList();
-            leaders.forEach(NodeProcess::pause);
-            try {
-                Thread.sleep(amount);
-            } finally {
-                // Resume in the same order, so that all pauses are equally long.
-                leaders.forEach(NodeProcess::resume);
-            }
+            NodeProcess.pauseAll(sides.stream().map(StabilitySide::leader).toList(), amount);
             int interval = PAUSE_INTERVAL_MILLIS + random.nextInt(-1_000, 1_000);
             Thread.sleep(interval);
             planned += amount + interval;

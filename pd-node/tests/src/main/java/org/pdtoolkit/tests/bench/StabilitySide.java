@@ -64,9 +64,12 @@ final class StabilitySide implements AutoCloseable {
                         proxied ? proxy : IntUnaryOperator.identity());
     }
 
-    /** Starts the members and the clients, and waits for timestamps. */
     void start() {
         cluster.start();
+    }
+
+    /** Waits for the members, starts the clients, and waits until they receive timestamps. */
+    void awaitTimestamps() {
         LocalCluster.await(
                 "serving PD leader",
                 PATIENCE,

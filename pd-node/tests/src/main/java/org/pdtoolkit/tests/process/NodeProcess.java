@@ -149,11 +149,26 @@ public final class NodeProcess implements AutoCloseable {
         signal("-HUP");
     }
 
-    private void signal(String signal) {
+    /** Freezes several processes at the same instant, and resumes them after {@code millis}. */
+    public static void pauseAll(List<NodeProcess> nodes, long millis) throws InterruptedException {
+        signal("-STOP", nodes);
         try {
-            Process kill = new ProcessBuilder("kill", signal, Long.toString(pid())).start();
-            if (kill.waitFor() != 0) {
-                throw new IllegalStateException("kill " + signal + " " + pid() + " failed");
+            Thread.sleep(millis);
+        } finally {
+            signal("-CONT", nodes);
+        }
+    }
+
+    private void signal(String signal) {
+        signal(signal, List.of(this));
+    }
+
+    private static void signal(String signal, List<NodeProcess> nodes) {
+        List<String> kill = new ArrayList<>(List.of("kill", signal));
+        nodes.forEach(node -> kill.add(Long.toString(node.pid())));
+        try {
+            if (new ProcessBuilder(kill).start().waitFor() != 0) {
+                throw new IllegalStateException(String.join(" ", kill) + " failed");
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
