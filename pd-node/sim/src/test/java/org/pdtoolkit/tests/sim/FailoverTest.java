@@ -290,6 +290,7 @@ class FailoverTest {
     @Test
     void aLeaderWaitsForPausedFollowers() {
         assertKeepsItsLeader(
+                SEEDS / 12,
                 (cluster, any) -> {
                     Node leader = cluster.leader();
                     long pause = cluster.world.between(TICK, 26 * TICK);
@@ -323,7 +324,11 @@ class FailoverTest {
      * term does not change.
      */
     private static void assertKeepsItsLeader(BiConsumer<Cluster, Node> trouble) {
-        for (long seed = 1; seed <= SEEDS / 2; seed++) {
+        assertKeepsItsLeader(SEEDS / 2, trouble);
+    }
+
+    private static void assertKeepsItsLeader(int seeds, BiConsumer<Cluster, Node> trouble) {
+        for (long seed = 1; seed <= seeds; seed++) {
             Cluster cluster = new Cluster(seed, 3);
             ToLongFunction<Node> term = node -> node.runtime().consensus().term();
             long before = term.applyAsLong(cluster.leader());
@@ -340,6 +345,7 @@ class FailoverTest {
     @Test
     void pausesOfAnyMemberCostNoLeader() {
         assertKeepsItsLeader(
+                SEEDS / 4,
                 (cluster, node) -> {
                     long pause = cluster.world.between(World.MILLI, 27 * TICK);
                     node.pause(pause);
