@@ -318,12 +318,11 @@ public final class ConfigSchema {
                     .alias("election-timeout")
                     .defaults("1s")
                     .doc(
-                            "Raft election timeout. A follower starts an election after"
-                                    + " three quarters"
-                                    + " of a timeout if its connection to the leader has closed,"
-                                    + " and after"
-                                    + " three timeouts if the leader is only silent. Must be at"
-                                    + " least 5 ticks and less than 50s.")
+                            "Raft election timeout. A follower starts an election after three"
+                                    + " quarters of a timeout if the leader's process or machine is"
+                                    + " gone, and after three timeouts if the leader is only"
+                                    + " silent."
+                                    + " Must be at least 5 ticks and less than 50s.")
                     .register(LIST::add);
 
     public static final ConfigKey<Boolean> PRE_VOTE =
@@ -340,11 +339,10 @@ public final class ConfigSchema {
             key("lease", ConfigType.integer(1, 3600), Group.ELECTION)
                     .defaults("3")
                     .doc(
-                            "Lease of the PD leader and the Local TSO allocators in"
-                                    + " seconds, renewed"
-                                    + " three times per lease period. A late renewal ends an"
-                                    + " allocator's"
-                                    + " term, but not the PD leader's.")
+                            "Lease of the PD leader and the Local TSO allocators in seconds,"
+                                    + " renewed three times per lease period. A late renewal ends"
+                                    + " an"
+                                    + " allocator's term, but not the PD leader's.")
                     .register(LIST::add);
 
     public static final ConfigKey<Long> LEADER_PRIORITY_CHECK_INTERVAL =

@@ -54,6 +54,7 @@ final class ElectionTimer {
 
     void tick() {
         promise.stopExtendingUnless(raft.leader(), raft.term());
+        failover.tick();
         if (raft.role() == Role.LEADER ? waitsForQuorum() : waitsForLeader()) {
             raft.tickHeartbeatOnly();
         } else {
@@ -63,11 +64,11 @@ final class ElectionTimer {
 
     /**
      * The core does not see every heartbeat that extends the promise, so its timeout must not run
-     * until the promise has expired. {@link FastFailover} campaigns then if the leader has exited.
+     * until the promise has expired. {@link FastFailover} campaigns then if the leader is gone.
      */
     private boolean waitsForLeader() {
         return raft.leader() != 0
-                && ((promise.silentTicks() < graceTicks && !failover.hasLeaderExited())
+                && ((promise.silentTicks() < graceTicks && !failover.isLeaderGone())
                         || !promise.isExpired(context.now()));
     }
 

@@ -10,9 +10,9 @@ import org.pdtoolkit.raft.RaftNode;
 import org.pdtoolkit.raft.Role;
 
 /**
- * Starts an election before the full election timeout when the leader's process has exited. This
- * voter waits only for the end of its no-vote period after the last heartbeat ({@link
- * VoterPromise}, ADR 0002).
+ * Starts an election before the full election timeout when the leader's process has exited or its
+ * machine is lost ({@link LeaderProbe}). This voter waits only for the end of its no-vote period
+ * after the last heartbeat ({@link VoterPromise}, ADR 0002).
  *
  * <p>The exit is detected when the connection to the leader closes and no message follows. A
  * firewall can cause the same with a healthy leader, so detection only shortens this voter's own
@@ -37,6 +37,7 @@ public final class FastFailover {
     private final RaftNode raft;
     private final PeerNetwork transport;
     private final VoterPromise promise;
+    private final LeaderProbe probe;
     private final Runnable wake;
     private final long tickNanos;
 
@@ -61,8 +62,13 @@ public final class FastFailover {
         this.raft = raft;
         this.transport = transport;
         this.promise = promise;
+        this.probe = new LeaderProbe(context, raft, transport, promise);
         this.wake = wake;
         this.tickNanos = context.options().tickMillis() * NANOS_PER_MILLI;
+    }
+
+    void tick() {
+        probe.tick();
     }
 
     /**
@@ -123,16 +129,20 @@ public final class FastFailover {
         }
         if (raft.leader() != 0) {
             scheduleCampaign();
-            return hasLeaderExited();
+            return isLeaderGone();
         }
         return turnTerm == raft.term();
+    }
+
+    boolean isLeaderGone() {
+        return hasLeaderExited() || probe.isMachineLost();
     }
 
     /**
      * Returns whether the connection to the known leader has been down since its last message. A
      * new connection without a new message leads to a restarted process, which no longer leads.
      */
-    boolean hasLeaderExited() {
+    private boolean hasLeaderExited() {
         return transport.connectedMillis(raft.leader()) < promise.silentMillis(context.now());
     }
 

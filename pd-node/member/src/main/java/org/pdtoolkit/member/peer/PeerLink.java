@@ -13,6 +13,7 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.net.SocketException;
 import java.net.URI;
 import java.util.ArrayList;
@@ -149,6 +150,12 @@ final class PeerLink {
     /** Returns how long the link has been connected, or a negative value if it is down. */
     long upMillis() {
         return isUp() ? TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - readyNanos) : -1;
+    }
+
+    MachineProbe probeMachine() {
+        Channel channel = ready;
+        SocketAddress address = channel == null ? null : channel.remoteAddress();
+        return address == null ? () -> false : TcpProbe.start(address);
     }
 
     /** Queues a message for {@link #flush}. Returns false if the message was dropped. */

@@ -43,6 +43,9 @@ public interface PeerNetwork extends AutoCloseable {
      */
     long connectedMillis(long peer);
 
+    /** Starts to probe the machine at the other end of the control stream, without blocking. */
+    MachineProbe probeMachine(long peer);
+
     /**
      * Asks the leader to promote a learner, without blocking. Fails with the errors of {@code
      * MemberChanges}.

@@ -293,6 +293,12 @@ public final class PeerTransport implements PeerNetwork {
     }
 
     @Override
+    public MachineProbe probeMachine(long peer) {
+        Peer known = peers.get(peer);
+        return known == null ? () -> false : known.control().probeMachine();
+    }
+
+    @Override
     public CompletableFuture<Void> promote(long leader, long learner) {
         Peer peer = peers.get(leader);
         if (peer == null) {

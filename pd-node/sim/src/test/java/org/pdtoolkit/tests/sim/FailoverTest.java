@@ -187,6 +187,16 @@ class FailoverTest {
     }
 
     @Test
+    void aLeaderWhoseMachineIsLostIsReplacedLikeADeadOne() {
+        BiConsumer<Cluster, Node> powerCut =
+                (cluster, leader) -> {
+                    leader.pause(30 * World.SECOND);
+                    cluster.network.lostMachines.add(leader);
+                };
+        assertAtMost(9, 10, sorted(3, powerCut));
+    }
+
+    @Test
     void aSilentLeaderIsReplacedAfterThreeElectionTimeouts() {
         assertAtMost(31, 34, sorted(3, (cluster, leader) -> leader.pause(30 * World.SECOND)));
     }

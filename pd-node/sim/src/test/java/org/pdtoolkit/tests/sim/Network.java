@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.member.peer.MachineProbe;
 import org.pdtoolkit.member.peer.PeerHandler;
 import org.pdtoolkit.member.peer.PeerNetwork;
 import org.pdtoolkit.raft.Message;
@@ -38,6 +39,9 @@ final class Network {
 
     /** When each previously cut link was restored. */
     private final Map<Integer, Long> wholeSince = new HashMap<>();
+
+    /** Paused nodes whose machines accept no connections, while the old ones still look open. */
+    final List<Node> lostMachines = new ArrayList<>();
 
     double loss;
     double repeat;
@@ -146,6 +150,13 @@ final class Network {
             since = Math.max(since, wholeSince.getOrDefault(link(self, to), 0L));
             since = Math.max(since, wholeSince.getOrDefault(link(to, self), 0L));
             return (world.now() - since) / World.MILLI;
+        }
+
+        @Override
+        public MachineProbe probeMachine(long peer) {
+            boolean accepts =
+                    connectedMillis(peer) >= 0 && !lostMachines.contains(byMember.get(peer));
+            return () -> accepts;
         }
 
         @Override
