@@ -33,13 +33,12 @@ public final class RegionIndex extends Regions {
      * conf_ver or Raft term. An equal epoch is not stale: the leader or the load may have changed.
      *
      * <p>A region whose version and conf_ver are both 1 is assumed to be recreated by unsafe
-     * recovery and is never stale. The exception is a region that covers all keys, which may be the
-     * cluster's first region, reported before its first split.
+     * recovery and is never stale. The exception is the cluster's first region, reported before its
+     * first split.
      */
     public Region newerThan(Region candidate) {
         Epoch epoch = candidate.epoch();
-        boolean wholeRange = candidate.startKey().isEmpty() && candidate.endKey().isEmpty();
-        if (epoch.version() == 1 && epoch.confVer() == 1 && !wholeRange) {
+        if (epoch.version() == 1 && epoch.confVer() == 1 && !mayBeFirstRegion(candidate)) {
             return null;
         }
         Region known = get(candidate.id());
@@ -56,6 +55,17 @@ public final class RegionIndex extends Regions {
         boolean oldTerm =
                 candidate.term() != 0 && Long.compareUnsigned(candidate.term(), known.term()) < 0;
         return oldTerm || epoch.behind(known.epoch()) ? known : null;
+    }
+
+    /**
+     * Returns whether the region covers all keys and is not younger than all cached regions. A
+     * region that unsafe recovery creates has a larger id than those that it replaces.
+     */
+    private boolean mayBeFirstRegion(Region region) {
+        return region.startKey().isEmpty()
+                && region.endKey().isEmpty()
+                && scan(KeySpan.ALL, 0).stream()
+                        .anyMatch(other -> Long.compareUnsigned(other.id(), region.id()) >= 0);
     }
 
     /**

@@ -2,6 +2,7 @@ package org.pdtoolkit.schedule.region;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -113,6 +114,14 @@ class RegionIndexTest {
         index.put(report(5, 3, 7, 10));
         Region known = index.newerThan(report(version, confVer, term, 10));
         assertSame(outOfDate ? index.get(1) : null, known);
+    }
+
+    @Test
+    void aRecoveredRegionMayReplaceAllRegions() {
+        index.put(region(1, "", "m", 2, 1));
+        index.put(region(2, "m", "", 2, 1));
+        assertNull(index.newerThan(region(3, "", "", 1, 1)));
+        assertNotNull(index.newerThan(region(2, "", "", 1, 1)));
     }
 
     @Test
