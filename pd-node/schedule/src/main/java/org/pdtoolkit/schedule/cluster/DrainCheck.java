@@ -24,8 +24,8 @@ public final class DrainCheck {
          */
         REPORTS_REGIONS,
         /**
-         * This PD leader has received no heartbeat from the store yet, and has not waited long
-         * enough to consider it disconnected.
+         * This PD leader has received no heartbeat from the store yet, or none since it last added
+         * a peer there, and has not waited long enough to consider it disconnected.
          */
         NOT_HEARD_YET,
         /**
@@ -49,14 +49,15 @@ public final class DrainCheck {
         if (regions.onStore(store.id()).count() > 0) {
             return Result.HAS_PEERS;
         }
-        boolean reportsNone = store.hasHeartbeatInTerm() && store.stats().regionCount() == 0;
+        boolean heard = store.hasHeartbeatInTerm() && !store.mayHaveUncountedPeer();
+        boolean reportsNone = heard && store.stats().regionCount() == 0;
         // Trust a region count of 0 only if the store is not busy: a stalled TiKV sends a fake
         // heartbeat, marked busy, that can report too few regions.
         if (reportsNone && !store.stats().busy()) {
             return Result.DRAINED;
         }
         if (!reportsNone && !store.removed() && !store.silent(cluster.now())) {
-            return store.hasHeartbeatInTerm() ? Result.REPORTS_REGIONS : Result.NOT_HEARD_YET;
+            return heard ? Result.REPORTS_REGIONS : Result.NOT_HEARD_YET;
         }
         // A store that never sent a heartbeat to any PD leader was never given a peer, so it counts
         // as empty even if the region cache has holes.

@@ -14,8 +14,8 @@ import org.pdtoolkit.schedule.store.Store;
 /**
  * Decides when a store is ready for its next node state, and tracks its progress.
  *
- * <p>This class does not modify stores. {@link #tick} keeps returning a transition until the caller
- * has persisted and applied it.
+ * <p>This class does not change node states. {@link #tick} keeps returning a transition until the
+ * caller has persisted and applied it.
  *
  * <p>Not thread-safe; use only on the "regions" thread.
  */
@@ -101,6 +101,7 @@ public final class StoreLifecycle {
                     Tracker track = track(store, Action.REMOVING, sizeMib);
                     track.add(Math.max(0, track.targetMib() - sizeMib), patrolMillis);
                     DrainCheck.Result result = drain.check(store);
+                    store.drained(prepared && result == DrainCheck.Result.DRAINED);
                     if (result != DrainCheck.Result.DRAINED) {
                         held.put(store.id(), result);
                     } else if (prepared) {

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.option.Feature;
 import org.pdtoolkit.schedule.region.KeySpan;
@@ -282,6 +283,10 @@ public final class OperatorController {
         Hazards.Hazard hazard = Hazards.of(cluster, region, action, operator.votersMin());
         if (hazard == null) {
             commands.add(new Command(region, action));
+            if (step instanceof AddLearner add) {
+                Optional.ofNullable(cluster.stores().get(add.peer().storeId()))
+                        .ifPresent(target -> target.onPeerSent(cluster.now()));
+            }
         } else {
             operator.info("hazard", hazard.text());
             watch.onEvent(operator, OperatorEvent.UNSAFE);

@@ -31,6 +31,9 @@ final class StaleOperatorCheck {
         if (reported && growth > operator.confVerGrowth(region)) {
             return CancelReason.EPOCH_NOT_MATCH;
         }
+        if (current instanceof AddLearner add && closedToPeers(add.peer().storeId())) {
+            return CancelReason.STORE_UNAVAILABLE;
+        }
         if (operator.kinds().contains(OperatorKind.ADMIN)) {
             // Do not cancel an admin operator because of an unreachable store: the administrator
             // may know that the store will return.
@@ -43,6 +46,11 @@ final class StaleOperatorCheck {
             }
         }
         return null;
+    }
+
+    private boolean closedToPeers(long storeId) {
+        Store store = cluster.stores().get(storeId);
+        return store != null && store.closedToPeers();
     }
 
     private boolean reachable(long storeId) {

@@ -21,6 +21,9 @@ public final class Store {
 
     private static final long SLOW_SCORE = 80;
 
+    /** The time that a store is given to create a peer after PD has sent the command. */
+    private static final long PEER_CREATION_MILLIS = 2_000;
+
     /** Returned by {@link #lastHeartbeat()} if there has been no heartbeat. */
     public static final long NEVER = Long.MIN_VALUE;
 
@@ -35,6 +38,11 @@ public final class Store {
     private long inheritedAt = NEVER;
 
     private boolean hasHeartbeatInTerm;
+
+    /** When PD last sent a command that adds a peer to this store, or {@link #NEVER}. */
+    private long peerSentAt = NEVER;
+
+    private boolean drained;
     private final HullAverage availableBytes = new HullAverage(AVERAGED_HEARTBEATS);
     private double leaderWeight = 1;
     private double regionWeight = 1;
@@ -136,6 +144,26 @@ public final class Store {
 
     private static long millisSince(long time, long now) {
         return time == NEVER ? Long.MAX_VALUE : now - time;
+    }
+
+    /** Records that PD has sent a command that adds a peer to this store. */
+    public void onPeerSent(long now) {
+        peerSentAt = now;
+    }
+
+    /** Returns whether the store may have a peer that its last heartbeat does not count yet. */
+    public boolean mayHaveUncountedPeer() {
+        return peerSentAt != NEVER && lastHeartbeat < peerSentAt + PEER_CREATION_MILLIS;
+    }
+
+    /** Sets whether PD has decided to change this store from Offline to Tombstone. */
+    public void drained(boolean decided) {
+        drained = decided;
+    }
+
+    /** Returns whether the store is Tombstone, or the write that makes it so may be under way. */
+    public boolean closedToPeers() {
+        return removed() || (removing() && drained);
     }
 
     /** Returns whether the store is preparing or serving, so that it may keep its peers. */

@@ -16,6 +16,8 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.Fixture;
 import org.pdtoolkit.schedule.StepNotation;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.DrainCheck;
+import org.pdtoolkit.schedule.cluster.StoreLifecycle;
 import org.pdtoolkit.schedule.operator.Operator.Status;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Epoch;
@@ -245,6 +247,43 @@ class OperatorControllerTest {
         assertEquals(Status.REPLACED, old.status(), "C8");
         assertSame(admin, operators.get(1), "C8");
         assertEquals(1, operators.running().size());
+    }
+
+    /** Sets store 5 Offline, and returns an administrator's operator that adds a peer to it. */
+    private Operator addToOfflineStore() {
+        Store store = cluster.stores().get(5);
+        store.info(store.info().withState(NodeState.REMOVING));
+        return OperatorFactory.addPeer(
+                cluster,
+                region(1, "{1*,2}"),
+                "admin-add-learner",
+                Peer.learner(0, 5),
+                OperatorKind.ADMIN);
+    }
+
+    @Test
+    void aStoreIsNotDrainedUntilItsHeartbeatCanCountThePeerThatWasSent() {
+        Operator operator = addToOfflineStore();
+        Store store = cluster.stores().get(5);
+        assertEquals(DrainCheck.Result.DRAINED, new DrainCheck(cluster).check(store));
+        assertTrue(operators.add(operator));
+        assertEquals(DrainCheck.Result.NOT_HEARD_YET, new DrainCheck(cluster).check(store));
+        operators.cancel(1, CancelReason.ADMIN_STOP);
+        pass(100);
+        assertEquals(DrainCheck.Result.NOT_HEARD_YET, new DrainCheck(cluster).check(store));
+        pass(10_000);
+        assertEquals(DrainCheck.Result.DRAINED, new DrainCheck(cluster).check(store));
+    }
+
+    @Test
+    void noPeerIsSentToAStoreThatIsBecomingTombstone() {
+        Operator operator = addToOfflineStore();
+        assertEquals(
+                List.of(new StoreLifecycle.Due(5, StoreLifecycle.Step.BURY)),
+                new StoreLifecycle(cluster).tick(true, 0));
+        operators.add(operator);
+        assertEquals(List.of(), operators.takeCommands());
+        assertEquals(CancelReason.STORE_UNAVAILABLE.text(), reason(operator));
     }
 
     private List<Operator> merge() {
