@@ -66,12 +66,13 @@ final class AdminClient extends AuditedClient {
             recover(Set.of(anyStore()));
             return;
         }
-        switch (world.random.nextInt(16)) {
+        switch (world.random.nextInt(18)) {
             case 0 -> deleteAnyStore();
             case 1, 2 -> changeStore(anyStore());
             case 3, 4, 5, 6, 7 -> addOperator();
             case 8 -> changeScheduler(any(SCHEDULERS), anyStore());
             case 9 -> changeRule();
+            case 14, 15 -> allocateIds((int) world.between(1, 2_000));
             case 10, 11 -> changeSetting();
             case 12, 13 -> changeKeyspace("ks" + world.random.nextInt(4));
             default -> {
@@ -134,6 +135,18 @@ final class AdminClient extends AuditedClient {
                             "label store",
                             request -> storeChanges(request).setLabels(id, label, false));
         }
+    }
+
+    private void allocateIds(int count) {
+        request(
+                "allocate ids",
+                request -> request.server.driver.allocateIds(count),
+                (last, failure) -> {
+                    if (failure == null) {
+                        invariants.onIds(
+                                last - count + 1, last, "a client at " + world.now() + " ns");
+                    }
+                });
     }
 
     private void addOperator() {

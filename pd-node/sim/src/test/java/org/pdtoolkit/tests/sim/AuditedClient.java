@@ -58,6 +58,9 @@ abstract class AuditedClient extends Client {
 
     private void check(String name, AuditedRequest request, Throwable failure) {
         Throwable cause = failure == null ? null : KvException.unwrapped(failure);
+        if (!request.server.isAlive()) {
+            return;
+        }
         if (cause == null) {
             world.count("ok." + name);
         } else if (AuditedRequest.isRefusal(cause)) {

@@ -77,10 +77,6 @@ final class Members implements ServerProcess.Observer {
         return processes.get(node);
     }
 
-    List<ServerProcess> running() {
-        return processes.values().stream().filter(ServerProcess::isAlive).toList();
-    }
-
     /** Returns a process that regards itself as the PD leader, or null if there is none. */
     ServerProcess leader() {
         for (ServerProcess process : processes.values()) {

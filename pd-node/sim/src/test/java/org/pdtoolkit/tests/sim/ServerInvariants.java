@@ -39,10 +39,14 @@ final class ServerInvariants {
     /** PD's 20 s after which a store is disconnected, less a margin for clock drift. */
     private static final long SILENCE = 19 * World.SECOND;
 
+    private record IdRange(long first, long last, String owner) {}
+
     final GcInvariants gc;
     private final World world;
     private final StoreModel model;
-    private final Map<Long, String> idOwners = new HashMap<>();
+
+    /** The ids that PD has issued, by the first id of each range. */
+    private final TreeMap<Long, IdRange> issued = new TreeMap<>();
 
     /** When each store sent its latest heartbeat that PD acknowledged. */
     private final Map<Long, Long> heardAt = new HashMap<>();
@@ -164,16 +168,23 @@ final class ServerInvariants {
 
     // ---- no id repeats ------------------------------------------------------------------------
 
-    /** Records an id that PD has issued. PD may repeat it only for the same owner. */
-    void onId(long id, String owner) {
-        String earlier = idOwners.putIfAbsent(id, owner);
-        world.check(
-                id != 0 && (earlier == null || earlier.equals(owner)),
-                () -> "an id repeats: " + id + " for " + earlier + " and for " + owner);
-        if (earlier == null) {
-            world.count("id.checked");
-            world.trace(id);
+    /** Records ids that PD has issued. PD may send them again only for the same owner. */
+    void onIds(long first, long last, String owner) {
+        IdRange range = new IdRange(first, last, owner);
+        Map.Entry<Long, IdRange> below = issued.floorEntry(last);
+        if (below != null && below.getValue().equals(range)) {
+            return;
         }
+        world.check(
+                first > 0 && (below == null || below.getValue().last() < first),
+                () -> "an id repeats: " + range + " overlaps " + below);
+        issued.put(first, range);
+        world.count("id.allocation checked");
+        world.trace(first);
+    }
+
+    private void onId(long id, String owner) {
+        onIds(id, id, owner);
     }
 
     void onSplitIds(SplitID ids) {

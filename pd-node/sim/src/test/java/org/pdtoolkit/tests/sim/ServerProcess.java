@@ -182,7 +182,7 @@ final class ServerProcess implements TimeSource {
         CompletableFuture<?> unused =
                 task.whenComplete(
                         (result, failure) -> {
-                            if (failure != null) {
+                            if (failure != null && isAlive()) {
                                 Throwable cause = KvException.unwrapped(failure);
                                 world.check(
                                         cause instanceof PlacementException,

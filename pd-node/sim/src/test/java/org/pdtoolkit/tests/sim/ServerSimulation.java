@@ -117,7 +117,7 @@ final class ServerSimulation implements Scenario {
     /** Repeats {@code step} every second, without faults, until the condition holds. */
     private void await(String problem, BooleanSupplier condition, Runnable step) {
         long end = world.now() + HEALING_MAX;
-        do {
+        while (true) {
             world.check(world.now() < end, () -> "healed, but " + problem);
             members.heal();
             stores.heal();
@@ -127,7 +127,7 @@ final class ServerSimulation implements Scenario {
                 return;
             }
             world.runFor(World.SECOND);
-        } while (true);
+        }
     }
 
     private boolean cacheIsCurrent() {

@@ -21,7 +21,7 @@ class ServerSimulationTest {
     private static final List<String> FREQUENT =
             List.of(
                     "leader.started scheduling",
-                    "id.checked",
+                    "id.allocation checked",
                     "operator.finished",
                     "region.peer added",
                     "region.peer removed",

@@ -158,9 +158,7 @@ final class StoreClient extends Client {
     }
 
     private void onIds(long last) {
-        for (long id = last - 2; id <= last; id++) {
-            invariants.onId(id, "AllocID of store number " + number);
-        }
+        invariants.onIds(last - 2, last, "store number " + number);
         meta = model.addStore(last, number);
         if (number == 1) {
             first =
@@ -271,15 +269,14 @@ final class StoreClient extends Client {
     }
 
     /**
-     * Opens a stream to the leader if there is none. Some stores then report their regions only
-     * when each region's next heartbeat is due, which leaves a new leader with an incomplete view.
+     * Opens a stream to the leader if there is none. Some regions then report only when their next
+     * heartbeat is due, which leaves a new leader with an incomplete view.
      */
     void connect(ServerProcess leader) {
         if (registered && reachesPd() && (!isReady() || stream.server != leader)) {
             stream = new Stream(leader);
-            if (world.chance(0.7)) {
-                model.reportRegions(id());
-            }
+            double share = world.chance(0.85) ? 0.9 : 0;
+            model.reportRegions(id(), () -> world.chance(share));
         }
     }
 
@@ -294,8 +291,8 @@ final class StoreClient extends Client {
 
     private final class Stream {
         private final ServerProcess server;
-        private final Lane requests = new Lane(world, "region heartbeat", 20 * World.MILLI);
-        private final Lane responses = new Lane(world, "command", 20 * World.MILLI);
+        private final Lane requests = new Lane(world, "region heartbeat", 100 * World.MILLI);
+        private final Lane responses = new Lane(world, "command", 100 * World.MILLI);
         private GrpcCall<?, ?> call;
         private boolean closed;
 

@@ -123,7 +123,7 @@ final class Stores implements StoreModel.Connections {
 
     /** Sends a heartbeat for every region that has a leader. */
     void reportRegions() {
-        ids(client -> true).forEach(model::reportRegions);
+        ids(client -> true).forEach(id -> model.reportRegions(id, () -> true));
     }
 
     /** Stops all stores, so that PD's region cache stays as it is. */

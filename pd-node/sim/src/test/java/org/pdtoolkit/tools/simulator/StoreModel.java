@@ -3,6 +3,7 @@ package org.pdtoolkit.tools.simulator;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -85,10 +86,12 @@ public final class StoreModel {
         cluster.tick(millis.getAsLong());
     }
 
-    /** Sends a heartbeat for each region that the store leads. */
-    public void reportRegions(long storeId) {
+    /** Sends a heartbeat for each region that the store leads, if {@code selected} agrees. */
+    public void reportRegions(long storeId, BooleanSupplier selected) {
         for (SimRegion region : cluster.regions()) {
-            if (region.leader().getStoreId() == storeId && cluster.isAvailable(region)) {
+            if (region.leader().getStoreId() == storeId
+                    && cluster.isAvailable(region)
+                    && selected.getAsBoolean()) {
                 cluster.report(region, millis.getAsLong());
             }
         }
