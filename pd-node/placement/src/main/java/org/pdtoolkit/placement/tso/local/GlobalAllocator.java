@@ -395,7 +395,9 @@ public final class GlobalAllocator implements LeaderService {
             retry(
                     "a Local TSO allocator was ahead in each of "
                             + tries
-                            + " attempts; check the members' clocks");
+                            + " attempts; the last round trip took "
+                            + roundTripMillis
+                            + " ms");
         } else {
             // The allocator's clock advances by a round trip until the next call arrives.
             int doublings = Math.min(tries - 1, HEADROOM_DOUBLINGS_MAX);
