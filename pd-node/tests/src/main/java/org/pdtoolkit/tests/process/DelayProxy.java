@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -13,6 +14,8 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 
 /**
  * A TCP proxy on loopback that delays both directions like a long and lossy link. It needs neither
@@ -54,6 +57,7 @@ public final class DelayProxy implements AutoCloseable {
     private final SplittableRandom seeds;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private volatile Link link = Link.PERFECT;
+    private volatile Predicate<String> broken = greeting -> false;
 
     /** Starts forwarding {@code port} to {@code targetPort}, at first without a delay. */
     public DelayProxy(int port, int targetPort, long seed) {
@@ -72,14 +76,25 @@ public final class DelayProxy implements AutoCloseable {
         link = quality;
     }
 
+    /**
+     * Breaks current and future connections. A broken connection stays open and drops all data, and
+     * is closed at its next data once it no longer matches.
+     *
+     * @param greetings selects the connections by their first bytes, decoded as Latin-1
+     */
+    public void breakConnections(Predicate<String> greetings) {
+        broken = greetings;
+    }
+
     private void accept() {
         while (!listener.isClosed()) {
             Socket client = null;
             try {
                 client = listener.accept();
                 Socket server = new Socket(InetAddress.getLoopbackAddress(), targetPort);
-                forward(client, server);
-                forward(server, client);
+                AtomicReference<String> greeting = new AtomicReference<>();
+                forward(client, server, greeting);
+                forward(server, client, greeting);
             } catch (IOException e) {
                 // The target is not listening, so the client must not stay connected.
                 closeQuietly(client);
@@ -87,18 +102,24 @@ public final class DelayProxy implements AutoCloseable {
         }
     }
 
-    private void forward(Socket from, Socket to) throws IOException {
+    private void forward(Socket from, Socket to, AtomicReference<String> greeting)
+            throws IOException {
         sockets.add(to);
         to.setTcpNoDelay(true);
         BlockingQueue<Segment> inFlight = new ArrayBlockingQueue<>(SEGMENTS_IN_FLIGHT_MAX);
         SplittableRandom random = seeds.split();
-        start(() -> receive(from, inFlight, random));
+        start(() -> receive(from, inFlight, random, greeting));
         start(() -> deliver(inFlight, to));
     }
 
-    private void receive(Socket from, BlockingQueue<Segment> inFlight, SplittableRandom random)
+    private void receive(
+            Socket from,
+            BlockingQueue<Segment> inFlight,
+            SplittableRandom random,
+            AtomicReference<String> greeting)
             throws InterruptedException {
         byte[] buffer = new byte[SEGMENT_BYTES];
+        boolean dropped = false;
         int length;
         do {
             try {
@@ -106,6 +127,15 @@ public final class DelayProxy implements AutoCloseable {
             } catch (IOException e) {
                 length = 0;
             }
+            if (greeting.get() == null) {
+                greeting.set(new String(buffer, 0, length, StandardCharsets.ISO_8859_1));
+            }
+            if (length > 0 && broken.test(greeting.get())) {
+                dropped = true;
+                continue;
+            }
+            // A stream with a hole cannot continue.
+            length = dropped ? 0 : length;
             long delay = TimeUnit.MILLISECONDS.toNanos(link.delayMillis(random));
             inFlight.put(new Segment(Arrays.copyOf(buffer, length), System.nanoTime() + delay));
         } while (length > 0);
