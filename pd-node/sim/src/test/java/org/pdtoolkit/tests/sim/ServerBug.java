@@ -21,7 +21,7 @@ enum ServerBug {
 
     /** A new leader takes a store for failed before it has had time to hear from the store. */
     RECOVERY_BURIES_LIVE_STORE(
-            1,
+            3,
             "a connected store is Tombstone",
             patch(
                     "schedule",
@@ -31,7 +31,7 @@ enum ServerBug {
 
     /** A restored cluster continues from the backup's id limit, and ignores the ids in use. */
     IDS_REPEAT_AFTER_RESTORE(
-            1,
+            32,
             "an id repeats",
             patch("tools", "snapshot/RestoreMargins.java", "this.ids = ids;", "this.ids = 0;"),
             patch("placement", "id/IdPool.java", "<= 0 || raise(id);", "<= 0 || true;")),
@@ -48,26 +48,26 @@ enum ServerBug {
 
     /** All expired barriers are deleted in one transaction, which can exceed the size limit. */
     GC_EXPIRED_BARRIERS(
-            1,
+            7,
             "GC does not advance",
             patch("cluster", "gc/GcStore.java", "writes.size() > GROUP_OPS", "false"),
             patch("cluster", "gc/GcStore.java", "(unchanged), groups)", "(unchanged), writes)")),
 
     /** A full disk ends the writing of regions until the next restart. */
     REGION_FILE_AFTER_FULL_DISK(
-            1,
+            10,
             "a restart lost regions",
             patch("cluster", "region/RegionPersister.java", "full = true;", "throw e;")),
 
     /** A command is sent without checking that the remaining voters are up. */
     OPERATOR_IGNORES_DOWN_PEERS(
-            1,
+            75,
             "an operator takes a quorum away",
             patch("schedule", "operator/Hazards.java", "return loses ?", "return false ?")),
 
     /** Settings are validated only after they are stored. */
     SETTINGS_STORED_BEFORE_VALIDATION(
-            1,
+            14,
             "a refused request changed",
             patch(
                     "cluster",
@@ -91,7 +91,7 @@ enum ServerBug {
         this.patches = List.of(patches);
     }
 
-    /** Returns a seed that is known to expose this bug. The search starts there. */
+    /** Returns the seed at which the search for a failing seed starts. */
     long firstSeed() {
         return firstSeed;
     }
