@@ -6,6 +6,8 @@ import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -19,6 +21,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.pdtoolkit.tests.process.DelayProxy;
 import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.PdEndpoints;
 import org.pdtoolkit.tests.process.Ports;
@@ -26,7 +29,7 @@ import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
 import org.pdtoolkit.wire.pdpb.ResponseHeader;
 
-/** Three members whose peer connections pass through relays, and the calls to them. */
+/** Three members whose peer connections pass through proxies, and the calls to them. */
 final class SoakCluster implements AutoCloseable {
     static final int HEAP_MIB = 512;
     static final List<String> MEMBERS = List.of("pd1", "pd2", "pd3");
@@ -54,14 +57,20 @@ final class SoakCluster implements AutoCloseable {
                     "h2", "cache-bytes=1048576,journal-bytes=1048576,compact-bytes=1048576");
 
     private final LocalCluster local;
-    private final Map<String, PeerRelay> relays = new TreeMap<>();
+    private final Map<String, DelayProxy> proxies = new TreeMap<>();
+
+    /** The first of the ports of the proxies, which the members advertise as their peer ports. */
+    private final int firstProxyPort = Ports.free(MEMBERS.size());
+
     private volatile RequestHeader header = RequestHeader.getDefaultInstance();
 
     SoakCluster(String storage, boolean localTso, Path directory) throws IOException {
         StringJoiner initial = new StringJoiner(",", "--initial-cluster=", "");
+        // Occupy the ports of the proxies while the cluster chooses its own.
+        List<ServerSocket> reserved = new ArrayList<>();
         for (String member : MEMBERS) {
-            relays.put(member, new PeerRelay(Ports.free(1)));
-            initial.add(member + "=" + relays.get(member).url());
+            reserved.add(new ServerSocket(proxyPort(member), 0, InetAddress.getLoopbackAddress()));
+            initial.add(member + "=" + peerUrl(member));
         }
         List<String> flags = new ArrayList<>(FLAGS);
         flags.add(initial.toString());
@@ -79,18 +88,29 @@ final class SoakCluster implements AutoCloseable {
                                         "-Xmx" + HEAP_MIB + "m",
                                         "-XX:+ExitOnOutOfMemoryError",
                                         "-Dio.netty.leakDetection.level=simple"));
+        for (ServerSocket socket : reserved) {
+            socket.close();
+        }
         for (String member : MEMBERS) {
-            PeerRelay relay = relays.get(member);
             // A member's peer port follows its client port.
-            relay.forwardTo(URI.create(local.clientUrl(member)).getPort() + 1);
+            int peerPort = URI.create(local.clientUrl(member)).getPort() + 1;
+            proxies.put(member, new DelayProxy(proxyPort(member), peerPort, 0));
             local.node(member)
                     .with(
                             Map.of(
                                     "PD_NODE_ADVERTISE_PEER_URLS",
-                                    relay.url(),
+                                    peerUrl(member),
                                     "PD_NODE_ZONE",
                                     datacenter(member)));
         }
+    }
+
+    private int proxyPort(String member) {
+        return firstProxyPort + MEMBERS.indexOf(member);
+    }
+
+    private String peerUrl(String member) {
+        return "http://127.0.0.1:" + proxyPort(member);
     }
 
     static String datacenter(String member) {
@@ -214,28 +234,28 @@ final class SoakCluster implements AutoCloseable {
 
     /** Breaks the connections that other members have dialed to this one. */
     void breakIncoming(String member) {
-        relays.get(member).breakAll();
+        proxies.get(member).breakConnections(greeting -> true);
     }
 
     /** Breaks the connections that this member has dialed to the others. */
     void breakOutgoing(String member) {
-        relays.forEach(
-                (name, relay) -> {
+        // The first frame of a connection contains the caller's peer URL.
+        String url = peerUrl(member);
+        proxies.forEach(
+                (name, proxy) -> {
                     if (!name.equals(member)) {
-                        relay.breakFrom(relays.get(member).url());
+                        proxy.breakConnections(greeting -> greeting.contains(url));
                     }
                 });
     }
 
     void mendLinks() {
-        relays.values().forEach(PeerRelay::mend);
+        proxies.values().forEach(proxy -> proxy.breakConnections(greeting -> false));
     }
 
     @Override
-    public void close() throws IOException {
+    public void close() {
         local.close();
-        for (PeerRelay relay : relays.values()) {
-            relay.close();
-        }
+        proxies.values().forEach(DelayProxy::close);
     }
 }

@@ -298,7 +298,7 @@ final class SoakRun implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
+    public void close() {
         load.close();
         timestamps.close();
         writes.close();
