@@ -13,7 +13,7 @@ import org.pdtoolkit.wire.pdpb.ScanRegionsResponse;
 
 /** Compares the PD leader's regions with those of the stores. */
 final class RegionCheck {
-    private static final int PAGE = 2_000;
+    private static final int PAGE = 500;
     private static final long SETTLE_MILLIS = 1_000;
 
     private RegionCheck() {}
@@ -39,26 +39,34 @@ final class RegionCheck {
         stores.ignoreCommands(false);
     }
 
+    /** Retries each page by itself, because on a busy machine a scan outlasts a leader. */
     private static List<Region> scan(SoakCluster cluster) {
         List<Region> regions = new ArrayList<>();
-        ByteString start = ByteString.EMPTY;
+        int before;
         do {
-            ScanRegionsResponse page =
-                    cluster.pd()
-                            .scanRegions(
-                                    ScanRegionsRequest.newBuilder()
-                                            .setHeader(cluster.header())
-                                            .setStartKey(start)
-                                            .setLimit(PAGE)
-                                            .build());
-            SoakCluster.require(page.getHeader());
-            regions.addAll(page.getRegionsList());
-            start =
-                    page.getRegionsCount() == 0
-                            ? ByteString.EMPTY
-                            : regions.get(regions.size() - 1).getRegion().getEndKey();
-        } while (!start.isEmpty());
+            before = regions.size();
+            cluster.retry("page of regions", () -> regions.addAll(page(cluster, endKey(regions))));
+        } while (regions.size() > before && !endKey(regions).isEmpty());
         return regions;
+    }
+
+    private static ByteString endKey(List<Region> regions) {
+        return regions.isEmpty()
+                ? ByteString.EMPTY
+                : regions.get(regions.size() - 1).getRegion().getEndKey();
+    }
+
+    private static List<Region> page(SoakCluster cluster, ByteString start) {
+        ScanRegionsResponse page =
+                cluster.pd()
+                        .scanRegions(
+                                ScanRegionsRequest.newBuilder()
+                                        .setHeader(cluster.header())
+                                        .setStartKey(start)
+                                        .setLimit(PAGE)
+                                        .build());
+        SoakCluster.require(page.getHeader());
+        return page.getRegionsList();
     }
 
     /** Describes the first gap, overlap or difference in PD's regions. */
