@@ -41,7 +41,7 @@ class FailoverTest {
     }
 
     /** A cluster with an elected leader. The run fails if two members ever serve at once. */
-    private static final class Cluster {
+    static final class Cluster {
         final World world;
         final Network network;
         final List<Node> nodes = new ArrayList<>();
@@ -171,6 +171,11 @@ class FailoverTest {
     void aDeadLeaderIsReplacedOnceThePromisesExpire() {
         assertAtMost(8, 9, sorted(3, (cluster, leader) -> leader.kill()));
         assertAtMost(8, 12, sorted(5, (cluster, leader) -> leader.kill()));
+    }
+
+    @Test
+    void aLeaderThatResumesRevokesNoLeaseThatItsSuccessorRenewed() {
+        new PausedLeaders(PatchedBug.LEASE_ENDED_BY_AN_EARLIER_TERM.firstSeed()).run();
     }
 
     @Test

@@ -19,18 +19,23 @@ enum PatchedBug {
             member("loop/ConsensusLoop.java", "LEADER && transfer == null", "LEADER")),
 
     /**
-     * A stalled leader revokes a lease that its successor has renewed. This was a real bug, which
-     * about one seed in 2,000 exposes.
+     * The bug: a stalled leader revokes a lease that its successor has renewed. Few seeds expose
+     * it, even with the faults of {@link PausedLeaders}.
      */
     LEASE_ENDED_BY_AN_EARLIER_TERM(
-            2_167, member("NodeRuntime.java", "kv.revokeExpired(id, term)", "kv.leaseRevoke(id)")),
+            557, member("NodeRuntime.java", "kv.revokeExpired(id, term)", "kv.leaseRevoke(id)")) {
+        @Override
+        Scenario scenario(long seed) {
+            return new PausedLeaders(seed);
+        }
+    },
 
     /**
      * The bug: a member forgets the removed member ids when it restarts. It then gives such an id
      * to a new member, which the others reject.
      */
     REMOVED_IDS_FORGOTTEN_AT_RESTART(
-            7,
+            11,
             member(
                     "group/Membership.java",
                     "removed.add(Bytes.copyOf(key, REMOVED_PREFIX.size(), key.length).toLong());",
@@ -62,7 +67,7 @@ enum PatchedBug {
      * removal yet still need its vote.
      */
     REMOVED_MEMBER_LEAVES_AT_ONCE(
-            325, member("RemovalShutdown.java", "if (mostKnow()", "if (true || mostKnow()")),
+            415, member("RemovalShutdown.java", "if (mostKnow()", "if (true || mostKnow()")),
 
     /** The bug: a leader keeps serving requests after it has been removed from the cluster. */
     REMOVED_LEADER_GOES_ON(
@@ -90,6 +95,11 @@ enum PatchedBug {
      */
     long firstSeed() {
         return firstSeed;
+    }
+
+    /** Returns the run in which to look for this bug. */
+    Scenario scenario(long seed) {
+        return new Simulation(seed, Mutation.NONE);
     }
 
     List<Patch> patches() {

@@ -69,7 +69,7 @@ enum PlantedBug implements Mutation {
                     });
         }
     },
-    APPLIED_INDEX_AHEAD_OF_DATA(8) {
+    APPLIED_INDEX_AHEAD_OF_DATA(10) {
         @Override
         public Storage storage(Storage real) {
             return ordered(
@@ -137,7 +137,7 @@ enum PlantedBug implements Mutation {
                     : written;
         }
     },
-    TIMESTAMP_WINDOW_NOT_SAVED(23) {
+    TIMESTAMP_WINDOW_NOT_SAVED(24) {
         @Override
         public ReplicatedKv placement(ReplicatedKv real) {
             return new AnswerFirst(real, "/timestamp", false);
@@ -181,7 +181,7 @@ enum PlantedBug implements Mutation {
      * The bug: the leader keeps serving for 1.5 election timeouts after its leader lease has
      * expired. The lease is based on the heartbeats that a quorum has acknowledged.
      */
-    FENCE_COUNTED_FROM_THE_REPLY(8) {
+    FENCE_COUNTED_FROM_THE_REPLY(11) {
         @Override
         public Consensus placement(Consensus real) {
             return new Forwarding.View(real) {

@@ -38,7 +38,10 @@ class PlantedBugsTest {
     @ParameterizedTest
     @EnumSource
     void isFound(PatchedBug bug) {
-        requireFound(bug, bug.firstSeed(), search(bug.patches(), bug.firstSeed(), SEEDS_MAX));
+        PatchedClasses product = new PatchedClasses("org.pdtoolkit.", bug.patches());
+        Object found =
+                product.call("tests.sim.PlantedBugsTest", "firstSeedOf", bug.name(), SEEDS_MAX);
+        requireFound(bug, bug.firstSeed(), (long) found);
     }
 
     /** Tagged long, because each bug loads and compiles the whole server again. */
@@ -80,23 +83,21 @@ class PlantedBugsTest {
 
     @Test
     void theUnchangedProductPasses() {
-        assertEquals(NONE, search(List.of(), 1, 3));
-    }
-
-    private static long search(List<PatchedClasses.Patch> patches, long first, int seeds) {
-        PatchedClasses product = new PatchedClasses("org.pdtoolkit.", patches);
-        return (long) product.call("tests.sim.PlantedBugsTest", "firstSeedOfThis", first, seeds);
+        PatchedClasses product = new PatchedClasses("org.pdtoolkit.", List.of());
+        String bug = PatchedBug.CONFIGURATION_NOT_STORED.name();
+        assertEquals(NONE, (long) product.call("tests.sim.PlantedBugsTest", "firstSeedOf", bug, 3));
     }
 
     /**
      * Searches for the first seed that fails. Called inside the class loader that holds the patched
      * production code.
      */
-    static long firstSeedOfThis(long first, int seeds) {
-        return firstSeedThatShows(Mutation.NONE, first, seeds);
+    static long firstSeedOf(String name, int seeds) {
+        PatchedBug bug = PatchedBug.valueOf(name);
+        return firstFailure(bug::scenario, bug.firstSeed(), seeds, "");
     }
 
-    /** Like {@link #firstSeedOfThis}, for a seed of the whole server that fails as expected. */
+    /** Like {@link #firstSeedOf}, for a seed of the whole server that fails as expected. */
     static long firstServerSeed(long first, String violation) {
         return firstFailure(ServerSimulation::new, first, SEEDS_MAX, violation);
     }
