@@ -9,12 +9,14 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.pdtoolkit.tests.bench.LiveHeap;
 import org.pdtoolkit.tests.process.NodeProcess;
 
 /**
- * Samples the members' resources into samples.csv. Also appends the largest classes of each heap to
- * the member's file heap-histograms, where a leak shows its cause.
+ * Samples the members' resources into samples.csv. So that a leak shows its cause, also appends to
+ * two files per member: heap-histograms has the largest classes, and series-counts the number of
+ * series of each metric.
  */
 final class Sampler {
     private static final int HISTOGRAM_LINES = 60;
@@ -52,6 +54,9 @@ final class Sampler {
         values.put(Measure.HEAP_MIB, heap.mib());
         Sample sample = new Sample(seconds, node.name(), node.pid(), leader, values);
         samples.add(sample);
+        Map<String, Integer> seriesByName = new TreeMap<>();
+        series.forEach(line -> seriesByName.merge(line.split("[{ ]", 2)[0], 1, Integer::sum));
+        append(home.resolve("series-counts"), List.of(sample.csv() + " " + seriesByName));
         append(directory.resolve("samples.csv"), List.of(sample.csv()));
         append(
                 home.resolve("heap-histograms"),
