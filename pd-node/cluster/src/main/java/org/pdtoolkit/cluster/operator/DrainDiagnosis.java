@@ -106,6 +106,11 @@ final class DrainDiagnosis {
                             SOURCE,
                             Cause.UNVERIFIED,
                             "the store has not sent a heartbeat to the new PD leader yet");
+            case RECOVERING ->
+                    Finding.of(
+                            SOURCE,
+                            Cause.UNVERIFIED,
+                            "the store stays Offline until unsafe recovery has ended");
             case CACHE_INCOMPLETE ->
                     Finding.of(
                                     SOURCE,

@@ -258,6 +258,27 @@ class NewLeaderEvidenceTest {
         assertTrue(events.contains("store 1 reported invalid region 1005"), events);
     }
 
+    /** A Tombstone store cannot report its peers, so the recovery would time out. */
+    @Test
+    void anEmptyStoreStaysOfflineDuringUnsafeRecovery() {
+        report(0, 100, 1, 2, 3);
+        checkStores(3);
+        delete(4, false);
+        recoverWithout(3).join();
+        heartbeat(4, 0, false);
+        checkStores(1);
+        assertHeld(DrainCheck.Result.RECOVERING);
+
+        UnsafeRecovery recovery = cluster.scheduling.recovery();
+        recovery.abort();
+        for (long id : new long[] {1, 2, 4}) {
+            recovery.onStoreHeartbeat(id, recovery.onStoreHeartbeat(id, 0, null).step(), List.of());
+        }
+        assertFalse(recovery.running());
+        checkStores(1);
+        assertTrue(stores.removed(4));
+    }
+
     @Test
     void drAutoSyncWaitsUntilEachStoreIsHeardOrTimedOut() {
         DrZones zones = new DrZones("zone", "z1", "z2", 300_000, 0);

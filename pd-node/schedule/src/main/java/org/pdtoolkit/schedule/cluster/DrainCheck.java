@@ -32,7 +32,9 @@ public final class DrainCheck {
          * The store cannot confirm that it is empty, and the region cache is no proof either,
          * because some key ranges have had no region heartbeat.
          */
-        CACHE_INCOMPLETE
+        CACHE_INCOMPLETE,
+        /** A running unsafe recovery needs the store's reports, and may create a region on it. */
+        RECOVERING
     }
 
     private final Cluster cluster;
@@ -48,6 +50,9 @@ public final class DrainCheck {
         RegionIndex regions = cluster.regions();
         if (regions.onStore(store.id()).count() > 0) {
             return Result.HAS_PEERS;
+        }
+        if (cluster.recovering() && !store.removed()) {
+            return Result.RECOVERING;
         }
         boolean heard = store.hasHeartbeatInTerm() && !store.mayHaveUncountedPeer();
         boolean reportsNone = heard && store.stats().regionCount() == 0;
