@@ -20,14 +20,19 @@ find_program() {
 # Prints the comment at the top of the running script.
 print_help() { sed -n '2,/^set /s/^# \{0,1\}//p' "$0"; }
 
+# Builds a module and its dependencies: build_module DIRECTORY [MAVEN_OPTION...]
+build_module() {
+    say "building $1; the first build takes several minutes"
+    (cd "$root" && mvn --quiet --batch-mode -pl "$@" -am package -DskipTests >&2) ||
+        fail 1 "bench: Maven failed; see its output above"
+}
+
 # Builds the benchmark programs in pd-node/tests, and sets bench_class_path. If PD_BENCH_CLASS_PATH is
 # set, it is used instead and nothing is built.
 build_bench() {
     bench_class_path=${PD_BENCH_CLASS_PATH:-${bench_class_path:-}}
     [[ -z $bench_class_path ]] || return 0
-    say building
-    (cd "$root" && mvn --quiet --batch-mode -pl pd-node/tests -am package -DskipTests >&2) ||
-        fail 1 "bench: Maven failed; see its output above"
+    build_module pd-node/tests
     bench_class_path="$root/pd-node/tests/target/classes:$root/pd-node/tests/target/dist/lib/*"
 }
 
