@@ -268,12 +268,17 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
             LOG.warn(
                     "peer connection closed: remote={} cause=\"{}\"",
                     context.channel().remoteAddress(),
-                    root instanceof ReadTimeoutException
-                            ? "the peer sent no HELLO frame within "
-                                    + timeouts.handshakeMillis()
-                                    + " ms"
-                            : root.toString());
+                    describe(root));
         }
         context.close();
+    }
+
+    private String describe(Throwable cause) {
+        if (cause instanceof ReadTimeoutException) {
+            return "the peer sent no HELLO frame within " + timeouts.handshakeMillis() + " ms";
+        }
+        return cause instanceof KeepAlive.IdleTimeoutException
+                ? cause.getMessage()
+                : cause.toString();
     }
 }
