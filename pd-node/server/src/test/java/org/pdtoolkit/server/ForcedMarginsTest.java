@@ -1,7 +1,9 @@
 package org.pdtoolkit.server;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.stub.ClientCalls;
 import java.nio.file.Path;
@@ -13,6 +15,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.placement.PdRestore;
 import org.pdtoolkit.placement.driver.AllocationMargins;
+import org.pdtoolkit.placement.keys.KeyPath;
+import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
+import org.pdtoolkit.wire.etcdserverpb.PutRequest;
+import org.pdtoolkit.wire.etcdserverpb.RangeRequest;
+import org.pdtoolkit.wire.etcdserverpb.RangeResponse;
 import org.pdtoolkit.wire.pdpb.AllocIDRequest;
 import org.pdtoolkit.wire.pdpb.GetMembersRequest;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
@@ -31,7 +38,7 @@ class ForcedMarginsTest {
 
     @TempDir private Path data;
 
-    private record Issued(long id, long millis) {}
+    private record Issued(long id, long keyspaceId, long millis) {}
 
     /**
      * @param interrupted whether the forced start ends before PD runs, and the next start lacks the
@@ -48,12 +55,30 @@ class ForcedMarginsTest {
         Issued forced = startAndAllocate(flags);
         assertTrue(forced.id() > before.id() + PdRestore.ID_MARGIN, forced + " after " + before);
         assertTrue(forced.millis() > before.millis() + MARGIN_MILLIS, forced + " after " + before);
+        assertEquals(before.keyspaceId() + PdRestore.KEYSPACE_ID_MARGIN, forced.keyspaceId());
 
         Issued later = startAndAllocate(flags);
         assertTrue(
                 later.id() > forced.id() && later.id() < forced.id() + PdRestore.ID_MARGIN,
                 later + " after " + forced);
         assertTrue(later.millis() > forced.millis(), later + " after " + forced);
+        assertEquals(forced.keyspaceId(), later.keyspaceId());
+    }
+
+    /** Returns the last allocated keyspace id. Stores one first, as a bootstrap would. */
+    private static long lastKeyspaceId(SingleNode node, long cluster) {
+        ByteString key =
+                ByteString.copyFromUtf8(
+                        new KeyPath(cluster).of(KeyPath.KEYSPACE_ALLOC_ID).toUtf8());
+        RangeRequest range = RangeRequest.newBuilder().setKey(key).build();
+        RangeResponse stored = node.call(to -> KVGrpc.newBlockingStub(to).range(range));
+        if (stored.getKvsCount() > 0) {
+            return stored.getKvs(0).getValue().asReadOnlyByteBuffer().getLong();
+        }
+        ByteString zero = ByteString.copyFrom(new byte[Long.BYTES]);
+        PutRequest put = PutRequest.newBuilder().setKey(key).setValue(zero).build();
+        node.call(to -> KVGrpc.newBlockingStub(to).put(put));
+        return 0;
     }
 
     private Issued startAndAllocate(String... flags) {
@@ -69,6 +94,7 @@ class ForcedMarginsTest {
             TsoRequest tso = TsoRequest.newBuilder().setHeader(header).setCount(1).build();
             return new Issued(
                     node.call(to -> PDGrpc.newBlockingStub(to).allocID(id)).getId(),
+                    lastKeyspaceId(node, cluster),
                     node.call(
                                     to ->
                                             ClientCalls.blockingServerStreamingCall(

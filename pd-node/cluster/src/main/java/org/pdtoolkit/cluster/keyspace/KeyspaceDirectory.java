@@ -19,8 +19,8 @@ import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
  * <p>Thread-safe; no method blocks.
  */
 public final class KeyspaceDirectory {
-    /** The largest keyspace id. Keys hold the id in three bytes. */
-    public static final long ID_MAX = 0xffffff;
+    /** The largest keyspace id. */
+    public static final long ID_MAX = KeyPath.KEYSPACE_ID_MAX;
 
     /**
      * Keyspace config key that selects which of the keyspace's two key ranges, {@code txn} or

@@ -121,6 +121,10 @@ public final class KeyspaceRecords implements RecordReader {
                             enabled(KeyspaceRules.DEFAULT_ID, KeyspaceRules.DEFAULT_NAME, config),
                             settings.kind()));
         }
+        if (records.get(KeyPath.KEYSPACE_ALLOC_ID) == null) {
+            // A restore can add its safety margin only to a stored value.
+            missing.put(KeyPath.KEYSPACE_ALLOC_ID, Bytes.ofLong(0));
+        }
         Records now = records;
         for (String name : settings.preAlloc()) {
             long id = nextId(now);

@@ -49,6 +49,7 @@ public final class AllocationMargins {
         List<Op.Range> limits =
                 List.of(
                         Op.Range.of(keys.allocId()),
+                        Op.Range.of(keys.of(KeyPath.KEYSPACE_ALLOC_ID)),
                         Op.Range.of(keys.timestamp()),
                         Op.Range.of(KeyRange.prefix(keys.localTso())));
         return kv.ranges(limits)
@@ -64,18 +65,20 @@ public final class AllocationMargins {
                 Matcher limit = KeyPath.ALLOCATION_LIMITS.matcher(pair.key().toUtf8());
                 // Leave an invalid limit as it is: no member becomes PD leader until it is fixed.
                 if (limit.matches() && pair.value().size() == Long.BYTES) {
-                    long stored = pair.value().toLong();
-                    long raised =
-                            stored
-                                    + (limit.group(1) != null
-                                            ? PdRestore.ID_MARGIN
-                                            : TIMESTAMP_NANOS);
-                    boolean overflows = Long.compareUnsigned(raised, stored) < 0;
+                    long raised = raise(limit, pair.value().toLong());
                     unchanged.add(Compare.modRevision(pair.key(), pair.modRevision()));
-                    writes.add(Op.Put.of(pair.key(), Bytes.ofLong(overflows ? -1 : raised)));
+                    writes.add(Op.Put.of(pair.key(), Bytes.ofLong(raised)));
                 }
             }
         }
         return Op.Txn.when(unchanged, writes);
+    }
+
+    private static long raise(Matcher limit, long stored) {
+        if (limit.group(2) != null) {
+            return PdRestore.skipKeyspaceIds(stored, PdRestore.ID_MARGIN);
+        }
+        long raised = stored + (limit.group(1) != null ? PdRestore.ID_MARGIN : TIMESTAMP_NANOS);
+        return Long.compareUnsigned(raised, stored) < 0 ? -1 : raised;
     }
 }

@@ -86,6 +86,9 @@ public final class KeyPath {
     /** Path prefix of the mapping from keyspace name to decimal keyspace id. */
     public static final String KEYSPACE_IDS = "keyspaces/id/";
 
+    /** The largest keyspace id. TiKV's keys hold the id in three bytes. */
+    public static final long KEYSPACE_ID_MAX = 0xffffff;
+
     /** The last allocated keyspace id, a u64. */
     public static final String KEYSPACE_ALLOC_ID = "keyspaces/alloc_id";
 
@@ -187,11 +190,13 @@ public final class KeyPath {
     public static final Bytes GLOBAL_CONFIG = Bytes.utf8("/global/config/");
 
     /**
-     * Matches the keys {@link #allocId}, {@link #timestamp} and {@link #allocatorTimestamp} of any
-     * cluster. Capture group 1 matches only for {@link #allocId}.
+     * Matches the keys {@link #allocId}, {@link #KEYSPACE_ALLOC_ID}, {@link #timestamp} and {@link
+     * #allocatorTimestamp} of any cluster. Capture group 1 matches only for the first of them, and
+     * group 2 only for the second.
      */
     public static final Pattern ALLOCATION_LIMITS =
-            Pattern.compile("/pd/\\d+/(?:(alloc_id)|timestamp|lta/.+/timestamp)");
+            Pattern.compile(
+                    "/pd/\\d+/(?:(alloc_id)|(keyspaces/alloc_id)|timestamp|lta/.+/timestamp)");
 
     private static final int ID_DIGITS = 20;
 

@@ -11,7 +11,7 @@ import org.pdtoolkit.mutation.PatchedClasses.Patch;
 enum ServerBug {
     /** The region cache alone decides that a store is empty, although it may be incomplete. */
     TOMBSTONE_WITH_PEERS(
-            1,
+            5,
             "a store with peers is Tombstone",
             patch(
                     "schedule",
@@ -35,6 +35,12 @@ enum ServerBug {
             "an id repeats",
             patch("tools", "snapshot/RestoreMargins.java", "this.ids = ids;", "this.ids = 0;"),
             patch("placement", "id/IdPool.java", "<= 0 || raise(id);", "<= 0 || true;")),
+
+    /** The same for keyspace ids: a new keyspace gets the data of a lost one. */
+    KEYSPACE_IDS_REPEAT_AFTER_RESTORE(
+            13,
+            "a keyspace id repeats",
+            patch("tools", "snapshot/RestoreMargins.java", "(stored, ids)", "(stored, 0)")),
 
     /** Barrier ids are stored as UTF-8, so two ids that are not UTF-8 overwrite each other. */
     GC_BINARY_SERVICE_ID(
@@ -61,7 +67,7 @@ enum ServerBug {
 
     /** A command is sent without checking that the remaining voters are up. */
     OPERATOR_IGNORES_DOWN_PEERS(
-            75,
+            76,
             "an operator takes a quorum away",
             patch("schedule", "operator/Hazards.java", "return loses ?", "return false ?")),
 

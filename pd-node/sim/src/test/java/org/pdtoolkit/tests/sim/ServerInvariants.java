@@ -60,6 +60,9 @@ final class ServerInvariants {
     /** The Tombstone stores, and whether unsafe recovery has given up their data. */
     private final Map<Long, Boolean> tombstones = new TreeMap<>();
 
+    /** The id of every keyspace that has existed, including those that a restore has lost. */
+    private final Set<Integer> keyspaceIds = new HashSet<>();
+
     private final Set<Long> counterValues = new HashSet<>();
     private StoredState state = StoredState.EMPTY;
 
@@ -247,12 +250,17 @@ final class ServerInvariants {
 
     // ---- keyspaces and settings ---------------------------------------------------------------
 
-    /** Checks that names are unique, and that a keyspace in use keeps its id. */
+    /** Checks that names and ids are unique, and that a keyspace in use keeps its id. */
     private void checkKeyspaces(StoredState before) {
         Map<String, Integer> ids = new HashMap<>();
         for (KeyspaceMeta keyspace : state.keyspaces()) {
             Bytes index = state.get(KeyPath.KEYSPACE_IDS + keyspace.getName());
             ids.put(keyspace.getName(), keyspace.getId());
+            if (before.get(KeyPath.keyspaceMetaPath(keyspace.getId())) == null) {
+                world.check(
+                        keyspaceIds.add(keyspace.getId()),
+                        () -> "a keyspace id repeats: " + keyspace.getId());
+            }
             world.check(
                     Bytes.utf8(Integer.toString(keyspace.getId())).equals(index),
                     () -> "the name of keyspace " + keyspace.getId() + " points to " + index);

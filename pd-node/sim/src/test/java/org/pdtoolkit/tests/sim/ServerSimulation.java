@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.pdtoolkit.cluster.gc.GcScope;
 import org.pdtoolkit.cluster.region.RegionMessages;
+import org.pdtoolkit.net.work.FailureLog;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.wire.metapb.Region;
 
@@ -44,6 +45,7 @@ final class ServerSimulation implements Scenario {
 
     @Override
     public void run() {
+        List<FailureLog.Entry> internalErrors = FailureLog.entries();
         world.afterEvent(() -> invariants.afterEvent(members.nodes));
         members.start();
         stores.start(members, invariants);
@@ -56,6 +58,9 @@ final class ServerSimulation implements Scenario {
         }
         heal();
         checkRegionFiles();
+        world.check(
+                FailureLog.entries().equals(internalErrors),
+                () -> "a server caught an internal error: " + FailureLog.entries());
         stores.model.counts().forEach(world::count);
     }
 
@@ -92,6 +97,9 @@ final class ServerSimulation implements Scenario {
         world.runFor(3 * World.SECOND);
         invariants.onRestore(backup.state());
         invariants.gc.onRestore(backup.barriers());
+        if (world.chance(0.5)) {
+            stores.hibernate();
+        }
         members.start();
     }
 

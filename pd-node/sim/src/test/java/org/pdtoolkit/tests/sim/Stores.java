@@ -107,6 +107,17 @@ final class Stores implements StoreModel.Connections {
         }
     }
 
+    /** Delays the region heartbeats of most stores, as if their regions were hibernated. */
+    void hibernate() {
+        world.count("fault.hibernated regions");
+        long until = world.now() + world.between(15, 60) * World.SECOND;
+        for (StoreClient client : clients) {
+            if (world.chance(0.75)) {
+                client.mutedUntil = until;
+            }
+        }
+    }
+
     /** Ends the temporary faults, and adds a store if none is left. */
     void heal() {
         for (StoreClient client : clients) {

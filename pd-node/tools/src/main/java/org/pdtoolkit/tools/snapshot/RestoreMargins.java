@@ -4,6 +4,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.mvcc.StoredHistory;
+import org.pdtoolkit.placement.PdRestore;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.storage.OrderedStore.Pair;
 import org.pdtoolkit.tools.storage.ExitCode;
@@ -51,8 +52,12 @@ final class RestoreMargins {
         if (value.size() != Long.BYTES) {
             return record;
         }
-        boolean isId = limit.group(1) != null;
         long stored = value.toLong();
+        if (limit.group(2) != null) {
+            return StoredHistory.withValue(
+                    record, Bytes.ofLong(PdRestore.skipKeyspaceIds(stored, ids)));
+        }
+        boolean isId = limit.group(1) != null;
         long raised = stored + (isId ? ids : nanos);
         if (isId ? Long.compareUnsigned(raised, stored) < 0 : raised < stored) {
             throw new OfflineException(

@@ -122,9 +122,10 @@ final class SnapshotRestoreCommand extends ProgressCommand {
             names = "--id-margin",
             paramLabel = "N",
             description =
-                    "Skip N store, region and peer ids. N must exceed the number of ids that the"
-                            + " old cluster allocated after the snapshot. Use 0 if clients could"
-                            + " no longer reach it. Default: 1000000000.")
+                    "Skip N store, region and peer ids, and N keyspace ids but at most 100000. N"
+                            + " must exceed the number of ids that the old cluster allocated after"
+                            + " the snapshot. Use 0 if clients could no longer reach it. Default:"
+                            + " 1000000000.")
     private long idMargin = PdRestore.ID_MARGIN;
 
     @Option(

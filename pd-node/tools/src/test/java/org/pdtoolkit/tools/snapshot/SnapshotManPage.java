@@ -47,8 +47,10 @@ public final class SnapshotManPage extends CommandManPage {
                         + " return to their values in the snapshot. Before stores and clients"
                         + " connect, redo the changes made after the snapshot: update rules and"
                         + " settings, set GC barriers, and recreate keyspaces with their old ids."
-                        + " Otherwise a new keyspace could get the id, and the data, of a lost"
-                        + " one. Restart the stores that joined after the snapshot, so that they"
+                        + " A snapshot of pd-server, or of a build up to 79709c9, has no keyspace"
+                        + " id to add the margin to unless a keyspace had been created. A new"
+                        + " keyspace could then get the id, and the data, of a lost one."
+                        + " Restart the stores that joined after the snapshot, so that they"
                         + " register again.");
         line(".SH COMMANDS");
         commands.forEach(this::command);
