@@ -28,6 +28,15 @@ public record LiveHeap(String histogram) {
         return new LiveHeap(output);
     }
 
+    public long instances(Class<?> type) {
+        // A line is "<rank>: <objects> <bytes> <class>".
+        return histogram
+                .lines()
+                .filter(line -> line.endsWith(" " + type.getName()))
+                .mapToLong(line -> Long.parseLong(line.strip().split(" +", 3)[1]))
+                .sum();
+    }
+
     public double mib() {
         // The last line is "Total <objects> <bytes>".
         String bytes = histogram.substring(histogram.stripTrailing().lastIndexOf(' ')).strip();

@@ -5,7 +5,12 @@ import java.util.Locale;
 /** A resource of a member that is sampled during the run. */
 enum Measure {
     /** Live heap after a full collection. */
-    HEAP_MIB(4, true, 64, 100),
+    HEAP_MIB(4, false, 64, 100),
+    /**
+     * Live heap without the old region versions that are kept for followers. That buffer is
+     * bounded, but fills and empties with leader changes, which would hide a leak.
+     */
+    NET_HEAP_MIB(4, true, 64, 100),
     /** Resident memory, which also shows a leak outside the heap. */
     RESIDENT_MIB(32, false, SoakCluster.HEAP_MIB + 256, 0),
     FILE_DESCRIPTORS(8, true, 200, 0),

@@ -10,6 +10,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.tests.bench.LiveHeap;
 import org.pdtoolkit.tests.process.NodeProcess;
 
@@ -22,12 +23,19 @@ final class Sampler {
     private static final int HISTOGRAM_LINES = 60;
     private static final double MIB = 1 << 20;
 
+    /** The capacity of {@code RegionHistory}, and the heap that one of its regions takes. */
+    private static final int HISTORY_REGIONS = 20_000;
+
+    private static final int REGION_BYTES = 450;
+
     private final SoakCluster cluster;
+    private final int regions;
     private final Path directory;
     private final List<Sample> samples = new ArrayList<>();
 
-    Sampler(SoakCluster cluster, Path directory) throws IOException {
+    Sampler(SoakCluster cluster, int regions, Path directory) throws IOException {
         this.cluster = cluster;
+        this.regions = regions;
         this.directory = directory;
         append(directory.resolve("samples.csv"), List.of(Sample.CSV_HEADER));
     }
@@ -52,6 +60,8 @@ final class Sampler {
         values.put(Measure.DATA_MIB, size(home.resolve("data").toFile()) / MIB);
         LiveHeap heap = LiveHeap.of(node.pid());
         values.put(Measure.HEAP_MIB, heap.mib());
+        long old = Math.max(0, Math.min(HISTORY_REGIONS, heap.instances(Region.class) - regions));
+        values.put(Measure.NET_HEAP_MIB, heap.mib() - old * REGION_BYTES / MIB);
         Sample sample = new Sample(seconds, node.name(), node.pid(), leader, values);
         samples.add(sample);
         Map<String, Integer> seriesByName = new TreeMap<>();

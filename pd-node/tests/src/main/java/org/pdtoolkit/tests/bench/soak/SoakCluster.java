@@ -86,6 +86,8 @@ final class SoakCluster implements AutoCloseable {
                                         "-Xmn64m",
                                         "-Xms192m",
                                         "-Xmx" + HEAP_MIB + "m",
+                                        // Otherwise a full collection leaves up to 5% of garbage.
+                                        "-XX:MarkSweepDeadRatio=0",
                                         "-XX:+ExitOnOutOfMemoryError",
                                         "-Dio.netty.leakDetection.level=simple"));
         for (ServerSocket socket : reserved) {

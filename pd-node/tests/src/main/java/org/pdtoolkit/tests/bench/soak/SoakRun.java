@@ -62,7 +62,7 @@ final class SoakRun implements AutoCloseable {
         // All clients together send about 40 requests per second.
         cluster.endpoints().paced(Duration.ofMillis(options.localTso() ? 100 : 50));
         faults = new Faults(cluster, options.seed());
-        sampler = new Sampler(cluster, options.directory());
+        sampler = new Sampler(cluster, options.regions(), options.directory());
         timestamps = new TimestampCheck(cluster, options.localTso(), violations);
         writes = new WriteCheck(cluster, violations);
         gc = new GcCheck(cluster, violations);

@@ -9,8 +9,8 @@ import java.util.NoSuchElementException;
 import java.util.concurrent.TimeUnit;
 import org.pdtoolkit.tests.process.KvWriter;
 import org.pdtoolkit.tests.process.PdEndpoints;
-import org.pdtoolkit.wire.meta_storagepb.DeleteRequest;
-import org.pdtoolkit.wire.meta_storagepb.MetaStorageGrpc;
+import org.pdtoolkit.wire.etcdserverpb.DeleteRangeRequest;
+import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 
 /**
  * Writes keys and checks after each fault that no acknowledged key is lost. Deletes all keys every
@@ -22,8 +22,8 @@ final class WriteCheck implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(150);
 
     /** The range of the keys of every {@link KvWriter}. */
-    private static final DeleteRequest DELETE_ALL =
-            DeleteRequest.newBuilder()
+    private static final DeleteRangeRequest DELETE_ALL =
+            DeleteRangeRequest.newBuilder()
                     .setKey(ByteString.copyFromUtf8("failover"))
                     .setRangeEnd(ByteString.copyFromUtf8("failoves"))
                     .build();
@@ -74,14 +74,11 @@ final class WriteCheck implements AutoCloseable {
         }
     }
 
-    private void deleteAll() throws IOException {
-        if (MetaStorageGrpc.newBlockingStub(cluster.channel())
+    /** Uses etcd's API, because MetaStorage deletes only single keys. */
+    private void deleteAll() {
+        KVGrpc.newBlockingStub(cluster.channel())
                 .withDeadlineAfter(SoakCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS)
-                .delete(DELETE_ALL)
-                .getHeader()
-                .hasError()) {
-            throw new IOException("MetaStorage rejected the deletion");
-        }
+                .deleteRange(DELETE_ALL);
     }
 
     long acknowledged() {

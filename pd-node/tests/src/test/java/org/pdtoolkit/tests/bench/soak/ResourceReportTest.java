@@ -36,13 +36,17 @@ class ResourceReportTest {
     }
 
     private static Verdict heap(int count, IntPredicate leads, IntToDoubleFunction value) {
-        return Trend.of(samples(count, Measure.HEAP_MIB, leads, value), Measure.HEAP_MIB, 200)
+        return Trend.of(
+                        samples(count, Measure.NET_HEAP_MIB, leads, value),
+                        Measure.NET_HEAP_MIB,
+                        200)
                 .verdict();
     }
 
     @ParameterizedTest
     @CsvSource({
-        "HEAP_MIB, 0.1",
+        "NET_HEAP_MIB, 0.1",
+        "HEAP_MIB, 2",
         "FILE_DESCRIPTORS, 0.2",
         "THREADS, 0.2",
         "METRIC_SERIES, 2",
@@ -91,10 +95,10 @@ class ResourceReportTest {
 
     @Test
     void aRestartedMemberHasOnlyItsLimit() {
-        List<Sample> samples = samples(HOUR, Measure.HEAP_MIB, SOMETIMES, i -> 50 + i);
+        List<Sample> samples = samples(HOUR, Measure.NET_HEAP_MIB, SOMETIMES, i -> 50 + i);
         samples.set(0, new Sample(0, "pd1", 2, false, samples.get(0).values()));
-        assertEquals(Verdict.BOUNDED, Trend.of(samples, Measure.HEAP_MIB, 200).verdict());
-        assertEquals(Verdict.OVER_LIMIT, Trend.of(samples, Measure.HEAP_MIB, 100).verdict());
+        assertEquals(Verdict.BOUNDED, Trend.of(samples, Measure.NET_HEAP_MIB, 200).verdict());
+        assertEquals(Verdict.OVER_LIMIT, Trend.of(samples, Measure.NET_HEAP_MIB, 100).verdict());
     }
 
     @Test
