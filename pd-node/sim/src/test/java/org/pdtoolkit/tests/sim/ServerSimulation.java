@@ -149,6 +149,12 @@ final class ServerSimulation implements Scenario {
                 .toList();
     }
 
+    /** Leaves out the unchanged first region, which a leader reads from the replicated store. */
+    private List<Region> regionsToPersist(ServerProcess server) {
+        List<Region> replicated = invariants.state().firstRegions();
+        return cache(server).stream().filter(region -> !replicated.contains(region)).toList();
+    }
+
     /** Checks that the leader still knows its regions after a power loss, without heartbeats. */
     private void checkRegionFiles() {
         stores.freeze();
@@ -157,14 +163,14 @@ final class ServerSimulation implements Scenario {
         if (before == null || before.regionFile.hasFailed()) {
             return;
         }
-        List<Region> known = cache(before);
+        List<Region> known = regionsToPersist(before);
         before.node.losePower();
         before.node.start();
         world.runFor(2 * World.SECOND);
         ServerProcess after = members.process(before.node);
         if (after.isAlive()) {
             world.count("region file.reloaded");
-            List<Region> loaded = cache(after);
+            List<Region> loaded = regionsToPersist(after);
             world.check(
                     loaded.equals(known),
                     () ->

@@ -14,6 +14,7 @@ import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
+import org.pdtoolkit.wire.metapb.Region;
 import org.pdtoolkit.wire.metapb.Store;
 
 /**
@@ -71,6 +72,11 @@ record StoredState(long revision, SortedMap<Bytes, Bytes> pairs) {
 
     List<Store> stores() {
         return messages(KeyPath.STORES, Store.parser());
+    }
+
+    /** Returns the region with which the cluster was bootstrapped, if it has been. */
+    List<Region> firstRegions() {
+        return messages(KeyPath.REGIONS, Region.parser());
     }
 
     List<KeyspaceMeta> keyspaces() {
