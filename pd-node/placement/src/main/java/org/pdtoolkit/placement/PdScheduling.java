@@ -32,8 +32,8 @@ public interface PdScheduling {
      * Changes run one at a time, so the records that {@code decision} read are still current when
      * its writes apply.
      *
-     * <p>Fails like {@link #query}, with NOT_LEADER_ANYMORE if another member has taken over, and
-     * with STORE if the outcome is unknown.
+     * <p>Fails like {@link #query}, with NOT_LEADER_ANYMORE if the term ends first, and with STORE
+     * if the write fails. In the last two cases, the writes may be stored.
      */
     <T> CompletableFuture<T> change(Function<Scheduling, Change<T>> decision);
 

@@ -246,8 +246,13 @@ final class RecordStore {
     }
 
     private <T> void finish(Change<T> change, CompletableFuture<T> answer) {
+        if (closed) {
+            // The writes are stored, but the result would come from a state that lacks them.
+            answer.completeExceptionally(LeaderWriter.steppedDown());
+            return;
+        }
         try {
-            if (!closed && !change.writes().isEmpty()) {
+            if (!change.writes().isEmpty()) {
                 applyToMemory(change.writes().keySet(), records.with(change.writes()));
             }
             answer.complete(change.result().apply(scheduling));

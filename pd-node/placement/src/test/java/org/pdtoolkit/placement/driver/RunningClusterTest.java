@@ -201,6 +201,18 @@ class RunningClusterTest {
         cluster.await(written::isDone);
     }
 
+    /** The result would be computed from a state that lacks the change. */
+    @Test
+    void aChangeThatIsStoredAsTheTermEndsHasNoResult() {
+        bootstrap();
+        leader.writeDelayNanos = 50 * MILLI;
+        CompletableFuture<String> written = put(leader, 2, "a");
+        cluster.run(MILLI);
+        leader.regions().cluster.endTerm();
+        assertEquals(PlacementError.NOT_LEADER_ANYMORE, failure(written));
+        assertEquals("a", cluster.store.get(cluster.keys().store(2)).value().toUtf8());
+    }
+
     @Test
     void aReportReplacesWhatIsKnownUnlessItIsOutOfDate() {
         bootstrap();
