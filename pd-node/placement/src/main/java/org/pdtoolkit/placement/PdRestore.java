@@ -1,7 +1,6 @@
 package org.pdtoolkit.placement;
 
 import java.util.concurrent.CompletableFuture;
-import org.pdtoolkit.placement.keys.KeyPath;
 
 /**
  * Advances timestamps and ids past those in restored data, so that none is allocated twice.
@@ -15,7 +14,10 @@ public interface PdRestore {
      */
     long ID_MARGIN = 1_000_000_000;
 
-    /** The most keyspace ids to skip after a restore. Keyspace ids have only three bytes. */
+    /**
+     * The most keyspace ids to skip after a restore, so that a new keyspace cannot get the id, and
+     * with it the data, of one whose record was lost. Keyspace ids have only three bytes.
+     */
     long KEYSPACE_ID_MARGIN = 100_000;
 
     /** Default time to add to the stored timestamp limit when that limit may be out of date. */
@@ -28,21 +30,6 @@ public interface PdRestore {
         BEHIND,
         /** The requested timestamp is too far ahead; nothing was changed. */
         TOO_FAR
-    }
-
-    /**
-     * Returns the last allocated keyspace id with its safety margin, so that a new keyspace cannot
-     * get the id, and with it the data, of one whose record was lost. At most half of the remaining
-     * ids are skipped, and an invalid value is returned unchanged.
-     *
-     * @param idMargin the number of store, region and peer ids that are skipped
-     */
-    static long skipKeyspaceIds(long last, long idMargin) {
-        if (Long.compareUnsigned(last, KeyPath.KEYSPACE_ID_MAX) > 0) {
-            return last;
-        }
-        long margin = Math.min(idMargin, KEYSPACE_ID_MARGIN);
-        return last + Math.min(margin, (KeyPath.KEYSPACE_ID_MAX - last) / 2);
     }
 
     /**

@@ -220,9 +220,11 @@ final class PlacementWiring implements Wiring {
                         (added, failure) -> {
                             if (failure == null && added) {
                                 LOG.warn(
-                                        "force-new-cluster: raised the id limit by {}"
-                                                + " and the timestamp limit by {} s",
+                                        "force-new-cluster: raised the id limit by {}, the keyspace"
+                                                + " id limit by at most {} and the timestamp limit"
+                                                + " by {} s",
                                         PdRestore.ID_MARGIN,
+                                        PdRestore.KEYSPACE_ID_MARGIN,
                                         AllocationMargins.TIMESTAMP_SECONDS);
                                 ForcedCluster.marginsAdded(node.config().dataDir());
                                 startDriver();

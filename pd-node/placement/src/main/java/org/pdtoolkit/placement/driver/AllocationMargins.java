@@ -2,8 +2,8 @@ package org.pdtoolkit.placement.driver;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Matcher;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.Compare;
 import org.pdtoolkit.kv.KeyRange;
@@ -11,6 +11,7 @@ import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.kv.ReplicatedKv;
+import org.pdtoolkit.placement.AllocationLimit;
 import org.pdtoolkit.placement.PdRestore;
 import org.pdtoolkit.placement.keys.KeyPath;
 
@@ -62,10 +63,10 @@ public final class AllocationMargins {
         List<Op> writes = new ArrayList<>();
         for (OpResult range : read.responses()) {
             for (KeyValue pair : ((OpResult.Range) range).pairs()) {
-                Matcher limit = KeyPath.ALLOCATION_LIMITS.matcher(pair.key().toUtf8());
+                Optional<AllocationLimit> limit = AllocationLimit.of(pair.key());
                 // Leave an invalid limit as it is: no member becomes PD leader until it is fixed.
-                if (limit.matches() && pair.value().size() == Long.BYTES) {
-                    long raised = raise(limit, pair.value().toLong());
+                if (limit.isPresent() && pair.value().size() == Long.BYTES) {
+                    long raised = raise(limit.get(), pair.value().toLong());
                     unchanged.add(Compare.modRevision(pair.key(), pair.modRevision()));
                     writes.add(Op.Put.of(pair.key(), Bytes.ofLong(raised)));
                 }
@@ -74,11 +75,8 @@ public final class AllocationMargins {
         return Op.Txn.when(unchanged, writes);
     }
 
-    private static long raise(Matcher limit, long stored) {
-        if (limit.group(2) != null) {
-            return PdRestore.skipKeyspaceIds(stored, PdRestore.ID_MARGIN);
-        }
-        long raised = stored + (limit.group(1) != null ? PdRestore.ID_MARGIN : TIMESTAMP_NANOS);
+    private static long raise(AllocationLimit limit, long stored) {
+        long raised = stored + limit.margin(stored, PdRestore.ID_MARGIN, TIMESTAMP_NANOS);
         return Long.compareUnsigned(raised, stored) < 0 ? -1 : raised;
     }
 }

@@ -191,12 +191,13 @@ public final class KeyPath {
 
     /**
      * Matches the keys {@link #allocId}, {@link #KEYSPACE_ALLOC_ID}, {@link #timestamp} and {@link
-     * #allocatorTimestamp} of any cluster. Capture group 1 matches only for the first of them, and
-     * group 2 only for the second.
+     * #allocatorTimestamp} of any cluster. The group {@code id} matches only for the first of them,
+     * and {@code keyspace} only for the second.
      */
     public static final Pattern ALLOCATION_LIMITS =
             Pattern.compile(
-                    "/pd/\\d+/(?:(alloc_id)|(keyspaces/alloc_id)|timestamp|lta/.+/timestamp)");
+                    "/pd/\\d+/(?:(?<id>alloc_id)|(?<keyspace>keyspaces/alloc_id)"
+                            + "|timestamp|lta/.+/timestamp)");
 
     private static final int ID_DIGITS = 20;
 

@@ -11,7 +11,7 @@ import org.pdtoolkit.mutation.PatchedClasses.Patch;
 enum ServerBug {
     /** The region cache alone decides that a store is empty, although it may be incomplete. */
     TOMBSTONE_WITH_PEERS(
-            5,
+            70,
             "a store with peers is Tombstone",
             patch(
                     "schedule",
@@ -38,9 +38,9 @@ enum ServerBug {
 
     /** The same for keyspace ids: a new keyspace gets the data of a lost one. */
     KEYSPACE_IDS_REPEAT_AFTER_RESTORE(
-            13,
+            14,
             "a keyspace id repeats",
-            patch("tools", "snapshot/RestoreMargins.java", "(stored, ids)", "(stored, 0)")),
+            patch("placement", "AllocationLimit.java", "Math.min(half,", "Math.min(0,")),
 
     /** Barrier ids are stored as UTF-8, so two ids that are not UTF-8 overwrite each other. */
     GC_BINARY_SERVICE_ID(
@@ -61,7 +61,7 @@ enum ServerBug {
 
     /** A full disk ends the writing of regions until the next restart. */
     REGION_FILE_AFTER_FULL_DISK(
-            10,
+            12,
             "a restart lost regions",
             patch("cluster", "region/RegionPersister.java", "full = true;", "throw e;")),
 

@@ -1,11 +1,10 @@
 package org.pdtoolkit.tools.snapshot;
 
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.mvcc.StoredHistory;
-import org.pdtoolkit.placement.PdRestore;
-import org.pdtoolkit.placement.keys.KeyPath;
+import org.pdtoolkit.placement.AllocationLimit;
 import org.pdtoolkit.storage.OrderedStore.Pair;
 import org.pdtoolkit.tools.storage.ExitCode;
 import org.pdtoolkit.tools.storage.OfflineException;
@@ -44,21 +43,14 @@ final class RestoreMargins {
      * @throws OfflineException if the sum overflows
      */
     Pair apply(Bytes key, Pair record) {
-        if (!key.startsWith(KeyPath.PD_ROOT)) {
-            return record;
-        }
-        Matcher limit = KeyPath.ALLOCATION_LIMITS.matcher(key.toUtf8());
-        Bytes value = limit.matches() ? StoredHistory.value(record) : Bytes.EMPTY;
+        Optional<AllocationLimit> limit = AllocationLimit.of(key);
+        Bytes value = limit.isPresent() ? StoredHistory.value(record) : Bytes.EMPTY;
         if (value.size() != Long.BYTES) {
             return record;
         }
         long stored = value.toLong();
-        if (limit.group(2) != null) {
-            return StoredHistory.withValue(
-                    record, Bytes.ofLong(PdRestore.skipKeyspaceIds(stored, ids)));
-        }
-        boolean isId = limit.group(1) != null;
-        long raised = stored + (isId ? ids : nanos);
+        long raised = stored + limit.get().margin(stored, ids, nanos);
+        boolean isId = limit.get() != AllocationLimit.TIMESTAMP;
         if (isId ? Long.compareUnsigned(raised, stored) < 0 : raised < stored) {
             throw new OfflineException(
                     ExitCode.USAGE,

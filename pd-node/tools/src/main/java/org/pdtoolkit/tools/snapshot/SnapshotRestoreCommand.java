@@ -226,7 +226,9 @@ final class SnapshotRestoreCommand extends ProgressCommand {
                 .println(
                         "new ids skip "
                                 + idMargin
-                                + ", and new timestamps start at least "
+                                + " (keyspace ids at most "
+                                + Math.min(idMargin, PdRestore.KEYSPACE_ID_MARGIN)
+                                + "), and new timestamps start at least "
                                 + timestampMarginSeconds
                                 + " s after the snapshot's; the stores will report their"
                                 + " regions again");
