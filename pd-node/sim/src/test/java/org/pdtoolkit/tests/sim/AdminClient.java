@@ -37,6 +37,14 @@ final class AdminClient extends AuditedClient {
                     SchedulerType.SHUFFLE_REGION,
                     SchedulerType.RANDOM_MERGE);
 
+    /** Schedule settings that make a whole request invalid, alone or beside the stored ones. */
+    private static final List<Map<String, Object>> INVALID_SETTINGS =
+            List.of(
+                    Map.of("low-space-ratio", 0.1),
+                    Map.of("high-space-ratio", 0.9),
+                    Map.of("max-store-down-time", "soon"),
+                    Map.of("disable-raft-learner", "true"));
+
     private final Stores stores;
     private final ServerInvariants invariants;
     private boolean tuned;
@@ -225,19 +233,19 @@ final class AdminClient extends AuditedClient {
                             List.of(
                                     Map.of("max-replicas", any(List.of(0L, 2L, 3L, 3L, 5L))),
                                     Map.of("location-labels", any(List.of("zone", ""))),
-                                    Map.of(
-                                            "enable-placement-rules",
-                                            any(List.of("true", "false")))));
+                                    Map.of("enable-placement-rules", any(List.of("true", "false"))),
+                                    Map.of("isolation-level", "rack")));
             request("set config", request -> config(request).merge("replication", replication));
         } else if (world.chance(0.2)) {
             Map<String, Object> paused = Map.of("schedule.region-schedule-limit", 0L);
             request("set config with TTL", request -> config(request).setTemporary(paused, 10));
         } else {
-            // A low-space-ratio below high-space-ratio makes the whole request invalid.
             Map<String, Object> values = new TreeMap<>();
             values.put(ServerInvariants.COUNTER_SETTING, value);
-            values.put("low-space-ratio", world.chance(0.3) ? 0.1 : 0.8);
             values.put("enable-joint-consensus", Boolean.toString(world.chance(0.7)));
+            if (world.chance(0.5)) {
+                values.putAll(any(INVALID_SETTINGS));
+            }
             request(
                     "set config",
                     request -> config(request).merge("schedule", values),
