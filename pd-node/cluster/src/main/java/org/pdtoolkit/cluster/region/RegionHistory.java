@@ -18,7 +18,8 @@ import org.pdtoolkit.schedule.region.RegionReader;
  * <p>Thread-safe.
  */
 public final class RegionHistory {
-    static final int KEPT_MAX = 20_000;
+    /** The number of changes that are kept. */
+    public static final int KEPT_MAX = 20_000;
 
     private final ArrayDeque<Region> changes = new ArrayDeque<>();
     private long next;
