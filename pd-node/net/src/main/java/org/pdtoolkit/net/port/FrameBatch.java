@@ -31,6 +31,12 @@ final class FrameBatch extends ChannelOutboundHandlerAdapter {
 
     private static final int FIRST_BYTES = 1 << 10;
 
+    /**
+     * The size at which unary responses are sent without waiting for the end of the read. Otherwise
+     * a burst of scans makes the channel unwritable, and the client waits until all are served.
+     */
+    private static final int FLUSH_BYTES = BYTES_MAX / 2;
+
     /** HPACK for the status 200 and gRPC's content type. It leaves the dynamic table alone. */
     private static final byte[] HEADERS = hpack("\210\017\020\020application/grpc");
 
@@ -100,6 +106,9 @@ final class FrameBatch extends ChannelOutboundHandlerAdapter {
         frame(TRAILERS.length, Http2FrameTypes.HEADERS, last, stream);
         batch.writeBytes(TRAILERS);
         http2.closeStreamLocal(stream, context.newSucceededFuture());
+        if (batch != null && batch.readableBytes() >= FLUSH_BYTES) {
+            flush(context);
+        }
         return true;
     }
 
