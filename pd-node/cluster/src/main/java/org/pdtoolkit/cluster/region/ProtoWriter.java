@@ -17,10 +17,12 @@ final class ProtoWriter {
     private static final int MORE = 0x80;
 
     private byte[] bytes;
+    private ByteBuffer view;
     private int size;
 
     ProtoWriter(int expectedSize) {
         bytes = new byte[expectedSize];
+        view = ByteBuffer.wrap(bytes);
     }
 
     /** Writes a varint field, unless it has the default value 0. */
@@ -48,7 +50,7 @@ final class ProtoWriter {
     /** Appends fields that are already encoded. */
     void raw(Bytes fields) {
         reserve(fields.size());
-        fields.copyTo(ByteBuffer.wrap(bytes, size, fields.size()));
+        fields.copyTo(view.position(size));
         size += fields.size();
     }
 
@@ -101,6 +103,7 @@ final class ProtoWriter {
     private void reserve(int more) {
         if (more > bytes.length - size) {
             bytes = Arrays.copyOf(bytes, Math.max(Math.addExact(size, more), size + size / 2));
+            view = ByteBuffer.wrap(bytes);
         }
     }
 }

@@ -1,5 +1,6 @@
 package org.pdtoolkit.cluster.region;
 
+import com.google.protobuf.CodedOutputStream;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.bytes.Bytes;
@@ -22,6 +23,14 @@ import org.pdtoolkit.wire.pdpb.ScanRegionsResponse;
 public final class RegionResponses {
     /** The encoded size of a region with three peers and TiDB's keys, rounded up. */
     private static final int REGION_BYTES = 160;
+
+    /** The usual encoded size of a region's id, epoch, leader, tags and lengths. */
+    private static final int FIXED_BYTES = 36;
+
+    /** The usual encoded size of a peer without its id. */
+    private static final int PEER_BYTES = 6;
+
+    private static final int HEADER_BYTES = 32;
 
     private static final int HEADER_FIELD = GetRegionResponse.HEADER_FIELD_NUMBER;
     private static final int MAP_KEY_FIELD = 1;
@@ -56,7 +65,7 @@ public final class RegionResponses {
 
     /** Returns a {@code GetRegionResponse}; it has only a header if the region is null. */
     public static byte[] single(ResponseHeader header, Region region, boolean buckets) {
-        ProtoWriter out = begin(header, 1);
+        ProtoWriter out = begin(header, REGION_BYTES);
         if (region != null) {
             describe(out, SINGLE, region, buckets);
         }
@@ -65,7 +74,7 @@ public final class RegionResponses {
 
     /** Returns a {@code ScanRegionsResponse}. An unknown leader is an empty peer. */
     public static byte[] scan(ResponseHeader header, List<Region> regions) {
-        ProtoWriter out = begin(header, 2 * regions.size());
+        ProtoWriter out = begin(header, 2 * expectedSize(regions));
         for (Region region : regions) {
             // Old clients read only region_metas and leaders.
             int meta = out.size();
@@ -84,7 +93,7 @@ public final class RegionResponses {
 
     /** Returns a {@code BatchScanRegionsResponse}. An unknown leader is an empty peer. */
     public static byte[] batchScan(ResponseHeader header, List<Region> regions, boolean buckets) {
-        ProtoWriter out = begin(header, regions.size());
+        ProtoWriter out = begin(header, expectedSize(regions));
         for (Region region : regions) {
             int start = out.begin(BatchScanRegionsResponse.REGIONS_FIELD_NUMBER);
             describe(out, NESTED, region, buckets);
@@ -109,7 +118,7 @@ public final class RegionResponses {
             long[] byPreviousKey,
             Map<Long, Region> regions,
             boolean buckets) {
-        ProtoWriter out = begin(header, regions.size());
+        ProtoWriter out = begin(header, (long) REGION_BYTES * regions.size());
         packed(out, QueryRegionResponse.KEY_ID_MAP_FIELD_NUMBER, byKey);
         packed(out, QueryRegionResponse.PREV_KEY_ID_MAP_FIELD_NUMBER, byPreviousKey);
         regions.forEach(
@@ -126,8 +135,26 @@ public final class RegionResponses {
         return out.toArray();
     }
 
-    private static ProtoWriter begin(ResponseHeader header, int regions) {
-        ProtoWriter out = new ProtoWriter(REGION_BYTES * (1 + regions));
+    /**
+     * Estimates the encoded size of regions. These short loops also load them into the CPU cache
+     * with overlapping misses, for which the encoder would wait one by one.
+     */
+    private static long expectedSize(List<Region> regions) {
+        long size = 0;
+        for (Region region : regions) {
+            size += FIXED_BYTES + region.startKey().size() + region.endKey().size();
+        }
+        for (Region region : regions) {
+            List<Peer> peers = region.peers();
+            for (int i = 0; i < peers.size(); i++) {
+                size += PEER_BYTES + CodedOutputStream.computeUInt64SizeNoTag(peers.get(i).id());
+            }
+        }
+        return size;
+    }
+
+    private static ProtoWriter begin(ResponseHeader header, long expectedSize) {
+        ProtoWriter out = new ProtoWriter(Math.toIntExact(HEADER_BYTES + expectedSize));
         out.bytes(HEADER_FIELD, Bytes.wrap(header.toByteArray()));
         return out;
     }

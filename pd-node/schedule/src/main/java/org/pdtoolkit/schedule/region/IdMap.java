@@ -1,6 +1,7 @@
 package org.pdtoolkit.schedule.region;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -114,6 +115,28 @@ final class IdMap {
             slot = node.get(bit(id, level));
         }
         return slot instanceof Region region && region.id() == id ? region : null;
+    }
+
+    /**
+     * Appends the regions with the given ids, which must all be present, to {@code found}. Descends
+     * one level at a time for all ids, so that their CPU cache misses overlap.
+     */
+    void getAll(long[] ids, List<Region> found) {
+        Object[] slots = new Object[ids.length];
+        Arrays.fill(slots, root);
+        boolean descended = true;
+        for (int level = 0; descended; level++) {
+            descended = false;
+            for (int i = 0; i < ids.length; i++) {
+                if (slots[i] instanceof Node node) {
+                    slots[i] = node.get(bit(ids[i], level));
+                    descended = true;
+                }
+            }
+        }
+        for (Object slot : slots) {
+            found.add((Region) slot);
+        }
     }
 
     /** Adds a region, or replaces the region with the same id. */

@@ -1,7 +1,6 @@
 package org.pdtoolkit.schedule.region;
 
 import java.util.Arrays;
-import java.util.function.Consumer;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
@@ -152,27 +151,32 @@ final class KeyTree {
         return node.place(left);
     }
 
-    /** Visits the entries at positions {@code [from, until)} in order. The positions must exist. */
-    void each(int from, int until, Consumer<RegionStart> action) {
-        if (from < until) {
-            each(root, from, until, action);
-        }
+    /** Returns the ids of {@code count} entries from a position on. The positions must exist. */
+    long[] ids(int from, int count) {
+        long[] ids = new long[count];
+        collectIds(root, -from, ids);
+        return ids;
     }
 
-    private static void each(Node node, int from, int until, Consumer<RegionStart> action) {
+    /**
+     * Copies the ids of a subtree that fall into the array.
+     *
+     * @param offset the index in {@code ids} of the subtree's first entry; may be negative
+     */
+    private static void collectIds(Node node, int offset, long[] ids) {
         if (node.leaf) {
-            for (int i = from; i < Math.min(until, node.count); i++) {
-                action.accept(node.place(i));
+            for (int i = Math.max(0, -offset); i < Math.min(node.count, ids.length - offset); i++) {
+                ids[offset + i] = node.place(i).id();
             }
             return;
         }
-        int before = 0;
-        for (int i = 0; i < node.count && before < until; i++) {
+        int next = offset;
+        for (int i = 0; i < node.count && next < ids.length; i++) {
             Node child = node.child(i);
-            if (before + child.size > from) {
-                each(child, Math.max(0, from - before), until - before, action);
+            if (next + child.size > 0) {
+                collectIds(child, next, ids);
             }
-            before += child.size;
+            next += child.size;
         }
     }
 

@@ -9,6 +9,9 @@ import org.pdtoolkit.bytes.Bytes;
  * The regions by id and by key. Implements the queries of {@link RegionIndex} and its snapshots.
  */
 class Regions implements RegionReader {
+    /** The number of regions that a scan looks up together. */
+    private static final int LOOKUP_BATCH = 128;
+
     final IdMap byId;
     final KeyTree byStart;
 
@@ -87,7 +90,9 @@ class Regions implements RegionReader {
             until = from + limit;
         }
         List<Region> found = new ArrayList<>(Math.max(0, until - from));
-        byStart.each(from, until, place -> found.add(byId.get(place.id())));
+        for (int start = from; start < until; start += LOOKUP_BATCH) {
+            byId.getAll(byStart.ids(start, Math.min(LOOKUP_BATCH, until - start)), found);
+        }
         return found;
     }
 

@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -162,6 +164,25 @@ class RegionIndexPropertyTest {
             SlowIndex then = new SlowIndex();
             contents.get(i).forEach(then::put);
             compare(snapshots.get(i), then, chance, keys);
+        }
+    }
+
+    @Test
+    void longScansStartAndEndAnywhere() {
+        SplittableRandom chance = new SplittableRandom(3);
+        List<Region> all = new ArrayList<>();
+        for (int i = 0; i < 3_000; i++) {
+            KeySpan span = new KeySpan(key(i), key(i + 1));
+            all.add(Region.builder(chance.nextLong()).span(span).build());
+        }
+        List<Region> shuffled = new ArrayList<>(all);
+        Collections.shuffle(shuffled, new Random(3));
+        shuffled.forEach(index::put);
+        for (int from = 0; from < all.size(); from++) {
+            int limit = 1 + chance.nextInt(600);
+            assertEquals(
+                    all.subList(from, Math.min(all.size(), from + limit)),
+                    index.scan(new KeySpan(key(from), Bytes.EMPTY), limit));
         }
     }
 
