@@ -47,7 +47,9 @@ final class FrameBatch extends ChannelOutboundHandlerAdapter {
     private ChannelHandlerContext context;
     private ByteBuf batch;
 
-    /** Whether a response was written here since the client's last ping. */
+    /**
+     * Whether a response was written here, or left to the encoder, since the client's last ping.
+     */
     private boolean responded;
 
     /** Whether gRPC may have counted a ping as excessive since the encoder last responded. */
@@ -124,6 +126,7 @@ final class FrameBatch extends ChannelOutboundHandlerAdapter {
     private boolean reserve(Http2Stream stream, int size) {
         if (pingCounted) {
             pingCounted = false;
+            responded = true;
             return false;
         }
         if (batch != null && batch.readableBytes() + size > BYTES_MAX) {
