@@ -92,8 +92,8 @@ jars_unchanged() {
 
 # Sets jvm_flags to the JVM flags of pd-node. PD_NODE_JAVA_OPTS replaces the heap and collector
 # flags and may add others.
-# Five times higher compile thresholds halve the CPU cost of startup. The request path is still
-# compiled early, because a timestamp costs ten times as much until it is compiled.
+# Five times higher compile thresholds halve the CPU cost of startup. The network libraries are
+# still compiled early, because a timestamp costs ten times as much until they are.
 find_node_flags() {
     local dist=$1 path pages=''
     # Followers wait 0.7 seconds for a silent leader. With a million regions, a full collection of

@@ -6,6 +6,9 @@
 # The benchmark programs share the cores with the servers, and the optimising compiler would take one.
 bench_flags=(-XX:+UseSerialGC -XX:TieredStopAtLevel=1)
 
+# The launcher to measure. PD_BENCH_NODE names another one, such as bin/pd-node of an unpacked archive.
+node_program=${PD_BENCH_NODE:-$root/scripts/pd-node}
+
 say() { printf 'bench: %s\n' "$*" >&2; }
 usage_error() { fail 2 "scripts/bench/${0##*/}: $1; see --help"; }
 check_number() { [[ $2 =~ ^[1-9][0-9]{0,8}$ ]] || usage_error "$1 takes a number, got '$2'"; }
@@ -19,6 +22,12 @@ find_program() {
 
 # Prints the comment at the top of the running script.
 print_help() { sed -n '2,/^set /s/^# \{0,1\}//p' "$0"; }
+
+# Builds the checkout's pd-node, or checks the one that is measured instead.
+build_node() {
+    [[ -n ${PD_BENCH_NODE:-} ]] || "$root/scripts/build"
+    [[ -f $node_program && -x $node_program ]] || usage_error "PD_BENCH_NODE: $node_program is not an executable file"
+}
 
 # Builds a module and its dependencies: build_module DIRECTORY [MAVEN_OPTION...]
 build_module() {

@@ -13,7 +13,7 @@ start_servers() {
     for ((port = base_port; port < base_port + 20; port++)); do
         ! port_is_taken "$port" || fail 1 "bench: port $port is in use; choose another --base-port"
     done
-    "$root/scripts/build"
+    build_node
     rm -rf "$dir/ours" "$dir/theirs"
     trap stop_servers EXIT
     port_of=([ours]=$base_port [theirs]=$((base_port + 10)))
@@ -27,7 +27,7 @@ start_servers() {
 
 start_server() {
     local system=$1 port=${port_of[$1]} program
-    program=("$root/scripts/pd-node")
+    program=("$node_program")
     [[ $system == theirs ]] && program=("$pd_server" --log-file "$dir/$system/server.log")
     mkdir -p "$dir/$system"
     "${program[@]}" --name bench --data-dir "$dir/$system/data" \
