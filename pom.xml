@@ -28,6 +28,7 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
     <classes.directory>classes</classes.directory>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
@@ -263,7 +264,6 @@
             <parameters>true</parameters>
             <compilerArgs>
               <arg>-Xlint:all,-classfile</arg>
-              <arg>-Werror</arg>
               <!-- String concatenation with invokedynamic generates classes on first use, which slows startup and failover. -->
               <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
@@ -396,6 +396,19 @@
       <properties>
         <classes.directory>classes-without-analysis</classes.directory>
         <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Each new JDK may add warnings. They must not stop scripts/build, only the builds that check the style. -->
+      <id>newer-jdk</id>
+      <activation>
+        <jdk>[18,)</jdk>
+        <property>
+          <name>style.skip</name>
+        </property>
+      </activation>
+      <properties>
+        <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
       </properties>
     </profile>
     <profile>

@@ -34,12 +34,12 @@ public final class GcRuleException extends RuntimeException {
     }
 
     private final Reason reason;
-    private final List<String> arguments;
+    private final String[] arguments;
 
     GcRuleException(Reason reason, String... arguments) {
         super(reason + " " + List.of(arguments), null, false, false);
         this.reason = reason;
-        this.arguments = List.of(arguments);
+        this.arguments = arguments.clone();
     }
 
     public Reason reason() {
@@ -47,6 +47,6 @@ public final class GcRuleException extends RuntimeException {
     }
 
     public List<String> arguments() {
-        return arguments;
+        return List.of(arguments);
     }
 }
