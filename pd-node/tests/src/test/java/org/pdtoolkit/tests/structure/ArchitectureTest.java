@@ -18,12 +18,15 @@ import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaField;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import io.etcd.jetcd.KV;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.Serializable;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -457,6 +460,24 @@ class ArchitectureTest {
                         .resideOutsideOfPackage("org.pdtoolkit.tests..")
                         .should()
                         .dependOnClassesThat(SERVER_ROOT));
+    }
+
+    /** The compilers of Java 18 and later warn about other fields, which fails the tests there. */
+    @Test
+    void exceptionsHaveOnlySerializableFields() {
+        List<String> fields =
+                CLASSES.that(assignableTo(Throwable.class)).stream()
+                        .flatMap(exception -> exception.getFields().stream())
+                        .filter(field -> !field.getModifiers().contains(JavaModifier.STATIC))
+                        .filter(field -> !field.getModifiers().contains(JavaModifier.TRANSIENT))
+                        .filter(field -> !isSerializable(field.getRawType().getBaseComponentType()))
+                        .map(JavaField::getFullName)
+                        .toList();
+        assertEquals(List.of(), fields);
+    }
+
+    private static boolean isSerializable(JavaClass type) {
+        return type.isPrimitive() || type.isAssignableTo(Serializable.class);
     }
 
     @Test
