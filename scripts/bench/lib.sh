@@ -29,6 +29,9 @@ build_node() {
     [[ -f $node_program && -x $node_program ]] || usage_error "PD_BENCH_NODE: $node_program is not an executable file"
 }
 
+# Prints the major version of the Java that the measured pd-node runs on.
+node_java() { "$node_program" --version | sed -n 's/^Java: \([0-9]*\).*/\1/p'; }
+
 # Builds a module and its dependencies: build_module DIRECTORY [MAVEN_OPTION...]
 build_module() {
     say "building $1; the first build takes several minutes"
