@@ -187,7 +187,8 @@ public final class TsoCommand {
             }
             TimeZone zone = TimeZone.getTimeZone(time.getZone());
             boolean summer = zone.inDaylightTime(java.util.Date.from(time.toInstant()));
-            return zone.getDisplayName(summer, TimeZone.SHORT, Locale.ROOT);
+            // Newer JDKs have no abbreviations in the root locale.
+            return zone.getDisplayName(summer, TimeZone.SHORT, Locale.US);
         }
 
         private static boolean isUtc(String id) {
