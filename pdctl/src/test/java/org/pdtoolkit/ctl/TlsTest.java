@@ -36,7 +36,7 @@ class TlsTest {
     @BeforeAll
     static void makeCertificates() throws Exception {
         KeyStore rsa = selfSigned("rsa", "-keyalg", "RSA", "-keysize", "2048");
-        KeyStore ec = selfSigned("ec", "-keyalg", "EC");
+        KeyStore ec = selfSigned("ec", "-keyalg", "EC", "-groupname", "secp256r1");
         writePem("server.crt", "CERTIFICATE", rsa.getCertificate("rsa").getEncoded());
         writePem("client.crt", "CERTIFICATE", ec.getCertificate("ec").getEncoded());
         Key key = ec.getKey("ec", PASSWORD);

@@ -75,7 +75,9 @@ class SignaturesTest {
     }
 
     private static String header(Class<?> type) {
-        StringBuilder line = new StringBuilder(type.toGenericString());
+        // Only newer JDKs print these modifiers.
+        String declaration = type.toGenericString().replaceFirst("(non-)?sealed ", "");
+        StringBuilder line = new StringBuilder(declaration);
         if (type.getSuperclass() != null && type.getSuperclass() != Object.class) {
             line.append(" extends ").append(type.getGenericSuperclass().getTypeName());
         }

@@ -5,12 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -236,15 +235,10 @@ class HttpApiTest {
     @Test
     void aLeaderThatAppearsDuringTheWaitIsAsked() throws Exception {
         cluster.lead("nobody");
-        CompletableFuture<RawHttp.Response> answer =
-                CompletableFuture.supplyAsync(
-                        () -> {
-                            try {
-                                return get("pd2", "/pd/api/v1/leader");
-                            } catch (IOException e) {
-                                throw new UncheckedIOException(e);
-                            }
-                        });
+        // Do not block the common pool: it may have one thread, which the HTTP client needs.
+        FutureTask<RawHttp.Response> answer =
+                new FutureTask<>(() -> get("pd2", "/pd/api/v1/leader"));
+        new Thread(answer, "waiting-request").start();
         assertEquals(
                 200,
                 get("pd2", "/pd/api/v1/ping").status(),
