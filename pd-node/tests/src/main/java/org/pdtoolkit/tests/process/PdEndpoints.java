@@ -11,23 +11,32 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.pdtoolkit.net.tls.TlsContexts;
+import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.wire.pdpb.GetMembersRequest;
 import org.pdtoolkit.wire.pdpb.GetMembersResponse;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 
-/** Plaintext gRPC connections to the members, with leader discovery. Thread-safe. */
+/** gRPC connections to the members, with leader discovery. Thread-safe. */
 public final class PdEndpoints implements AutoCloseable {
     private static final int CALL_MILLIS = 500;
     private static final long TRICKLE_NANOS = 200_000_000;
 
     private final List<String> urls;
+    private final Optional<TlsFiles> tls;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
 
     private volatile boolean quiet;
     private volatile long pauseNanosMin;
 
     public PdEndpoints(List<String> urls) {
+        this(urls, Optional.empty());
+    }
+
+    /** Connects with TLS if files are given, and in plaintext otherwise. */
+    public PdEndpoints(List<String> urls, Optional<TlsFiles> tls) {
         this.urls = List.copyOf(urls);
+        this.tls = tls;
     }
 
     public List<String> urls() {
@@ -39,13 +48,18 @@ public final class PdEndpoints implements AutoCloseable {
      * after a failure.
      */
     public ManagedChannel channel(String url) {
-        return channels.computeIfAbsent(
-                url,
-                u ->
-                        NettyChannelBuilder.forTarget(u.substring(u.indexOf("//") + 2))
-                                .usePlaintext()
-                                .directExecutor()
-                                .build());
+        return channels.computeIfAbsent(url, this::connect);
+    }
+
+    private ManagedChannel connect(String url) {
+        NettyChannelBuilder builder =
+                NettyChannelBuilder.forTarget(url.substring(url.indexOf("//") + 2));
+        if (tls.isPresent()) {
+            builder.sslContext(TlsContexts.grpc(tls));
+        } else {
+            builder.usePlaintext();
+        }
+        return builder.directExecutor().build();
     }
 
     public Optional<GetMembersResponse> members(String url) {

@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.process.Ports;
 
@@ -75,8 +78,27 @@ class MigrateGuideTest {
             pdctl member leader_priority pd1 -1
             """;
 
+    private static final String CERTIFICATES =
+            """
+            pd-node certs init tls --client admin \\
+                --member pd1=10.0.1.11 --member pd2=10.0.1.12 --member pd3=10.0.1.13
+            CA_PATH=$PWD/tls/ca.pem CERT_PATH=$PWD/tls/admin.pem KEY_PATH=$PWD/tls/admin-key.pem
+            """;
+
+    private static final String SECURITY =
+            """
+            [security]
+            cacert-path = "%1$s/ca.pem"
+            cert-path = "%1$s/pd%2$d.pem"
+            key-path = "%1$s/pd%2$d-key.pem"
+            cert-allowed-cn = ["pd1", "pd2", "pd3", "admin"]
+            """;
+
     private final String pdServer = System.getenv().getOrDefault("PD_SERVER", "");
     private GuideHost host;
+
+    /** The files of the clients; empty for a plaintext cluster. */
+    private Optional<TlsFiles> tls = Optional.empty();
 
     @BeforeEach
     void createHost(@TempDir Path directory) {
@@ -100,7 +122,7 @@ class MigrateGuideTest {
         List<String> urls = startPd("pd-server@pd%d", 0);
         NodeProcess stores = startStores(urls);
         Guide guide = host.guide("migrate.md");
-        try (MigrationLoad load = new MigrationLoad(urls)) {
+        try (MigrationLoad load = new MigrationLoad(urls, tls)) {
             assertTrue(guide.run("Check the cluster").contains("TiDB Dashboard"));
             guide.run("Plan for systemd");
             host.run("bash migrate.sh rehearse");
@@ -117,6 +139,37 @@ class MigrateGuideTest {
     }
 
     @Test
+    void movesAndGoesBackUnderMutualTls() {
+        host.run(CERTIFICATES);
+        tls =
+                Optional.of(
+                        new TlsFiles(
+                                host.path("tls/admin.pem"),
+                                host.path("tls/admin-key.pem"),
+                                Optional.of(host.path("tls/ca.pem"))));
+        List<String> urls = startPd("pd-server@pd%d", 0);
+        NodeProcess stores = startStores(urls);
+        Guide guide = host.guide("migrate.md");
+        guide.run("Check the cluster");
+        guide.run("Plan for systemd");
+        // The script must not depend on the environment in which it was planned.
+        host.run("env -u CA_PATH -u CERT_PATH -u KEY_PATH bash migrate.sh rehearse");
+        host.run("pd-node certs add tls --client stranger");
+        assertOnlyAllowedNamesConnect();
+        try (MigrationLoad load = new MigrationLoad(urls, tls)) {
+            moveAndGoBack(guide, load, stores, this::assertOnlyAllowedNamesConnect);
+        }
+    }
+
+    private void assertOnlyAllowedNamesConnect() {
+        String curl = "curl -sSf --cacert tls/ca.pem https://10.0.1.12:2379/pd/api/v1/members";
+        String as = curl + " --cert tls/%1$s.pem --key tls/%1$s-key.pem";
+        host.await(as.formatted("admin"));
+        assertNotEquals(0, host.attempt(as.formatted("stranger")).exitCode());
+        assertNotEquals(0, host.attempt(curl).exitCode());
+    }
+
+    @Test
     void movesWithTiupAndBackAfterInterruptions() {
         List<String> urls = startPd("pd-2%d79", 100);
         NodeProcess stores = startStores(urls);
@@ -126,7 +179,7 @@ class MigrateGuideTest {
                         + " pd-toolkit-tiup.tar.gz pd-server");
         Guide guide = host.guide("migrate.md");
         guide.run("Plan for TiUP");
-        try (MigrationLoad load = new MigrationLoad(urls)) {
+        try (MigrationLoad load = new MigrationLoad(urls, tls)) {
             // Copying pd3's new data fails, after all members have stopped and lost their data.
             host.install(
                     "tar",
@@ -231,31 +284,24 @@ class MigrateGuideTest {
     private List<String> startPd(String unit, int portStep) {
         host.install("run_pd", RUN_SCRIPT);
         host.run("cp -r \"$GUIDE_UNITS\" units; GUIDE_UNITS=$PWD/units");
+        String prefix = host.local((tls.isPresent() ? "https" : "http") + "://10.0.1.1");
         List<String> urls =
                 IntStream.range(0, 3)
-                        .mapToObj(
-                                i ->
-                                        host.local(
-                                                "http://10.0.1.1"
-                                                        + (i + 1)
-                                                        + ":"
-                                                        + (2379 + i * portStep)))
+                        .mapToObj(i -> prefix + (i + 1) + ":" + (2379 + i * portStep))
                         .toList();
+        String cluster = "pd1=%1$s1:2380,pd2=%1$s2:2380,pd3=%1$s3:2380".formatted(prefix);
         StringBuilder start = new StringBuilder("PD_ADDR=" + String.join(",", urls) + "\n");
         for (int n = 1; n <= 3; n++) {
             String name = portStep == 0 ? unit.formatted(n) : unit.formatted(n + 2);
             host.write(
                     "units/" + name.replaceFirst("@.*", "@") + ".service",
                     "ExecStart=run_pd " + (portStep == 0 ? "%i" : "pd" + n) + "\n");
-            host.write("deploy/pd" + n + "/conf/pd.toml", "[log]\nlevel = \"warn\"\n");
+            String security = tls.isPresent() ? SECURITY.formatted(host.path("tls"), n) : "";
+            host.write("deploy/pd" + n + "/conf/pd.toml", "[log]\nlevel = \"warn\"\n" + security);
             host.write(
                     "deploy/pd" + n + "/member",
-                    "client="
-                            + urls.get(n - 1)
-                            + " peer=http://10.0.1.1"
-                            + n
-                            + ":2380 cluster="
-                            + "pd1=http://10.0.1.11:2380,pd2=http://10.0.1.12:2380,pd3=http://10.0.1.13:2380\n");
+                    "client=%s peer=%s%d:2380 cluster=%s\n"
+                            .formatted(urls.get(n - 1), prefix, n, cluster));
             start.append("install -D '" + pdServer + "' deploy/pd" + n + "/bin/pd-server\n");
             start.append("systemctl start " + name + "\n");
         }
@@ -265,8 +311,14 @@ class MigrateGuideTest {
     }
 
     private NodeProcess startStores(List<String> urls) {
-        NodeProcess stores =
-                host.startStores("--stores=4", "--regions=12", "--pd=" + String.join(",", urls));
+        List<String> flags = new ArrayList<>(List.of("--stores=4", "--regions=12"));
+        flags.add("--pd=" + String.join(",", urls));
+        if (tls.isPresent()) {
+            flags.add("--cacert=" + tls.get().authority().orElseThrow());
+            flags.add("--cert=" + tls.get().certificate());
+            flags.add("--key=" + tls.get().key());
+        }
+        NodeProcess stores = host.startStores(flags.toArray(String[]::new));
         CHANGES.lines().forEach(host::await);
         return stores;
     }

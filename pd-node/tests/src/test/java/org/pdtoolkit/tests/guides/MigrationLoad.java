@@ -10,6 +10,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.BlockingClientCall;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -19,6 +20,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
+import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.tests.check.TsoHistory;
 import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.PdEndpoints;
@@ -78,8 +80,8 @@ final class MigrationLoad implements AutoCloseable {
     private volatile long watchedRevision;
     private volatile boolean running = true;
 
-    MigrationLoad(List<String> urls) {
-        endpoints = new PdEndpoints(urls);
+    MigrationLoad(List<String> urls, Optional<TlsFiles> tls) {
+        endpoints = new PdEndpoints(urls, tls);
         LocalCluster.await("a cluster id", GuideHost.PATIENCE, () -> endpoints.clusterId() != 0);
         header = RequestHeader.newBuilder().setClusterId(endpoints.clusterId()).build();
         ManagedChannel channel = endpoints.channel(urls.get(0));
