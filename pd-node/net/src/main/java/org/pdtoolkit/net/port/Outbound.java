@@ -15,8 +15,11 @@ import java.util.regex.Pattern;
 import org.pdtoolkit.kv.group.MemberUrl;
 
 /**
- * Supports outgoing connections to host names that {@link URI} rejects, such as {@code tidb_pd_1}.
- * Both gRPC and the JDK's HTTP client require a host that {@code URI} accepts.
+ * Prepares outgoing connections. All gRPC channels to other processes start here, so that they
+ * report a broken connection as UNAVAILABLE.
+ *
+ * <p>Host names that {@link URI} rejects, such as {@code tidb_pd_1}, work too. Both gRPC and the
+ * JDK's HTTP client would require a host that {@code URI} accepts.
  */
 public final class Outbound {
     private static final String SCHEME = "host";
@@ -26,15 +29,23 @@ public final class Outbound {
     /**
      * Returns a channel builder for the URL's host and port. The caller chooses TLS or plaintext.
      */
+    public static NettyChannelBuilder grpc(MemberUrl url) {
+        return isHost(url)
+                ? intercept(NettyChannelBuilder.forAddress(url.host(), url.port()))
+                : grpc(new Resolvers(url));
+    }
+
+    /** Returns a builder for a channel that gets its addresses from its own resolver. */
     // Use the deprecated nameResolverFactory method, because no other method sets a resolver for a
     // single channel.
     @SuppressWarnings("deprecation")
-    public static NettyChannelBuilder grpc(MemberUrl url) {
-        if (isHost(url)) {
-            return NettyChannelBuilder.forAddress(url.host(), url.port());
-        }
-        return NettyChannelBuilder.forTarget(SCHEME + ":///")
-                .nameResolverFactory(new Resolvers(url));
+    public static NettyChannelBuilder grpc(NameResolver.Factory resolvers) {
+        return intercept(NettyChannelBuilder.forTarget(resolvers.getDefaultScheme() + ":///"))
+                .nameResolverFactory(resolvers);
+    }
+
+    private static NettyChannelBuilder intercept(NettyChannelBuilder builder) {
+        return builder.intercept(new ConnectionErrorInterceptor());
     }
 
     /**

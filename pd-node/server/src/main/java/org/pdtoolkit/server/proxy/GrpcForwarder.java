@@ -19,6 +19,7 @@ import java.net.URI;
 import java.util.concurrent.TimeUnit;
 import org.pdtoolkit.net.port.ForwardedCall;
 import org.pdtoolkit.net.port.ForwardedChain;
+import org.pdtoolkit.net.port.Outbound;
 import org.pdtoolkit.net.port.RawBytesMarshaller;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.server.proxy.RpcTable.Kind;
@@ -116,13 +117,9 @@ final class GrpcForwarder extends HandlerRegistry {
         }
     }
 
-    // Opens a channel. Uses a deprecated method, because that is the only way to give one channel
-    // its own name resolver.
-    @SuppressWarnings("deprecation")
     private ManagedChannel open(boolean secure) {
         NettyChannelBuilder builder =
-                NettyChannelBuilder.forTarget(Resolvers.SCHEME + ":///")
-                        .nameResolverFactory(new Resolvers(endpoints))
+                Outbound.grpc(new Resolvers(endpoints))
                         .withOption(
                                 ChannelOption.CONNECT_TIMEOUT_MILLIS,
                                 Math.toIntExact(settings.times().dial().toMillis()))
@@ -136,7 +133,7 @@ final class GrpcForwarder extends HandlerRegistry {
     }
 
     private static final class Resolvers extends NameResolver.Factory {
-        static final String SCHEME = "pd-members";
+        private static final String SCHEME = "pd-members";
 
         private final Endpoints endpoints;
 

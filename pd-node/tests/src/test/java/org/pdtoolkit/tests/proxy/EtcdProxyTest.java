@@ -210,7 +210,8 @@ class EtcdProxyTest {
                         option,
                         response ->
                                 response.getEvents()
-                                        .forEach(event -> seen.add(text(event.getKeyValue()))));
+                                        .forEach(event -> seen.add(text(event.getKeyValue()))),
+                        failure -> System.out.println("watch of " + prefix + ": " + failure));
     }
 
     private static String text(KeyValue pair) {

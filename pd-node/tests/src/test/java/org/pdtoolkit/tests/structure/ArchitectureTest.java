@@ -462,6 +462,24 @@ class ArchitectureTest {
                         .dependOnClassesThat(SERVER_ROOT));
     }
 
+    /** Other channels would report some broken connections as UNKNOWN, which nobody retries. */
+    @Test
+    void onlyOutboundCreatesGrpcChannels() {
+        List<String> creators =
+                CLASSES.that(not(resideInAPackage("org.pdtoolkit.tests.."))).stream()
+                        .flatMap(type -> type.getMethodCallsFromSelf().stream())
+                        .filter(call -> isChannelBuilder(call.getTarget().getRawReturnType()))
+                        .filter(call -> call.getName().matches("for(Address|Target)|newChannelB.*"))
+                        .map(call -> call.getOriginOwner().getSimpleName())
+                        .distinct()
+                        .toList();
+        assertEquals(List.of("Outbound"), creators);
+    }
+
+    private static boolean isChannelBuilder(JavaClass type) {
+        return type.getName().matches("io\\.grpc\\..*ChannelBuilder");
+    }
+
     /** The compilers of Java 18 and later warn about other fields, which fails the tests there. */
     @Test
     void exceptionsHaveOnlySerializableFields() {
