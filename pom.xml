@@ -6,7 +6,7 @@
 
   <groupId>org.pdtoolkit</groupId>
   <artifactId>pd-toolkit</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
   <name>pd-toolkit</name>
   <description>The Placement Driver, its Raft and its etcd, in Java, run from a shell.</description>
@@ -61,8 +61,16 @@
     <re2j.version>1.8</re2j.version>
     <tikv-client.version>3.3.5</tikv-client.version>
 
-    <!-- Long simulations and soak tests have the tag "long". The long mode of scripts/test clears this property. -->
+    <!-- Tests tagged "long" run only in the long mode of scripts/test, which sets this to an unused tag. -->
     <test.excluded.groups>long</test.excluded.groups>
+    <!-- The tags that "mvn test" leaves out. -->
+    <test.unit.excluded.groups>slow,long</test.unit.excluded.groups>
+    <!-- Deterministic tests that only compute: they open no port and do not depend on timing. -->
+    <test.simulations>org/pdtoolkit/storage/**/*Test.java, org/pdtoolkit/raft/**/*Test.java,
+      org/pdtoolkit/schedule/**/*Test.java, org/pdtoolkit/placement/**/*Test.java,
+      org/pdtoolkit/tests/sim/**/*Test.java</test.simulations>
+    <!-- scripts/test sets this to keep the reports of its parts apart. -->
+    <test.part>.</test.part>
     <!-- Number of JVMs that run the test classes of a module concurrently. -->
     <test.forks>1</test.forks>
     <!-- Only Linux supports transparent huge pages. A small metaspace would trigger full collections. -->
@@ -72,7 +80,9 @@
     <!-- For modules whose tests run long enough to gain from the C2 compiler, but not from its most
          expensive optimizations. -->
     <test.jvm.hasty>-XX:MaxInlineLevel=4 -XX:FreqInlineSize=50 -XX:InlineSmallCode=400 -XX:LoopOptsCount=5 -XX:LoopUnrollLimit=0 -XX:-UseLoopPredicate -XX:-PartialPeelLoop</test.jvm.hasty>
-    <test.jvm.computing>${test.jvm.memory} ${test.jvm.hasty} -Dpd.verify=true</test.jvm.computing>
+    <test.jvm.optimizing>${test.jvm.memory} ${test.jvm.hasty} -Dpd.verify=true</test.jvm.optimizing>
+    <!-- Only the slow tests of those modules run that long; the profiles that run them change this. -->
+    <test.jvm.computing>${test.jvm.brief}</test.jvm.computing>
   </properties>
 
   <dependencyManagement>
@@ -277,8 +287,53 @@
             <!-- Surefire substitutes the fork number in argLine, but not in systemPropertyVariables. -->
             <argLine>${test.jvm.arguments} -Dtest.fork=${surefire.forkNumber}</argLine>
             <forkCount>${test.forks}</forkCount>
-            <excludedGroups>${test.excluded.groups}</excludedGroups>
+            <reportsDirectory>${project.build.directory}/surefire-reports/${test.part}</reportsDirectory>
             <trimStackTrace>true</trimStackTrace>
+            <!-- The locale of the launchers. It determines how the JVM encodes file names and system errors. -->
+            <environmentVariables>
+              <LC_ALL>C.UTF-8</LC_ALL>
+            </environmentVariables>
+          </configuration>
+          <executions>
+            <execution>
+              <id>default-test</id>
+              <configuration>
+                <excludedGroups>${test.unit.excluded.groups}</excludedGroups>
+              </configuration>
+            </execution>
+            <!-- The other tests, in two parts of scripts/test. They are not bound to a phase. -->
+            <execution>
+              <id>simulation</id>
+              <configuration>
+                <groups>slow,long</groups>
+                <excludedGroups>${test.excluded.groups}</excludedGroups>
+                <includes>
+                  <include>${test.simulations}</include>
+                </includes>
+              </configuration>
+            </execution>
+            <execution>
+              <id>integration</id>
+              <configuration>
+                <groups>slow,long</groups>
+                <excludedGroups>${test.excluded.groups}</excludedGroups>
+                <excludes>
+                  <exclude>${test.simulations}</exclude>
+                </excludes>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-failsafe-plugin</artifactId>
+          <version>3.5.4</version>
+          <configuration>
+            <!-- Only pd-node/tests has tests for Failsafe. -->
+            <skipITs>true</skipITs>
+            <environmentVariables>
+              <LC_ALL>C.UTF-8</LC_ALL>
+            </environmentVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -522,17 +577,46 @@
       </build>
     </profile>
     <profile>
-      <!-- The quick mode of scripts/test: excludes slow tests and tests that start processes. -->
-      <id>quick</id>
+      <!-- A class that is named with -Dtest also runs its slow tests. -->
+      <id>named-tests</id>
       <activation>
         <property>
-          <name>quick</name>
+          <name>test</name>
         </property>
       </activation>
       <properties>
-        <test.excluded.groups>long,slow</test.excluded.groups>
-        <test.jvm.computing>${test.jvm.brief}</test.jvm.computing>
+        <test.unit.excluded.groups>${test.excluded.groups}</test.unit.excluded.groups>
+        <test.jvm.computing>${test.jvm.optimizing}</test.jvm.computing>
       </properties>
+    </profile>
+    <profile>
+      <!-- Runs a part of scripts/test on the classes of the previous build. Nothing is compiled or packaged, so
+           several parts can run at once. -->
+      <id>prebuilt</id>
+      <properties>
+        <enforcer.skip>true</enforcer.skip>
+        <protoc.skip>true</protoc.skip>
+        <test.jvm.computing>${test.jvm.optimizing}</test.jvm.computing>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-resources-plugin</artifactId>
+            <configuration>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <skipMain>true</skipMain>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- Skips the tests of a module that has not changed since they passed. scripts/test maintains the file. -->

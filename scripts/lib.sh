@@ -90,6 +90,19 @@ jars_unchanged() {
     done
 }
 
+# Prints "MODE|SIZE|TIME|PATH" for each file that scripts/build reads, and for the files under further
+# paths of the checkout: list_inputs [PATH...]. Unlike a comparison of times, a comparison of two
+# lists also detects a file that was deleted, renamed or replaced with an older one.
+list_inputs() (
+    cd "$root" || exit
+    local poms=(*/pom.xml) describe=(-exec env TZ=UTC0 stat -c '%a|%s|%y|%n' {} +)
+    {
+        find pom.xml .mvn "$@" -name target -prune -o ! -type d "${describe[@]}"
+        find "${poms[@]%/*}" \( -name target ! -path '*/src/*' -o -path '*/src/test' \) -prune -o \
+            ! -type d \( -path '*/src/*' -o -name pom.xml \) "${describe[@]}"
+    } | LC_ALL=C sort -u
+)
+
 # Sets jvm_flags to the JVM flags of pd-node. PD_NODE_JAVA_OPTS replaces the heap and collector
 # flags and may add others.
 # Five times higher compile thresholds halve the CPU cost of startup. The network libraries are

@@ -40,12 +40,14 @@ find_stopped_tikv() {
 }
 
 start_tikv() {
-    local i=$1
+    local i=$1 labels=()
+    [[ -z $zones ]] || labels=(--labels "zone=z$(((i - 1) % zones + 1))")
     [[ -e $dir/tikv.toml ]] || cp "$root/scripts/playground-tikv.toml" "$dir/tikv.toml"
     # gRPC would send even loopback connections to http_proxy.
     no_grpc_proxy=127.0.0.1 start_process "tikv$i" "$tikv" --data-dir "$dir/tikv$i/data" \
         --config "$dir/tikv.toml" --pd-endpoints "$(client_urls)" \
-        --addr "127.0.0.1:$(tikv_port "$i")" --status-addr "127.0.0.1:$(tikv_status_port "$i")"
+        --addr "127.0.0.1:$(tikv_port "$i")" --status-addr "127.0.0.1:$(tikv_status_port "$i")" \
+        "${labels[@]+"${labels[@]}"}"
 }
 
 explain_tikv_exit() {
@@ -98,7 +100,8 @@ print_tikv_status() {
 control_tikv() {
     local wanted=$1 watch=$2 name="tikv$store"
     local shown="$name (127.0.0.1:$(tikv_port "$store"))"
-    [[ $wanted == stop ]] || lock_directory
+    # The stores of one zone may be restarted at the same time.
+    [[ $wanted == stop ]] || lock_directory "$ready_seconds"
     find_pid "$name"
     if [[ $wanted == stop && -z $pid ]]; then
         say "$name is already stopped; --start-store $store restarts it"
