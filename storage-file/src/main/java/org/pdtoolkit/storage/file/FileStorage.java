@@ -11,6 +11,7 @@ import org.pdtoolkit.storage.RegionStore;
 import org.pdtoolkit.storage.SnapshotStore;
 import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.support.DataDirectory;
+import org.pdtoolkit.storage.support.FileAccess;
 import org.pdtoolkit.storage.support.Fuse;
 import org.pdtoolkit.storage.support.RegionFiles;
 
@@ -91,6 +92,10 @@ final class FileStorage implements Storage {
             FileSystemOps fs, DataDirectory directory, FileOptions options) throws IOException {
         Fuse fuse = new Fuse();
         Path path = directory.path();
+        // The first new file in a directory may be created long after the start.
+        for (String name : List.of(LOG, "state", "snap")) {
+            FileAccess.requireWritableDirectory(path.resolve(name));
+        }
         FileLogStore log = FileLogStore.open(fs, path.resolve(LOG), options, fuse);
         FileOrderedStore ordered = null;
         FileStorage storage = null;

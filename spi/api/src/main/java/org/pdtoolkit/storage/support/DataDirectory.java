@@ -84,10 +84,11 @@ public final class DataDirectory implements AutoCloseable {
      * @throws StorageException.Incompatible if another backend or a newer version wrote it
      * @throws StorageException.Corrupt if the {@code FORMAT} file is corrupt
      * @throws StorageException.Full if the disk is full
-     * @throws StorageException.Failed on an I/O error
+     * @throws StorageException.Failed on an I/O error, or if this user cannot use the directory
      */
     public static DataDirectory open(Path path, Formats formats) {
         try {
+            FileAccess.requireWritableDirectory(path);
             DurableFiles.createDirectories(path);
             DataDirectory directory = lock(path);
             boolean ready = false;

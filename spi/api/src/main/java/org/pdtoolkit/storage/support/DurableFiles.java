@@ -109,6 +109,9 @@ public final class DurableFiles {
      * @param bytes size of the write, or 0 if unknown
      */
     public static boolean isOutOfSpace(Path file, long bytes, IOException failure) {
+        if (FileAccess.explain(failure).isPresent()) {
+            return false;
+        }
         try {
             Path directory = file.toAbsolutePath().getParent();
             long free = Files.getFileStore(directory).getUsableSpace();

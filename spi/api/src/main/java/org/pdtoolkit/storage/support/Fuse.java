@@ -28,17 +28,27 @@ public final class Fuse {
     /** Records the failure and returns the exception to throw. */
     public StorageException fail(String action, Path file, IOException cause) {
         String message =
-                file
-                        + ": "
-                        + action
-                        + " failed ("
-                        + cause.getMessage()
-                        + "); the state of the media is unknown. Stop the node, check the disk"
-                        + " and the kernel log, then restart or rebuild this member";
+                FileAccess.explain(cause)
+                        .map(
+                                mistake ->
+                                        mistake.contains(file.toString())
+                                                ? mistake
+                                                : file + ": " + mistake)
+                        .orElseGet(() -> ioError(action, file, cause));
         if (blown == null) {
             blown = message;
         }
         return new StorageException.Failed(message, cause);
+    }
+
+    private static String ioError(String action, Path file, IOException cause) {
+        return file
+                + ": "
+                + action
+                + " failed ("
+                + cause.getMessage()
+                + "); the state of the media is unknown. Stop the node, check the disk"
+                + " and the kernel log, then restart or rebuild this member";
     }
 
     /** Returns the exception for a write that had no effect because the disk is full. */

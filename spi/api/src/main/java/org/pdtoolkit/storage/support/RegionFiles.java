@@ -3,6 +3,7 @@ package org.pdtoolkit.storage.support;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.pdtoolkit.storage.RegionStore;
 import org.pdtoolkit.storage.StorageException;
 
@@ -94,6 +95,12 @@ public final class RegionFiles implements RegionStore, AutoCloseable {
     }
 
     private StorageException failed(String action, IOException e) {
+        Optional<String> mistake = FileAccess.explain(e);
+        if (mistake.isPresent()) {
+            failure = mistake.get();
+            return new StorageException.Failed(
+                    failure + ". Region metadata is not kept until the next start", e);
+        }
         failure = directory + ": " + action + " failed (" + e.getMessage() + ")";
         return new StorageException.Failed(
                 failure

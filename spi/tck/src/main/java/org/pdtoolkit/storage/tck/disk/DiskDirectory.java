@@ -41,9 +41,19 @@ final class DiskDirectory implements DiskNode {
         nextVersion().remove(name);
     }
 
-    void rename(String from, String to) {
-        TreeMap<String, DiskNode> names = nextVersion();
-        names.put(to, names.remove(from));
+    /**
+     * Renames an entry atomically. Directories lose their unsynced versions independently, so a
+     * move to another directory syncs both, as a journal commit would.
+     */
+    void move(String from, DiskDirectory target, String to) {
+        DiskNode node = nextVersion().remove(from);
+        if (target == this) {
+            newest().put(to, node);
+            return;
+        }
+        target.add(to, node);
+        target.force();
+        force();
     }
 
     @Override

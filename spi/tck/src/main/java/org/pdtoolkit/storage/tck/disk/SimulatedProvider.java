@@ -25,7 +25,9 @@ import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.FileAttributeView;
+import java.nio.file.attribute.FileOwnerAttributeView;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.UserPrincipal;
 import java.nio.file.spi.FileSystemProvider;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -219,16 +221,18 @@ final class SimulatedProvider extends FileSystemProvider {
             if (replaced != null && !replaces) {
                 throw new FileAlreadyExistsException(target.toString());
             }
-            if (to.disk() != disk || disk.parent(from) != disk.parent(to)) {
+            if (to.disk() != disk) {
                 throw new AtomicMoveNotSupportedException(
                         source.toString(),
                         target.toString(),
-                        "a simulated disk cannot move files between directories");
+                        "a simulated disk cannot move files to another disk");
             }
             disk.requireWritable(source);
             requireEmpty(replaced, target);
+            DiskDirectory sourceDirectory = disk.parent(from);
+            DiskDirectory targetDirectory = disk.parent(to);
             disk.atomicStep(false, source);
-            disk.parent(from).rename(nameOf(from), nameOf(to));
+            sourceDirectory.move(nameOf(from), targetDirectory, nameOf(to));
         }
     }
 
@@ -347,6 +351,9 @@ final class SimulatedProvider extends FileSystemProvider {
     @Override
     public <V extends FileAttributeView> V getFileAttributeView(
             Path path, Class<V> type, LinkOption... options) {
+        if (type == FileOwnerAttributeView.class) {
+            return type.cast(new CurrentUserView());
+        }
         if (type != BasicFileAttributeView.class) {
             return null;
         }
@@ -379,5 +386,23 @@ final class SimulatedProvider extends FileSystemProvider {
     public void setAttribute(Path path, String name, Object value, LinkOption... options) {
         throw new UnsupportedOperationException(
                 "setting attributes by name is not supported: " + name);
+    }
+
+    /** Reports the current user as the owner of every file. */
+    private static final class CurrentUserView implements FileOwnerAttributeView {
+        @Override
+        public String name() {
+            return "owner";
+        }
+
+        @Override
+        public UserPrincipal getOwner() {
+            return () -> System.getProperty("user.name");
+        }
+
+        @Override
+        public void setOwner(UserPrincipal owner) {
+            throw new UnsupportedOperationException("a simulated disk does not store owners");
+        }
     }
 }
