@@ -52,6 +52,18 @@ public interface ReplicatedKv {
      */
     default void requireSpace(Op write) {}
 
+    /**
+     * Advances the store to {@code revision} and compacts all history before it, so that every
+     * watch from an earlier revision ends with {@link WatchListener#onCompacted}. Does nothing if
+     * the store has reached that revision.
+     *
+     * @return the current revision. Fails if this client is a view that cannot skip revisions.
+     */
+    default CompletableFuture<Long> skipRevisions(long revision) {
+        return CompletableFuture.failedFuture(
+                new UnsupportedOperationException(getClass().getName() + " cannot skip revisions"));
+    }
+
     /** Result of a lease call. {@code ttl} is the effective TTL in seconds. */
     record Lease(long id, long ttl, long revision) {}
 

@@ -3,6 +3,7 @@ package org.pdtoolkit.member;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.kv.group.Consensus;
+import org.pdtoolkit.kv.group.History;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.member.group.GroupState;
 import org.pdtoolkit.member.group.Membership;
@@ -68,6 +69,11 @@ final class GroupView implements Consensus {
     @Override
     public void retainLease(long id) {
         state.retainedLease(id);
+    }
+
+    @Override
+    public History history() {
+        return state.stamp().lineage().history();
     }
 
     @Override

@@ -1,18 +1,20 @@
 package org.pdtoolkit.member;
 
-import java.io.IOException;
-import java.net.URI;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.member.group.GroupState;
+import org.pdtoolkit.member.group.HistoryStamp;
 import org.pdtoolkit.member.group.MemberCodec;
 import org.pdtoolkit.member.group.Membership;
 import org.pdtoolkit.member.loop.Envelope;
 import org.pdtoolkit.member.loop.KvService;
 import org.pdtoolkit.member.loop.NodeContext;
+import org.pdtoolkit.member.peer.ForeignPeer;
 import org.pdtoolkit.member.peer.PeerNetwork;
 import org.pdtoolkit.member.start.NodeOptions;
 import org.pdtoolkit.member.start.NodeStartException;
@@ -28,7 +30,6 @@ import org.pdtoolkit.member.start.StartDecision;
  */
 final class MemberPublisher {
     private static final Logger LOG = LogManager.getLogger(MemberPublisher.class);
-    private static final int PROBE_TIMEOUT_MILLIS = 1_000;
 
     private final NodeContext context;
     private final NodeOptions options;
@@ -49,11 +50,8 @@ final class MemberPublisher {
     /** Whether the startup check for a wiped data dir has finished. */
     private volatile boolean serving;
 
-    /**
-     * Whether this member's data was lost: the data dir was empty, but a peer knows the member's
-     * name and client URLs from an earlier run.
-     */
-    private final AtomicBoolean knownBefore = new AtomicBoolean();
+    /** Why this member without data must not take part, or {@code null}. */
+    private final AtomicReference<NodeStartException> refusal = new AtomicReference<>();
 
     MemberPublisher(
             NodeContext context,
@@ -73,35 +71,18 @@ final class MemberPublisher {
 
     /**
      * Detects a wiped data dir by asking each peer once whether this member has published its name
-     * and client URLs before. Call if the data dir was empty.
+     * and client URLs before. Call if this member has no data.
      *
-     * @throws NodeStartException if a peer says that it has
+     * @throws NodeStartException if a peer says that it has, or holds the data of another cluster
      */
     void refuseIfWiped(PeerNetwork peers) {
-        for (Member peer : decision.members()) {
-            if (peer.id() == self) {
-                continue;
-            }
-            for (String url : peer.peerUrls()) {
-                boolean known;
-                try {
-                    known = peers.probePublished(URI.create(url), peer.id(), PROBE_TIMEOUT_MILLIS);
-                } catch (IOException e) {
-                    LOG.debug(
-                            "peer did not respond to the startup check for a wiped data"
-                                    + " dir: url={} cause={}",
-                            url,
-                            e.toString());
-                    continue;
-                }
-                if (known) {
-                    throw wiped();
-                }
-            }
+        List<Member> members = decision.fresh() ? decision.members() : membership.members();
+        if (PeerProbe.probeAll(peers, members, self)) {
+            throw wiped();
         }
         serving = true;
-        if (knownBefore.get()) {
-            throw wiped();
+        if (refusal.get() != null) {
+            throw refusal.get();
         }
     }
 
@@ -109,8 +90,32 @@ final class MemberPublisher {
      * Called when a peer reports that this member has already published its name and client URLs.
      */
     void onAlreadyPublished() {
-        if (decision.fresh() && !published && knownBefore.compareAndSet(false, true) && serving) {
-            context.onFatal().accept(wiped());
+        if ((decision.fresh() && !published) || state.stamp().isEmpty()) {
+            refuse(wiped());
+        }
+    }
+
+    /** Keeps this member from bootstrapping a second cluster beside a peer that has data. */
+    void onForeignPeer(ForeignPeer peer) {
+        HistoryStamp mine = state.stamp();
+        if (peer.dialled() && mine.isEmpty() && !mine.joining() && !peer.stamp().isEmpty()) {
+            refuse(
+                    new NodeStartException(
+                            "cannot bootstrap a cluster: the data dir "
+                                    + options.dataDir()
+                                    + " is empty, but "
+                                    + String.join(",", peer.urls())
+                                    + " of --initial-cluster has data ("
+                                    + peer.reason().describe()
+                                    + "). If this member has lost its data, run 'pdctl recover'"
+                                    + " with the client URLs of all members. For a new cluster,"
+                                    + " stop that peer or correct --initial-cluster"));
+        }
+    }
+
+    private void refuse(NodeStartException reason) {
+        if (refusal.compareAndSet(null, reason) && serving) {
+            context.onFatal().accept(reason);
         }
     }
 
@@ -126,10 +131,14 @@ final class MemberPublisher {
                         + RepairState.ADVICE);
     }
 
-    /** Proposes this member's name and client URLs, unless the member list already has them. */
+    /**
+     * Proposes this member's name and client URLs, unless the member list already has them. Waits
+     * for the history, because peers refuse a member that has published and has none.
+     */
     void publish() {
         Member known = membership.find(self);
         if (known == null
+                || state.stamp().isPending()
                 || state.softState().leader() == 0
                 || !publishing.compareAndSet(false, true)) {
             return;

@@ -1,17 +1,39 @@
 package org.pdtoolkit.member;
 
-/** Signals that this member was removed and must exit. The message is meant for the operator. */
+import org.pdtoolkit.member.start.NodeOptions;
+import org.pdtoolkit.member.start.RemovalMarker;
+
+/**
+ * Signals that this member was removed or superseded, and must exit. The message is meant for the
+ * operator.
+ */
 public final class MemberRemovedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    MemberRemovedException(String name, long memberId) {
+    /** The reason for a removal within one history, whose other members have the same data. */
+    static final String REMOVED = "was removed from the cluster and cannot rejoin it";
+
+    /**
+     * @param reason completes a sentence whose subject is the member
+     */
+    MemberRemovedException(NodeOptions options, long memberId, String reason) {
         super(
                 "member "
                         + Long.toHexString(memberId)
                         + " ("
-                        + name
-                        + ") was removed from the cluster and cannot rejoin it. To add this"
-                        + " node again as a new member, run 'pd-node storage repair DIR"
-                        + " --config FILE'");
+                        + options.name()
+                        + ") "
+                        + reason
+                        + ". To add this node again as a new member, run 'pd-node storage repair"
+                        + " DIR --config FILE'"
+                        + (reason.equals(REMOVED) ? "" : lastCopy(options)));
+    }
+
+    private static String lastCopy(NodeOptions options) {
+        return "; after a restore, first move the data out of DIR. The data is unchanged. If that"
+                + " is the last good copy, save it with 'pd-node"
+                + " storage export', stop the other cluster, delete "
+                + options.dataDir().resolve(RemovalMarker.FILE)
+                + " and start again, with --force-new-cluster if no quorum has this data";
     }
 }

@@ -1,14 +1,19 @@
 package org.pdtoolkit.member;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.kv.group.JoinIds;
+import org.pdtoolkit.kv.group.JoinRequest;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.kv.group.MemberChanges;
 import org.pdtoolkit.kv.group.MemberUrl;
+import org.pdtoolkit.kv.group.PeerStatus;
 import org.pdtoolkit.member.group.GroupState;
 import org.pdtoolkit.member.group.Membership;
 import org.pdtoolkit.member.group.MembershipRules;
@@ -16,7 +21,6 @@ import org.pdtoolkit.member.group.ReconfigurationRules;
 import org.pdtoolkit.member.loop.ConsensusLoop;
 import org.pdtoolkit.member.loop.KvService;
 import org.pdtoolkit.member.loop.NodeContext;
-import org.pdtoolkit.member.peer.PeerNetwork;
 import org.pdtoolkit.member.start.ClusterIdentity;
 import org.pdtoolkit.raft.ChangeType;
 
@@ -29,6 +33,12 @@ final class MemberService implements MemberChanges {
     /** A peer counts as healthy after it has been connected this long, as in etcd. */
     private static final long HEALTHY_MILLIS = 5_000;
 
+    /**
+     * How many learners a join may add beyond max-learners. Neither simultaneous joins nor the
+     * remains of failed ones should keep a new member out.
+     */
+    private static final int JOINERS_MAX = 8;
+
     private static final Set<String> SCHEMES = Set.of("http", "https", "unix", "unixs");
 
     private final NodeContext context;
@@ -36,7 +46,7 @@ final class MemberService implements MemberChanges {
     private final long self;
     private final Membership membership;
     private final GroupState state;
-    private final PeerNetwork network;
+    private final PeerDirectory network;
     private final KvService kv;
     private final ConsensusLoop consensus;
 
@@ -46,7 +56,7 @@ final class MemberService implements MemberChanges {
             GroupView view,
             Membership membership,
             GroupState state,
-            PeerNetwork network,
+            PeerDirectory network,
             KvService kv,
             ConsensusLoop consensus) {
         this.context = context;
@@ -78,6 +88,51 @@ final class MemberService implements MemberChanges {
         Member member = new Member(id, "", peerUrls.stream().sorted().toList(), List.of(), learner);
         ChangeType type = learner ? ChangeType.ADD_LEARNER_NODE : ChangeType.ADD_NODE;
         return change(type, id, member);
+    }
+
+    @Override
+    public CompletableFuture<Changed> join(JoinRequest request) {
+        if (!valid(request.peerUrls())) {
+            return refused(KvError.MEMBER_URLS_INVALID);
+        }
+        // No health check: a learner is not part of the quorum, and its promotion is checked.
+        return kv.barrier().thenCompose(done -> admit(request));
+    }
+
+    private CompletableFuture<Changed> admit(JoinRequest request) {
+        List<Member> leftovers = membership.members().stream().filter(request::isLeftover).toList();
+        for (Member leftover : leftovers) {
+            if (network.connectedMillis(leftover.id()) >= 0) {
+                return refused(KvError.MEMBER_EXISTS);
+            }
+            // With another data dir, the node may lack entries that this id has acknowledged.
+            if (leftover.id() != request.previousId()) {
+                return remove(leftover.id()).thenCompose(removed -> admit(request));
+            }
+        }
+        if (!leftovers.isEmpty()) {
+            return update(request.previousId(), request.peerUrls());
+        }
+        String time = Long.toString(context.environment().wallMillis());
+        long id = JoinIds.of(ClusterIdentity.memberId(request.peerUrls(), time));
+        Member member = new Member(id, "", request.peerUrls(), List.of(), true);
+        return kv.change(ChangeType.ADD_LEARNER_NODE, id, member, rules.learnersMax() + JOINERS_MAX)
+                .thenApply(done -> new Changed(member, membership.members()));
+    }
+
+    @Override
+    public List<PeerStatus> peers() {
+        return membership.members().stream().map(member -> network.status(member, self)).toList();
+    }
+
+    @Override
+    public void redirect(Map<Long, List<String>> peerUrls) {
+        if (!peerUrls.values().stream().allMatch(MemberService::valid)) {
+            throw new KvException(KvError.MEMBER_URLS_INVALID);
+        }
+        Map<Long, List<String>> others = new HashMap<>(peerUrls);
+        others.remove(self);
+        network.redirect(others);
     }
 
     @Override
@@ -155,14 +210,21 @@ final class MemberService implements MemberChanges {
         return consensus
                 .caughtUp(id)
                 .thenCompose(
-                        ready ->
-                                mayPromote()
-                                        ? change(ChangeType.ADD_NODE, id, null)
-                                        : refused(KvError.NOT_ENOUGH_STARTED));
+                        ready -> {
+                            KvError refusal = checkPromote(id);
+                            return refusal == null
+                                    ? change(ChangeType.ADD_NODE, id, null)
+                                    : refused(refusal);
+                        });
     }
 
     private CompletableFuture<Changed> change(ChangeType type, long id, Member member) {
-        return kv.change(type, id, member, rules.learnersMax())
+        // Joining learners do not count, or a failed join would make a repair add a voter.
+        long joiners =
+                membership.members().stream()
+                        .filter(other -> other.learner() && JoinIds.matches(other.id()))
+                        .count();
+        return kv.change(type, id, member, rules.learnersMax() + (int) joiners)
                 .thenApply(done -> new Changed(membership.find(id), membership.members()));
     }
 
@@ -198,9 +260,17 @@ final class MemberService implements MemberChanges {
         return healthy(voters) - 1 < quorum(voters.size() - 1) ? KvError.UNHEALTHY : null;
     }
 
-    private boolean mayPromote() {
+    private KvError checkPromote(long id) {
+        if (!rules.strict()) {
+            return null;
+        }
+        // The leader's record of the progress outlives a learner that has died since.
+        Member member = membership.find(id);
+        if (member != null && member.learner() && !network.status(member, self).isLinked()) {
+            return KvError.LEARNER_NOT_READY;
+        }
         List<Member> voters = voters();
-        return !rules.strict() || started(voters) + 1 >= quorum(voters.size() + 1);
+        return started(voters) + 1 >= quorum(voters.size() + 1) ? null : KvError.NOT_ENOUGH_STARTED;
     }
 
     private List<Member> voters() {

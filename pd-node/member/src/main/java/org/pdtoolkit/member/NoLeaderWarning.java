@@ -5,10 +5,11 @@ import java.util.List;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.kv.group.MemberChanges;
+import org.pdtoolkit.kv.group.PeerStatus;
 import org.pdtoolkit.member.group.GroupState;
 import org.pdtoolkit.member.group.Membership;
 import org.pdtoolkit.member.loop.NodeContext;
-import org.pdtoolkit.member.peer.PeerNetwork;
 
 /**
  * Logs a periodic warning with the unreachable members while there is no leader. Without the
@@ -25,7 +26,7 @@ final class NoLeaderWarning {
     private final long self;
     private final Membership membership;
     private final GroupState state;
-    private final PeerNetwork network;
+    private final MemberChanges members;
     private long nextNanos;
 
     NoLeaderWarning(
@@ -33,12 +34,12 @@ final class NoLeaderWarning {
             long self,
             Membership membership,
             GroupState state,
-            PeerNetwork network) {
+            MemberChanges members) {
         this.context = context;
         this.self = self;
         this.membership = membership;
         this.state = state;
-        this.network = network;
+        this.members = members;
         this.nextNanos = context.now() + FIRST_NANOS;
     }
 
@@ -48,35 +49,46 @@ final class NoLeaderWarning {
             nextNanos = now + FIRST_NANOS;
         } else if (now - nextNanos >= 0) {
             nextNanos = now + PAUSE_NANOS;
-            LOG.warn("{}", message());
+            LOG.warn("{}", message(members.peers(), self));
         }
     }
 
     /** Returns the warning, which says how many voters are connected and which are not. */
-    String message() {
+    static String message(List<PeerStatus> peers, long self) {
+        if (peers.stream().noneMatch(peer -> peer.member().id() == self)) {
+            return "not joined yet: the leader has not sent this member its data. Check that the"
+                    + " other members can reach this member's advertise-peer-urls";
+        }
         int voters = 0;
-        List<String> missing = new ArrayList<>();
-        for (Member member : membership.members()) {
-            if (!member.learner()) {
-                voters++;
-                if (member.id() != self && network.connectedMillis(member.id()) < 0) {
-                    missing.add(membership.nameOf(member.id()) + " at " + member.peerUrls());
-                }
+        List<String> unreachable = new ArrayList<>();
+        List<String> oneWay = new ArrayList<>();
+        boolean moved = false;
+        for (PeerStatus peer : peers) {
+            Member member = peer.member();
+            if (member.learner()) {
+                continue;
             }
+            voters++;
+            String name = member.name().isEmpty() ? Long.toHexString(member.id()) : member.name();
+            if (!peer.connected()) {
+                unreachable.add(name + " at " + member.peerUrls());
+            } else if (!peer.isLinked()) {
+                oneWay.add(name);
+            }
+            moved |= peer.connected() != peer.announcedUrls().isPresent();
         }
-        int present = voters - missing.size();
-        if (present > voters / 2) {
-            return "no leader yet: "
-                    + present
-                    + " of "
-                    + voters
-                    + " members are connected, which is a quorum; waiting for an election";
+        int present = voters - unreachable.size() - oneWay.size();
+        String count = present + " of " + voters + " members are connected";
+        String text =
+                present > voters / 2
+                        ? "no leader yet: " + count + ", which is a quorum; waiting for an election"
+                        : "no quorum: " + count + ", writes and timestamp requests are blocked";
+        if (!unreachable.isEmpty()) {
+            text += "; unreachable: " + String.join(", ", unreachable);
         }
-        return "no quorum: "
-                + present
-                + " of "
-                + voters
-                + " members are connected, writes and timestamp requests are blocked; unreachable: "
-                + String.join(", ", missing);
+        if (!oneWay.isEmpty()) {
+            text += "; reachable, but not connecting to this member: " + String.join(", ", oneWay);
+        }
+        return moved ? text + ". If members have moved, run 'pdctl member update --all'" : text;
     }
 }

@@ -9,7 +9,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.kv.AlarmControl;
@@ -19,6 +19,7 @@ import org.pdtoolkit.kv.EtcdKv;
 import org.pdtoolkit.kv.Maintenance;
 import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.kv.group.Consensus;
+import org.pdtoolkit.kv.group.History;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.kv.group.MemberChanges;
 import org.pdtoolkit.kv.lease.LeaseIds;
@@ -27,6 +28,7 @@ import org.pdtoolkit.kv.machine.KvMachine;
 import org.pdtoolkit.member.disk.ConfStateCodec;
 import org.pdtoolkit.member.disk.RaftLog;
 import org.pdtoolkit.member.group.GroupState;
+import org.pdtoolkit.member.group.HistoryFormat;
 import org.pdtoolkit.member.group.MemberCodec;
 import org.pdtoolkit.member.group.Membership;
 import org.pdtoolkit.member.group.MembershipRules;
@@ -35,6 +37,7 @@ import org.pdtoolkit.member.loop.ConsensusLoop;
 import org.pdtoolkit.member.loop.CorruptionCheck;
 import org.pdtoolkit.member.loop.Environment;
 import org.pdtoolkit.member.loop.FastFailover;
+import org.pdtoolkit.member.loop.HistoryTracker;
 import org.pdtoolkit.member.loop.KvService;
 import org.pdtoolkit.member.loop.NodeContext;
 import org.pdtoolkit.member.loop.NodeMaintenance;
@@ -45,7 +48,7 @@ import org.pdtoolkit.member.loop.Timings;
 import org.pdtoolkit.member.loop.VoterPromise;
 import org.pdtoolkit.member.loop.WatchLoop;
 import org.pdtoolkit.member.loop.Workers;
-import org.pdtoolkit.member.peer.PeerHandler;
+import org.pdtoolkit.member.peer.ForeignPeer;
 import org.pdtoolkit.member.peer.PeerIdentity;
 import org.pdtoolkit.member.peer.PeerNetwork;
 import org.pdtoolkit.member.peer.PeerTraffic;
@@ -57,12 +60,12 @@ import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.member.start.RepairState;
 import org.pdtoolkit.member.start.RuntimeOptions;
 import org.pdtoolkit.member.start.StartDecision;
-import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.Peer;
 import org.pdtoolkit.raft.RaftConfig;
 import org.pdtoolkit.raft.RaftNode;
 import org.pdtoolkit.raft.Role;
 import org.pdtoolkit.storage.AppliedState;
+import org.pdtoolkit.storage.LogStore;
 import org.pdtoolkit.storage.OrderedStore;
 import org.pdtoolkit.storage.RegionStore;
 import org.pdtoolkit.storage.Storage;
@@ -78,7 +81,7 @@ public final class NodeRuntime implements AutoCloseable {
     private static final int LEASE_CHECK_MILLIS = 200;
     private static final int HOUSEKEEPING_MILLIS = 100;
     private static final int LEADER_CHECK_MILLIS = 1_000;
-    private static final int REPAIR_CHECK_MILLIS = 500;
+    private static final int HISTORY_CHECK_MILLIS = 1_000;
     private static final int QUOTA_CHECK_MILLIS = 500;
     private static final int COMPACTION_CHECK_MILLIS = 1_000;
     private static final int CORRUPT_CHECK_LOOK_MILLIS = 1_000;
@@ -103,7 +106,10 @@ public final class NodeRuntime implements AutoCloseable {
     private final KvService etcd;
     private final MemberPublisher publication;
     private final RemovalShutdown removal;
+    private final HistoryTracker history;
+    private final ForeignPeers foreign;
     private final MemberService members;
+    private final SelfPromotion promotion;
     private final GroupView view;
     private final AutoCompactor compactor;
     private final CorruptionCheck corruption;
@@ -115,8 +121,6 @@ public final class NodeRuntime implements AutoCloseable {
     private Runnable applyEnd = () -> {};
     private Runnable watchesEnd = () -> {};
     private Runnable corruptionEnd = () -> {};
-
-    private volatile LongSupplier incarnation = () -> 0;
 
     private NodeRuntime(
             NodeOptions options, Storage storage, StartDecision decision, NodeContext context) {
@@ -130,15 +134,19 @@ public final class NodeRuntime implements AutoCloseable {
         workers = environment.workers();
         OrderedStore ordered = new MeasuredStore(storage.ordered(), context);
         AppliedState applied = StartDecision.repairLog(storage.log(), ordered.applied());
-        log = openLog(applied);
         RuntimeOptions numbers = options.runtime();
         KvLimits limits = KvLimits.DEFAULT.withResponseBytesMax(numbers.store().answerBytes());
         machine = new KvMachine(ordered, limits);
+        history = new HistoryTracker(context, decision, ordered, machine, state);
         watches = new WatchLoop(context, machine.watches());
         PeerIdentity self = new PeerIdentity(identity.clusterId(), identity.memberId());
-        transport = environment.network(self, new Peers(), options);
-        directory = new PeerDirectory(context, transport);
         membership = new Membership(this::onMembers);
+        removal = new RemovalShutdown(context, options, identity, membership, this::stopServing);
+        foreign = new ForeignPeers(context, options.dataDir(), state, membership, removal);
+        PeerCallbacks callbacks = callbacks();
+        transport = environment.network(self, callbacks, options);
+        log = openLog(applied);
+        directory = new PeerDirectory(context, transport, options.advertisePeerUrls());
         RaftNode raft = raftNode(log, applied.index());
         snapshots = new SnapshotTransfer(ordered, storage.snapshots());
         corruption = new CorruptionCheck(context, decision, machine, membership, state);
@@ -152,6 +160,7 @@ public final class NodeRuntime implements AutoCloseable {
                         log,
                         snapshots,
                         corruption,
+                        history,
                         this::compactLog);
         VoterPromise promise = promise();
         MembershipRules rules = new MembershipRules();
@@ -161,13 +170,8 @@ public final class NodeRuntime implements AutoCloseable {
         etcd = kv.waitingForLeader();
         maintenance = new NodeMaintenance(ordered, machine, state, apply);
         corruption.connect(kv);
-        removal =
-                new RemovalShutdown(
-                        context, options.name(), identity, membership, this::stopServing);
         publication = new MemberPublisher(context, options, decision, membership, state, kv);
-        quota =
-                new StoreQuota(
-                        identity.memberId(), numbers.store(), ordered, machine, kv, maintenance);
+        quota = new StoreQuota(self.memberId(), numbers.store(), ordered, machine, kv, maintenance);
         kv.setQuota(quota);
         compactor = new AutoCompactor(numbers.compaction(), context.now());
         view = new GroupView(identity.memberId(), state, membership, consensus);
@@ -178,9 +182,22 @@ public final class NodeRuntime implements AutoCloseable {
                         view,
                         membership,
                         state,
-                        transport,
+                        directory,
                         etcd,
                         consensus);
+        promotion = new SelfPromotion(context, options.dataDir(), identity.memberId(), members);
+        callbacks.connect(
+                new PeerCallbacks.Parts(consensus, publication, directory, members, snapshots));
+        prepare(raft, rules, applied);
+    }
+
+    private PeerCallbacks callbacks() {
+        long self = identity.memberId();
+        return new PeerCallbacks(
+                context, options, self, state, membership, history, removal, foreign);
+    }
+
+    private void prepare(RaftNode raft, MembershipRules rules, AppliedState applied) {
         switch (decision.kind()) {
             case FOUND -> bootstrap(raft);
             case JOIN ->
@@ -191,8 +208,35 @@ public final class NodeRuntime implements AutoCloseable {
     }
 
     private RaftLog openLog(AppliedState applied) {
-        ForcedCluster.onStart(options, storage.log(), applied, identity.memberId());
-        return new RaftLog(storage.log(), applied);
+        LogStore stored = storage.log();
+        try {
+            ForcedCluster.onStart(
+                    options,
+                    stored,
+                    applied,
+                    identity.memberId(),
+                    this::refuseIfReplaced,
+                    index -> history.forcedEntry(stored, index));
+            history.load(stored);
+            return new RaftLog(stored, applied);
+        } catch (RuntimeException e) {
+            transport.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Asks the peers whether this member was removed or superseded while it was down. After
+     * force-new-cluster it would dial nobody, and serve old data beside their cluster.
+     */
+    private void refuseIfReplaced(List<Member> logged) {
+        history.load(storage.log());
+        List<Member> peers;
+        try (OrderedStore.View stored = storage.ordered().view()) {
+            peers = Stream.concat(StoredGroup.members(stored).stream(), logged.stream()).toList();
+        }
+        PeerProbe.probeAll(transport, peers, identity.memberId());
+        removal.requireNoReport();
     }
 
     /**
@@ -253,6 +297,7 @@ public final class NodeRuntime implements AutoCloseable {
         Storage storage = environment.openStorage(options);
         try {
             StartDecision decision = StartDecision.of(options, storage, coldStart);
+            RemovalShutdown.requireNotRemoved(options, decision.identity().memberId());
             SplittableRandom random =
                     new SplittableRandom(environment.seed() ^ decision.identity().memberId());
             Timings timings = new Timings();
@@ -309,24 +354,27 @@ public final class NodeRuntime implements AutoCloseable {
         for (InetSocketAddress address : options.peerListen()) {
             transport.listen(address);
         }
-        if (fresh) {
+        if (state.stamp().isEmpty()) {
             publication.refuseIfWiped(transport);
-            if (storage.log().metadata().isEmpty()) {
-                storage.log().initialize(identity.encode());
-            }
+            removal.requireNoReport();
+        }
+        if (storage.log().metadata().isEmpty()) {
+            storage.log().initialize(identity.encode());
         }
         onMembers(membership.members());
         for (Member peer : decision.members()) {
             transport.addPeer(peer.id(), PeerDirectory.urls(peer));
         }
         LOG.info(
-                "starting member: name={} id={} cluster={} storage={} start={} applied={}",
+                "starting member: name={} id={} cluster={} storage={} start={} applied={}"
+                        + " history=\"{}\"",
                 options.name(),
                 Long.toHexString(identity.memberId()),
                 Long.toHexString(identity.clusterId()),
                 options.storage().backend(),
                 decision.kind(),
-                state.appliedIndex());
+                state.appliedIndex(),
+                HistoryFormat.describe(history()));
         consensusEnd = workers.start("consensus", consensus);
         applyEnd = workers.start("apply", apply);
         watchesEnd = workers.start("watch", watches);
@@ -339,18 +387,17 @@ public final class NodeRuntime implements AutoCloseable {
      */
     private void startTimer() {
         NoLeaderWarning notice =
-                new NoLeaderWarning(context, identity.memberId(), membership, state, transport);
+                new NoLeaderWarning(context, identity.memberId(), membership, state, members);
+        PeerUrlCheck urls = new PeerUrlCheck(context, identity.memberId(), members);
         PeriodicTasks chores =
                 new PeriodicTasks(context::now)
                         .every(HOUSEKEEPING_MILLIS, this::runHousekeeping)
                         .every(LEADER_CHECK_MILLIS, notice::poll)
+                        .every(HISTORY_CHECK_MILLIS, this::checkHistory)
+                        .every(LEADER_CHECK_MILLIS, urls::poll)
                         .every(QUOTA_CHECK_MILLIS, quota::check)
                         .every(LEASE_CHECK_MILLIS, this::revokeExpired)
                         .every(COMPACTION_CHECK_MILLIS, this::compactHistory);
-        RepairCompletion.of(options.dataDir(), identity.memberId(), membership, members)
-                .ifPresent(
-                        repair ->
-                                chores.every(REPAIR_CHECK_MILLIS, () -> apply.offer(repair::poll)));
         if (options.runtime().corruptCheckMillis() > 0) {
             corruptionEnd = workers.start("corrupt-check", corruption);
             chores.every(CORRUPT_CHECK_LOOK_MILLIS, corruption::poll);
@@ -474,6 +521,11 @@ public final class NodeRuntime implements AutoCloseable {
         return options.runtime();
     }
 
+    /** Returns the history of this member's data. */
+    public History history() {
+        return view.history();
+    }
+
     public long raftClusterId() {
         return identity.clusterId();
     }
@@ -483,7 +535,7 @@ public final class NodeRuntime implements AutoCloseable {
      * cluster.
      */
     public CompletableFuture<Void> ready() {
-        return publication.ready();
+        return publication.ready().thenCompose(published -> promotion.done());
     }
 
     /** Returns a member's name for log messages, or its id if it has not published a name. */
@@ -495,12 +547,21 @@ public final class NodeRuntime implements AutoCloseable {
         return transport.peersUp();
     }
 
-    /**
-     * Sets the supplier of the PD cluster id. Peers compare this id when they connect, to tell
-     * apart two clusters with identical member lists.
-     */
-    public void incarnation(LongSupplier source) {
-        incarnation = source;
+    /** Returns the PD cluster id on this member's disk, or 0. */
+    public long storedPdClusterId() {
+        return state.stamp().pdClusterId();
+    }
+
+    /** Returns the peers of other clusters or histories that this member has just met. */
+    public List<ForeignPeer> foreignPeers() {
+        return foreign.list();
+    }
+
+    private void checkHistory() {
+        apply.offer(history::refresh);
+        if (publication.ready().isDone()) {
+            history.recordUpgrade(kv);
+        }
     }
 
     private void onMembers(List<Member> members) {
@@ -514,6 +575,8 @@ public final class NodeRuntime implements AutoCloseable {
     private void runHousekeeping() {
         kv.expire();
         publication.publish();
+        foreign.poll();
+        promotion.poll(apply::offer);
         removal.poll();
         disconnectRemovedPeers();
     }
@@ -583,106 +646,6 @@ public final class NodeRuntime implements AutoCloseable {
                 Thread.currentThread().interrupt();
                 return;
             }
-        }
-    }
-
-    /** The callbacks of the peer transport. */
-    private final class Peers implements PeerHandler {
-        @Override
-        public void onMessage(Message message) {
-            context.peers().received(message, context.now());
-            consensus.step(message);
-        }
-
-        @Override
-        public String nameOf(long member) {
-            return membership.nameOf(member);
-        }
-
-        @Override
-        public void onUnreachable(long peer) {
-            consensus.reportUnreachable(peer);
-        }
-
-        @Override
-        public void onSnapshotSent(long peer, boolean success) {
-            consensus.reportSnapshot(peer, success);
-        }
-
-        @Override
-        public void onAlreadyPublished(long peer) {
-            publication.onAlreadyPublished();
-        }
-
-        @Override
-        public int promiseMillis() {
-            return options.runtime().promiseMillis();
-        }
-
-        @Override
-        public void onPromise(long peer, int millis) {
-            consensus.setPeerPromise(peer, millis);
-        }
-
-        @Override
-        public boolean isMember(long id) {
-            return membership.find(id) != null;
-        }
-
-        @Override
-        public boolean shouldRejectAsRemoved(long id) {
-            // If this member is a learner, keep accepting connections from a removed member. A
-            // learner cannot vote, so the cluster may still need the removed member's vote.
-            Member self = membership.find(identity.memberId());
-            return membership.isRemoved(id)
-                    && !directory.isLeaving(id)
-                    && (self == null || !self.learner());
-        }
-
-        @Override
-        public void onRemoved(long peer) {
-            removal.onConfirmed(peer);
-        }
-
-        @Override
-        public String versionJson() {
-            return options.versionJson();
-        }
-
-        @Override
-        public List<String> ownUrls() {
-            return options.advertisePeerUrls();
-        }
-
-        @Override
-        public List<Member> members() {
-            return membership.members();
-        }
-
-        @Override
-        public CompletableFuture<List<Member>> promote(long id) {
-            return members.promoteLocally(id).thenApply(MemberChanges.Changed::members);
-        }
-
-        @Override
-        public boolean hasPublished(long id) {
-            Member member = membership.find(id);
-            return member != null && !member.clientUrls().isEmpty();
-        }
-
-        @Override
-        public long incarnation() {
-            return incarnation.getAsLong();
-        }
-
-        @Override
-        public SnapshotSink receiveSnapshot(Message message) {
-            return snapshots.sink(message, consensus::step);
-        }
-
-        @Override
-        public SnapshotSource openSnapshot() {
-            return snapshots.source();
         }
     }
 }

@@ -4,8 +4,13 @@ import java.net.URI;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.kv.group.PeerStatus;
 import org.pdtoolkit.member.loop.NodeContext;
 import org.pdtoolkit.member.peer.PeerNetwork;
 
@@ -15,22 +20,32 @@ import org.pdtoolkit.member.peer.PeerNetwork;
  * that were forwarded to it. The grace period applies to every removed member, since the leader is
  * not reliably known when the removal is applied.
  *
- * <p>Use only on the apply thread, unless a method's comment says otherwise.
+ * <p>A member is dialled at its stored URLs, unless an administrator has redirected it. The URLs
+ * that a caller announces are never used for a known member, because the caller may be a stale
+ * copy.
+ *
+ * <p>Thread-safe.
  */
 final class PeerDirectory {
+    private static final Logger LOG = LogManager.getLogger(PeerDirectory.class);
+
     private final NodeContext context;
     private final PeerNetwork transport;
+    private final List<String> ownUrls;
     private Map<Long, List<URI>> peers = Map.of();
+    private List<Member> members = List.of();
+    private final Map<Long, Redirect> redirects = new HashMap<>();
 
-    /**
-     * The time until which each removed member stays on the peer list, by member id. Written only
-     * by the apply thread.
-     */
+    /** The URLs to dial for as long as the member list has {@code stored}. */
+    private record Redirect(List<String> stored, List<URI> urls) {}
+
+    /** The time until which each removed member stays on the peer list, by member id. */
     private final Map<Long, Long> leaving = new ConcurrentHashMap<>();
 
-    PeerDirectory(NodeContext context, PeerNetwork transport) {
+    PeerDirectory(NodeContext context, PeerNetwork transport, List<String> ownUrls) {
         this.context = context;
         this.transport = transport;
+        this.ownUrls = ownUrls;
     }
 
     static List<URI> urls(Member member) {
@@ -41,9 +56,16 @@ final class PeerDirectory {
      * Updates the transport's peer list after a membership change, or when a removed member's grace
      * period has ended.
      */
-    void update(List<Member> members) {
+    synchronized void update(List<Member> current) {
+        members = current;
         Map<Long, List<URI>> now = new HashMap<>();
-        members.forEach(member -> now.put(member.id(), urls(member)));
+        for (Member member : members) {
+            Redirect redirect =
+                    redirects.computeIfPresent(
+                            member.id(),
+                            (id, known) -> known.stored().equals(member.peerUrls()) ? known : null);
+            now.put(member.id(), redirect == null ? urls(member) : redirect.urls());
+        }
         long until = context.now() + context.options().electionTimeoutMillis() * 1_000_000L;
         peers.keySet().stream()
                 .filter(id -> !now.containsKey(id))
@@ -54,13 +76,48 @@ final class PeerDirectory {
         transport.setPeers(now);
     }
 
+    /** Implements {@link org.pdtoolkit.kv.group.MemberChanges#redirect}. */
+    synchronized void redirect(Map<Long, List<String>> peerUrls) {
+        for (Member member : members) {
+            List<String> wanted = peerUrls.get(member.id());
+            if (wanted == null || transport.connectedMillis(member.id()) >= 0) {
+                continue;
+            }
+            List<URI> urls = wanted.stream().map(URI::create).toList();
+            if (!urls.equals(peers.get(member.id()))) {
+                LOG.info("dialling a moved member: peer={} urls={}", member.name(), wanted);
+                redirects.put(member.id(), new Redirect(member.peerUrls(), urls));
+            }
+        }
+        update(members);
+    }
+
+    /** Returns the state of the connections with a member. The local member is always linked. */
+    PeerStatus status(Member member, long self) {
+        return member.id() == self
+                ? new PeerStatus(member, true, Optional.of(ownUrls))
+                : new PeerStatus(
+                        member,
+                        transport.connectedMillis(member.id()) >= 0,
+                        transport.announcedUrls(member.id()));
+    }
+
+    /** Returns how long the connection to the member has been up, or a negative value. */
+    long connectedMillis(long id) {
+        return transport.connectedMillis(id);
+    }
+
+    /** Asks the leader to promote a learner. */
+    CompletableFuture<Void> promote(long leader, long learner) {
+        return transport.promote(leader, learner);
+    }
+
     private boolean isExpired(long until) {
         return context.now() - until > 0;
     }
 
     /**
      * Returns whether the member was removed but is still kept on the peer list for a grace period.
-     * Thread-safe.
      */
     boolean isLeaving(long id) {
         return leaving.containsKey(id);

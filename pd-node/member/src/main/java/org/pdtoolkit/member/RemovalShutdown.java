@@ -1,6 +1,8 @@
 package org.pdtoolkit.member;
 
+import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -11,6 +13,8 @@ import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.member.group.Membership;
 import org.pdtoolkit.member.loop.NodeContext;
 import org.pdtoolkit.member.start.ClusterIdentity;
+import org.pdtoolkit.member.start.NodeOptions;
+import org.pdtoolkit.member.start.RemovalMarker;
 
 /**
  * Shuts down this member after its removal from the cluster. The member stops serving at once but
@@ -37,7 +41,7 @@ final class RemovalShutdown {
     private static final int TOLD_ELECTIONS = 10;
 
     private final NodeContext context;
-    private final String name;
+    private final NodeOptions options;
     private final long self;
     private final Membership membership;
     private final Runnable stopServing;
@@ -57,25 +61,78 @@ final class RemovalShutdown {
     private boolean lingering;
 
     private boolean ended;
+    private boolean marked;
+
+    /** Why this member must exit without waiting for confirmations, or {@code null}. */
+    private volatile String superseded;
 
     /**
      * @param stopServing fails pending requests and rejects new ones
      */
     RemovalShutdown(
             NodeContext context,
-            String name,
+            NodeOptions options,
             ClusterIdentity identity,
             Membership membership,
             Runnable stopServing) {
         this.context = context;
-        this.name = name;
+        this.options = options;
         this.self = identity.memberId();
         this.membership = membership;
         this.stopServing = stopServing;
     }
 
     private MemberRemovedException exception() {
-        return new MemberRemovedException(name, self);
+        return new MemberRemovedException(options, self, reason());
+    }
+
+    private String reason() {
+        return superseded == null ? MemberRemovedException.REMOVED : superseded;
+    }
+
+    /**
+     * @throws MemberRemovedException if an earlier run has stored this member's removal
+     */
+    static void requireNotRemoved(NodeOptions options, long self) {
+        Optional<String> reason = RemovalMarker.read(options.dataDir(), self);
+        if (reason.isPresent()) {
+            throw new MemberRemovedException(options, self, reason.get());
+        }
+    }
+
+    /**
+     * Stores a removal that a peer has reported before the start.
+     *
+     * @throws MemberRemovedException if there is one
+     */
+    void requireNoReport() {
+        if (sinceNanos.get() != 0) {
+            mark();
+            throw exception();
+        }
+    }
+
+    /** Called when this member has met the history that replaces its own, and needs no vote. */
+    void onSuperseded(String reason) {
+        superseded = reason;
+        onRemoved();
+    }
+
+    /**
+     * Stores the removal. Do not call while it is unconfirmed: after a restart the member's vote
+     * may still be needed, and its log then shows the removal again.
+     */
+    private void mark() {
+        if (!marked) {
+            marked = true;
+            try {
+                RemovalMarker.write(options.dataDir(), self, reason());
+            } catch (IOException e) {
+                LOG.error(
+                        "cannot store the removal; do not start this member again: {}",
+                        e.toString());
+            }
+        }
     }
 
     /** Called when this member has applied its own removal. */
@@ -101,13 +158,17 @@ final class RemovalShutdown {
         stopServing.run();
         long now = context.now();
         long election = context.options().electionTimeoutMillis() * 1_000_000L;
-        if (now - since < election / 2) {
+        long firstTold = toldNanos.get();
+        if (firstTold != 0) {
+            mark();
+        }
+        if (superseded == null && now - since < election / 2) {
             return;
         }
-        long firstTold = toldNanos.get();
         boolean longTold = firstTold != 0 && now - firstTold > TOLD_ELECTIONS * election;
         boolean forgotten = now - since > UNTOLD_NANOS;
-        if (mostKnow() || longTold || forgotten) {
+        if (superseded != null || mostKnow() || longTold || forgotten) {
+            mark();
             ended = true;
             context.onFatal().accept(exception());
         } else if (!lingering) {

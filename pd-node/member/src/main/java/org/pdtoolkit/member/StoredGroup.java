@@ -1,13 +1,17 @@
 package org.pdtoolkit.member;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.pdtoolkit.kv.group.History;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.member.group.MemberChange;
 import org.pdtoolkit.member.group.Membership;
 import org.pdtoolkit.member.loop.ApplyLoop;
+import org.pdtoolkit.member.loop.HistoryReader;
 import org.pdtoolkit.member.start.ClusterIdentity;
 import org.pdtoolkit.member.start.NodeStartException;
+import org.pdtoolkit.member.start.RemovalMarker;
 import org.pdtoolkit.raft.ConfChange;
 import org.pdtoolkit.raft.Entry;
 import org.pdtoolkit.raft.EntryType;
@@ -46,6 +50,22 @@ public final class StoredGroup {
         Membership membership = new Membership(members -> {});
         membership.load(view);
         return membership.members();
+    }
+
+    /**
+     * Returns the member's history, as its next start would find it.
+     *
+     * @throws IllegalArgumentException if a record or an entry is malformed
+     */
+    public static History history(OrderedStore.View view, LogStore log, ClusterIdentity identity) {
+        return HistoryReader.read(view, log, identity.clusterId()).history();
+    }
+
+    /** Returns whether the member has stored or applied its own removal. */
+    public static boolean isRemoved(OrderedStore.View view, Path dataDir, long memberId) {
+        Membership membership = new Membership(members -> {});
+        membership.load(view);
+        return membership.isRemoved(memberId) || RemovalMarker.read(dataDir, memberId).isPresent();
     }
 
     /**

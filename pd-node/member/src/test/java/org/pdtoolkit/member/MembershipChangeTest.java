@@ -141,6 +141,8 @@ class MembershipChangeTest {
         assertEquals(2, removed.members().size());
         assertInstanceOf(MemberRemovedException.class, cluster.awaitFatal());
         assertFalse(TestCluster.leads(gone));
+        // The apply thread stops the service. This request is queued behind that task.
+        assertEquals(KvError.STOPPED, error(gone.kv().leaseKeepAlive(1)));
         assertEquals(
                 KvError.STOPPED, error(gone.kv().put(Op.Put.of(Bytes.utf8("k"), Bytes.EMPTY))));
         cluster.stop(name);
@@ -150,11 +152,8 @@ class MembershipChangeTest {
         put(stays, "after", "1");
         assertEquals("1", read(stays, "after"));
         assertEquals(KvError.MEMBER_NOT_FOUND, error(stays.members().remove(id)));
-        cluster.start(name);
-        assertInstanceOf(MemberRemovedException.class, cluster.awaitFatal());
-        cluster.stop(name);
-        cluster.fatal.clear();
         cluster.close();
+        assertThrows(MemberRemovedException.class, () -> cluster.start(name));
     }
 
     @Test

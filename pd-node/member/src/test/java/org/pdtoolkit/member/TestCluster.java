@@ -97,6 +97,11 @@ final class TestCluster implements AutoCloseable {
         return urls.get(name);
     }
 
+    /** Makes a member advertise other URLs than it listens on, from its next start. */
+    void advertise(String name, List<String> peerUrls) {
+        urls.put(name, peerUrls);
+    }
+
     /** Starts a member that has been added to the cluster. */
     NodeRuntime join(String name, MemberChanges.Changed added) throws BindException {
         long clusterId = nodes().get(0).raftClusterId();

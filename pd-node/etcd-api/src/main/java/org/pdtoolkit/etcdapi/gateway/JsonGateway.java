@@ -132,6 +132,7 @@ public final class JsonGateway implements HttpHandler {
     }
 
     static HttpReply failure(Status status) {
-        return HttpReply.of(HttpStatus.of(status.getCode()), JSON, JsonMessages.print(status));
+        return HttpReply.of(HttpStatus.of(status.getCode()), JSON, JsonMessages.print(status))
+                .withErrorOf(status);
     }
 }

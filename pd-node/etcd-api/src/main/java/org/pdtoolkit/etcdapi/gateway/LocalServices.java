@@ -59,7 +59,11 @@ public final class LocalServices implements AutoCloseable {
         }
         return new LocalServices(
                 server,
-                InProcessChannelBuilder.forName(name).executor(threads.executor()).build(),
+                InProcessChannelBuilder.forName(name)
+                        // The cause of a status holds the code and hint of a catalogue error.
+                        .propagateCauseWithStatus(true)
+                        .executor(threads.executor())
+                        .build(),
                 threads);
     }
 

@@ -49,7 +49,7 @@ final class StreamingResponseListener<A extends Message> extends ClientCall.List
     @Override
     public synchronized void onMessage(A message) {
         lines.add("{\"result\":" + JsonMessages.print(message) + "}\n");
-        begin(200);
+        begin(Status.OK);
         drain();
     }
 
@@ -59,14 +59,16 @@ final class StreamingResponseListener<A extends Message> extends ClientCall.List
         if (!status.isOk()) {
             lines.add("{\"error\":" + JsonMessages.print(status) + "}\n");
         }
-        begin(HttpStatus.of(status.getCode()));
+        begin(status);
         drain();
     }
 
-    private void begin(int httpStatus) {
+    private void begin(Status status) {
         if (!begun) {
             begun = true;
-            reply.complete(HttpReply.streamed(httpStatus, FIELDS, this));
+            reply.complete(
+                    HttpReply.streamed(HttpStatus.of(status.getCode()), FIELDS, this)
+                            .withErrorOf(status));
         }
     }
 

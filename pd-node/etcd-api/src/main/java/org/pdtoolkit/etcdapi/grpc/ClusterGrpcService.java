@@ -2,7 +2,11 @@ package org.pdtoolkit.etcdapi.grpc;
 
 import io.grpc.stub.StreamObserver;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.pdtoolkit.kv.group.JoinRequest;
 import org.pdtoolkit.kv.group.MemberChanges;
+import org.pdtoolkit.wire.JoinFields;
 import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
 import org.pdtoolkit.wire.etcdserverpb.Member;
 import org.pdtoolkit.wire.etcdserverpb.MemberAddRequest;
@@ -45,13 +49,21 @@ final class ClusterGrpcService extends ClusterGrpc.ClusterImplBase {
     public void memberAdd(MemberAddRequest request, StreamObserver<MemberAddResponse> client) {
         EtcdResponses.send(
                 client,
-                () -> members.add(request.getPeerURLsList(), request.getIsLearner()),
+                () -> add(request),
                 changed ->
                         MemberAddResponse.newBuilder()
                                 .setHeader(headers.withoutRevision())
                                 .setMember(member(changed.member()))
                                 .addAllMembers(members(changed.members()))
                                 .build());
+    }
+
+    private CompletableFuture<MemberChanges.Changed> add(MemberAddRequest request) {
+        List<String> urls = request.getPeerURLsList();
+        Optional<JoinFields> join = JoinFields.of(request);
+        return join.isPresent()
+                ? members.join(new JoinRequest(join.get().name(), urls, join.get().previousId()))
+                : members.add(urls, request.getIsLearner());
     }
 
     @Override

@@ -11,6 +11,7 @@ import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.net.errors.KvErrorMapping;
 import org.pdtoolkit.wire.ErrorCatalogue;
+import org.pdtoolkit.wire.ErrorDetails;
 
 /**
  * Converts failures to gRPC statuses. Store errors are mapped by {@link
@@ -30,7 +31,7 @@ final class EtcdErrors {
             return KvErrorMapping.of(refused.error()).status();
         }
         if (cause instanceof StatusRuntimeException refused) {
-            return refused.getStatus();
+            return ErrorDetails.statusOf(refused);
         }
         LOG.error("internal error in an etcd gRPC call", cause);
         return Status.INTERNAL.withDescription(String.valueOf(cause.getMessage()));

@@ -33,6 +33,8 @@ final class LockCalls {
         Status status = EtcdErrors.status(failure);
         return status.getCode() == Status.Code.INTERNAL
                 ? status
-                : Status.UNKNOWN.withDescription(status.getDescription());
+                : Status.UNKNOWN
+                        .withDescription(status.getDescription())
+                        .withCause(status.getCause());
     }
 }

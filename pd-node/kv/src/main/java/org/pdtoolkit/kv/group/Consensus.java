@@ -57,6 +57,14 @@ public interface Consensus {
      */
     default void retainLease(long id) {}
 
+    /**
+     * Returns the history of this member's data. It is read from disk and needs no quorum. Its id
+     * is 0 until the first leader has begun it.
+     */
+    default History history() {
+        return History.NONE;
+    }
+
     /** Returns the members in id order. */
     List<Member> members();
 

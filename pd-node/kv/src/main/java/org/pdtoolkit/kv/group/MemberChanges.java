@@ -1,6 +1,7 @@
 package org.pdtoolkit.kv.group;
 
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.kv.KvException;
 
@@ -33,6 +34,12 @@ public interface MemberChanges {
      */
     CompletableFuture<Changed> add(List<String> peerUrls, boolean learner);
 
+    /**
+     * Adds a learner that promotes itself once it has caught up. Reuses or replaces the learner
+     * that an earlier attempt left behind, so the call can be repeated.
+     */
+    CompletableFuture<Changed> join(JoinRequest request);
+
     /** Removes a member permanently. Its id is never reused. */
     CompletableFuture<Changed> remove(long id);
 
@@ -41,4 +48,17 @@ public interface MemberChanges {
 
     /** Promotes a learner that has caught up to a voter. */
     CompletableFuture<Changed> promote(long id);
+
+    /** Returns the local member list with the state of the connections. Needs no quorum. */
+    List<PeerStatus> peers();
+
+    /**
+     * Dials members at other URLs than the stored ones, so that members that have moved can form a
+     * quorum and {@link #update} their entries. Affects only this process, and each member only
+     * until its stored URLs change. Ignores unknown members and those that are connected.
+     *
+     * @param peerUrls the URLs by member id
+     * @throws KvException if a URL is invalid
+     */
+    void redirect(Map<Long, List<String>> peerUrls);
 }

@@ -62,7 +62,7 @@ final class Admission {
                     state.requireRoot(caller);
                 }
             }
-            case COMPACT, ALARM_SET, ALARM_CLEAR -> state.requireRoot(caller);
+            case COMPACT, SKIP_REVISIONS, ALARM_SET, ALARM_CLEAR -> state.requireRoot(caller);
             case ON_BEHALF ->
                     throw new IllegalArgumentException(
                             "a command sent on behalf of a client (ON_BEHALF) cannot"
@@ -72,7 +72,7 @@ final class Admission {
 
     private static boolean touchesKeys(Command command) {
         return switch (command.kind()) {
-            case WRITE, LEASE_GRANT, LEASE_REVOKE, COMPACT -> true;
+            case WRITE, LEASE_GRANT, LEASE_REVOKE, COMPACT, SKIP_REVISIONS -> true;
             case ON_BEHALF, AUTH, ALARM_SET, ALARM_CLEAR -> false;
         };
     }

@@ -18,7 +18,8 @@ public sealed interface Command {
         ON_BEHALF(5),
         AUTH(6),
         ALARM_SET(7),
-        ALARM_CLEAR(8);
+        ALARM_CLEAR(8),
+        SKIP_REVISIONS(9);
 
         private final int id;
 
@@ -77,6 +78,17 @@ public sealed interface Command {
         @Override
         public Kind kind() {
             return Kind.COMPACT;
+        }
+    }
+
+    /**
+     * Advances the store to {@code revision} and compacts all history before it. Does nothing if
+     * the store has reached that revision. Release 0.3.0 cannot apply this command.
+     */
+    record SkipRevisions(long revision) implements Command {
+        @Override
+        public Kind kind() {
+            return Kind.SKIP_REVISIONS;
         }
     }
 

@@ -77,6 +77,8 @@ final class CommandCodec {
             writer.writeSigned(revoke.id());
         } else if (command instanceof Command.Compact compact) {
             writer.writeSigned(compact.revision());
+        } else if (command instanceof Command.SkipRevisions skip) {
+            writer.writeSigned(skip.revision());
         } else if (command instanceof Command.OnBehalf request) {
             Caller caller = request.caller();
             writer.writeBytes(Bytes.utf8(caller.user())).writeVarint(caller.authRevision());
@@ -108,6 +110,7 @@ final class CommandCodec {
             case LEASE_GRANT -> new Command.LeaseGrant(reader.readSigned(), reader.readSigned());
             case LEASE_REVOKE -> new Command.LeaseRevoke(reader.readSigned());
             case COMPACT -> new Command.Compact(reader.readSigned());
+            case SKIP_REVISIONS -> new Command.SkipRevisions(reader.readSigned());
             case ON_BEHALF -> {
                 Caller caller = new Caller(reader.readBytes().toUtf8(), reader.readVarint());
                 Command.Kind inner = kind(reader.readByte());

@@ -151,6 +151,7 @@ public final class KvMachine {
             case LEASE_GRANT -> grant(staging, (Command.LeaseGrant) command);
             case LEASE_REVOKE -> revoke(staging, (Command.LeaseRevoke) command);
             case COMPACT -> compact(staging, ((Command.Compact) command).revision());
+            case SKIP_REVISIONS -> skip(staging, ((Command.SkipRevisions) command).revision());
             case AUTH -> changeAuth(staging, at, ((Command.Auth) command).change());
             case ALARM_SET -> setAlarm(staging, ((Command.AlarmSet) command).alarm());
             case ALARM_CLEAR -> clearAlarm(staging, (Command.AlarmClear) command);
@@ -227,6 +228,14 @@ public final class KvMachine {
         return new Outcome.Compacted(state.revision());
     }
 
+    private static Outcome skip(Staging staging, long revision) {
+        if (revision > staging.txn.revision()) {
+            staging.txn.skipTo(revision);
+            staging.compactRevision = revision;
+        }
+        return new Outcome.Compacted(staging.txn.revision());
+    }
+
     private void commit(Staging staging, AppliedState at) {
         MvccStore.Staged staged;
         try (staging) {
@@ -254,7 +263,11 @@ public final class KvMachine {
         }
         mvcc.publish(staged);
         count(staging.txn);
-        if (!staging.txn.changes().isEmpty()) {
+        if (staging.txn.skips()) {
+            // The watches must look for the skipped revisions in the history, where they find the
+            // compaction. That includes idle watches and those that start in the future.
+            watches.onReplaced();
+        } else if (!staging.txn.changes().isEmpty()) {
             watches.onPublished(staged.revision(), staging.txn.changes());
         }
     }

@@ -16,7 +16,7 @@ public sealed interface Outcome {
     record Leased(ReplicatedKv.Lease lease) implements Outcome {}
 
     /**
-     * Result of a {@link Command.Compact}.
+     * Result of a {@link Command.Compact} or {@link Command.SkipRevisions}.
      *
      * @param revision the current store revision
      */

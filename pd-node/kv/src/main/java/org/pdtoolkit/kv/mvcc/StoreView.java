@@ -118,7 +118,8 @@ public final class StoreView implements ReadView, AutoCloseable {
             }
             read++;
             KeyValue pair = decode(record, false);
-            if (wanted.test(pair.key())) {
+            // The empty key only marks a skipped-to revision, and is not a change.
+            if (!pair.key().isEmpty() && wanted.test(pair.key())) {
                 KeyValue full = decode(record, true);
                 changes.add(full);
                 bytes += full.key().size() + full.value().size();

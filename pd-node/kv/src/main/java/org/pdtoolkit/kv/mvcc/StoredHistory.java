@@ -64,14 +64,6 @@ public final class StoredHistory {
         return StoreView.decode(record, true).value();
     }
 
-    /** Returns a copy of a put record with a different value. */
-    public static OrderedStore.Pair withValue(OrderedStore.Pair record, Bytes value) {
-        // Replace only the tail of the encoded record, because the value is its last field.
-        byte[] bytes = record.value().toArray();
-        Bytes head = Bytes.copyOf(bytes, 0, bytes.length - value(record).size());
-        return new OrderedStore.Pair(record.key(), head.concat(value));
-    }
-
     /**
      * Returns a {@code HISTORY} record that makes {@code revision} the current revision without
      * changing any data: a tombstone for the empty key, which no request can use.

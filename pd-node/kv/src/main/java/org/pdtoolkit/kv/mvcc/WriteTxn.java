@@ -31,6 +31,9 @@ public final class WriteTxn implements ReadView, AutoCloseable {
     /** The versions created by this transaction, parallel to {@link #changes}. */
     private final List<Version> versions = new ArrayList<>();
 
+    /** The revision that this transaction creates if it changes anything. */
+    private long next;
+
     private int puts;
     private int deletes;
 
@@ -38,11 +41,12 @@ public final class WriteTxn implements ReadView, AutoCloseable {
         this.base = base;
         this.views = views;
         this.index = base.index();
+        this.next = base.revision() + 1;
     }
 
     @Override
     public long revision() {
-        return changes.isEmpty() ? base.revision() : base.revision() + 1;
+        return changes.isEmpty() ? base.revision() : next;
     }
 
     @Override
@@ -112,6 +116,23 @@ public final class WriteTxn implements ReadView, AutoCloseable {
         return changes.size() - before;
     }
 
+    /**
+     * Makes {@code revision} the current revision, with the same record as {@link
+     * StoredHistory#mark}. Must be the only change of the transaction.
+     */
+    public void skipTo(long revision) {
+        next = revision;
+        Version tombstone = Version.tombstone(nextId(), index.find(Bytes.EMPTY));
+        changes.add(new KeyValue(Bytes.EMPTY, Bytes.EMPTY, 0, revision, 0, 0));
+        versions.add(tombstone);
+        index = index.with(Bytes.EMPTY, tombstone);
+    }
+
+    /** Returns whether this transaction is the result of {@link #skipTo}. */
+    public boolean skips() {
+        return changes.size() == 1 && changes.get(0).key().isEmpty();
+    }
+
     private Version addTombstone(Bytes key, Version newest) {
         RevisionId id = nextId();
         Version tombstone = Version.tombstone(id, newest);
@@ -122,7 +143,7 @@ public final class WriteTxn implements ReadView, AutoCloseable {
     }
 
     private RevisionId nextId() {
-        return new RevisionId(base.revision() + 1, changes.size());
+        return new RevisionId(next, changes.size());
     }
 
     private void moveLease(Bytes key, long from, long to) {

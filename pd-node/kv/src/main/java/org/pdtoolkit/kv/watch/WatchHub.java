@@ -204,8 +204,8 @@ public final class WatchHub {
     }
 
     /**
-     * Called on the "apply" thread after a snapshot was installed. Undelivered events are then read
-     * from the stored history.
+     * Called on the "apply" thread after a snapshot was installed or revisions were skipped.
+     * Undelivered events are then read from the stored history.
      */
     public void onReplaced() {
         backlog.dropThrough(mvcc.state().revision());

@@ -95,6 +95,40 @@ class WatchTest {
             List.of("2: a=1", "3: b=1", "4: a=2(1)", "5: -a(2)", "6: c=1 b=2(1) a=3");
 
     @Test
+    void skippingRevisionsEndsEveryEarlierWatch() {
+        change();
+        List<Log> earlier =
+                List.of(
+                        watch(all(), 0, false),
+                        watch(KeyRange.single(utf8("idle")), 0, false),
+                        watch(all(), 500, false));
+        Log later = watch(all(), 1_001, false);
+        assertEquals(new Outcome.Compacted(1_000), machine.apply(new Command.SkipRevisions(1_000)));
+        earlier.forEach(log -> assertEquals(List.of("compacted 1000"), log.lines));
+        assertEquals(List.of("compacted 1000"), watch(all(), 999, false).lines);
+
+        Log resumed = watch(KeyRange.prefix(Bytes.EMPTY), 1_000, false);
+        machine.put("d", "1");
+        assertEquals(new Outcome.Compacted(1_001), machine.apply(new Command.SkipRevisions(1_000)));
+        assertEquals(List.of("1001: d=1"), resumed.lines);
+        assertEquals(List.of("1001: d=1"), later.lines);
+    }
+
+    @Test
+    void skippedRevisionsSurviveCompactionAndARestart() {
+        change();
+        for (long revision : new long[] {1_000, 1L << 52}) {
+            machine.apply(new Command.SkipRevisions(revision));
+            machine.sweep();
+            machine.restart();
+            assertEquals(revision, machine.kv.revision());
+            assertEquals(revision, machine.kv.compactRevision());
+            assertEquals(3, machine.kv.keys());
+            assertEquals(4, machine.historyRecords());
+        }
+    }
+
+    @Test
     void startingNowSeesWhatComesLater() {
         Log before = watch(all(), 0, true);
         change();

@@ -1,9 +1,14 @@
 package org.pdtoolkit.member.disk;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.Map;
+import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.pdtoolkit.storage.Capability;
 import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageException;
@@ -25,10 +30,22 @@ public record StorageChoice(String backend, Map<String, String> options) {
         return new StorageChoice(backend, Map.of());
     }
 
-    /** Returns every backend on the class path, by name. */
+    /**
+     * Returns every backend on the class path, by name.
+     *
+     * @throws StorageException.Incompatible if a backend cannot be loaded
+     */
     public static Map<String, StorageProvider> available() {
         Map<String, StorageProvider> found = new TreeMap<>();
-        ServiceLoader.load(StorageProvider.class).forEach(p -> found.put(p.name(), p));
+        try {
+            ServiceLoader.load(StorageProvider.class).forEach(p -> found.put(p.name(), p));
+        } catch (ServiceConfigurationError | LinkageError e) {
+            throw new StorageException.Incompatible(
+                    "cannot load a storage backend: "
+                            + e
+                            + (e.getCause() == null ? "" : " (" + e.getCause() + ")")
+                            + ". Correct or remove its jar in PD_NODE_CLASS_PATH");
+        }
         return found;
     }
 
@@ -40,6 +57,23 @@ public record StorageChoice(String backend, Map<String, String> options) {
      */
     public Storage open(Path directory) {
         return provider().open(directory, options);
+    }
+
+    /**
+     * Opens an empty storage in a temporary directory under {@code parent}, and deletes it again.
+     * Only the backend can validate its options. Throws what {@link #open} throws.
+     */
+    public void tryIn(Path parent) throws IOException {
+        Path trial = Files.createTempDirectory(parent, ".pd-node-check");
+        try {
+            open(trial).close();
+        } finally {
+            try (Stream<Path> paths = Files.walk(trial)) {
+                for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(path);
+                }
+            }
+        }
     }
 
     /**

@@ -29,6 +29,7 @@ public final class GroupState {
     private volatile long committedIndex;
     private volatile long appliedIndex;
     private volatile long appliedTerm;
+    private volatile HistoryStamp stamp = HistoryStamp.of(Lineage.NONE, 0);
 
     /** When the current leader became known, or {@link Long#MIN_VALUE} before the first leader. */
     private volatile long leaderSinceNanos = Long.MIN_VALUE;
@@ -150,6 +151,16 @@ public final class GroupState {
 
     public void activePeers(Set<Long> active) {
         activePeers = active;
+    }
+
+    /** Returns this member's history. The instance changes only when its value does. */
+    public HistoryStamp stamp() {
+        return stamp;
+    }
+
+    /** Publishes the history. Called at the start, and then only on the apply thread. */
+    public void stamp(HistoryStamp now) {
+        stamp = now;
     }
 
     public long appliedIndex() {

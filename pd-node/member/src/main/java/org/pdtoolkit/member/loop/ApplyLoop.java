@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +19,8 @@ import org.pdtoolkit.kv.AuthListener;
 import org.pdtoolkit.kv.EtcdKv;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.kv.group.History.Origin;
+import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.kv.lease.LeaseTable;
 import org.pdtoolkit.kv.machine.Command;
 import org.pdtoolkit.kv.machine.KvMachine;
@@ -25,6 +28,7 @@ import org.pdtoolkit.kv.machine.Outcome;
 import org.pdtoolkit.member.disk.ConfStateCodec;
 import org.pdtoolkit.member.disk.RaftLog;
 import org.pdtoolkit.member.group.GroupState;
+import org.pdtoolkit.member.group.Lineage;
 import org.pdtoolkit.member.group.MemberChange;
 import org.pdtoolkit.member.group.MemberCodec;
 import org.pdtoolkit.member.group.Membership;
@@ -84,6 +88,7 @@ public final class ApplyLoop implements Worker {
     private final RuntimeOptions options;
     private final SnapshotTransfer snapshots;
     private final CorruptionCheck corruption;
+    private final HistoryTracker history;
     private final LongConsumer compactLog;
     private final ArrayBlockingQueue<Runnable> queue = new ArrayBlockingQueue<>(QUEUE_MAX);
     private final Map<Long, CompletableFuture<Outcome>> pending = new ConcurrentHashMap<>();
@@ -120,6 +125,7 @@ public final class ApplyLoop implements Worker {
             RaftLog log,
             SnapshotTransfer snapshots,
             CorruptionCheck corruption,
+            HistoryTracker history,
             LongConsumer compactLog) {
         this.context = context;
         this.store = store;
@@ -130,6 +136,7 @@ public final class ApplyLoop implements Worker {
         this.options = context.options();
         this.snapshots = snapshots;
         this.corruption = corruption;
+        this.history = history;
         this.compactLog = compactLog;
         this.applied = store.applied();
         this.cutAtIndex = applied.index();
@@ -292,6 +299,7 @@ public final class ApplyLoop implements Worker {
                 }
             }
         }
+        history.onApplied();
         releaseBarriers();
         refreshLeases();
         if (applied.index() - cutAtIndex >= options.snapshotCount()) {
@@ -350,9 +358,7 @@ public final class ApplyLoop implements Worker {
     private void applyNormal(Envelope envelope, AppliedState at) {
         Outcome outcome;
         if (envelope.kind() == Envelope.Kind.PUBLISH) {
-            Batch batch = new Batch();
-            membership.publish(MemberCodec.decode(envelope.payload()), batch);
-            store.commit(batch, at);
+            applyPublish(MemberCodec.decode(envelope.payload()), at);
             outcome = DONE;
         } else if (envelope.kind() == Envelope.Kind.KV) {
             Command command = Command.decode(envelope.payload());
@@ -365,6 +371,25 @@ public final class ApplyLoop implements Worker {
         }
         setApplied(at);
         complete(envelope.request(), outcome);
+    }
+
+    private void applyPublish(Member published, AppliedState at) {
+        Optional<Lineage> begun = HistoryEntry.of(published);
+        if (begun.isEmpty()) {
+            Batch batch = new Batch();
+            membership.publish(published, batch);
+            store.commit(batch, at);
+        } else if (history.apply(begun.get(), at) && begun.get().origin() == Origin.FORCED) {
+            // A new member must get a snapshot. In replaying the log it would take on the
+            // predecessor's history, and be refused.
+            setApplied(at);
+            compactLog.accept(at.index());
+        }
+    }
+
+    /** Returns the entry with which a leader begins a pending history. Thread-safe. */
+    byte[] firstEntry(long term) {
+        return history.firstEntry(term);
     }
 
     private void complete(long request, Outcome outcome) {
@@ -392,7 +417,7 @@ public final class ApplyLoop implements Worker {
             Envelope envelope = Envelope.decode(entry.data());
             switch (envelope.kind()) {
                 case KV -> Command.decode(envelope.payload());
-                case PUBLISH -> MemberCodec.decode(envelope.payload());
+                case PUBLISH -> HistoryEntry.of(MemberCodec.decode(envelope.payload()));
                 case HASH_ASK -> {
                     // This kind of entry has no payload to validate.
                 }
@@ -550,6 +575,7 @@ public final class ApplyLoop implements Worker {
         try (OrderedStore.View view = store.view()) {
             membership.load(view);
         }
+        history.refresh();
         cutAtIndex = at.index();
         authListener.onReplaced();
         setApplied(at);

@@ -130,7 +130,7 @@ public final class ConsensusLoop implements Worker {
         this.promise = promise;
         this.tickedNanos = context.now();
         this.rules = rules;
-        this.proposals = new ProposalQueue(raft, rules, MAILBOX_MAX);
+        this.proposals = new ProposalQueue(raft, rules, MAILBOX_MAX, state, apply);
         this.forwarded = new ForwardedProposals(context, raft, proposals, FORWARDED_MAX);
         this.reads = new ReadRounds(context, raft);
         this.fence =
@@ -279,6 +279,7 @@ public final class ConsensusLoop implements Worker {
             onTick();
         }
         takeSnapshotReports();
+        proposals.beginHistory();
         Message waited = forwarded.next();
         while (waited != null) {
             stepNow(waited);
@@ -411,6 +412,7 @@ public final class ConsensusLoop implements Worker {
             LOG.debug("ignored a Raft message: type={} cause={}", message.type(), e.kind());
         }
         noteLostLeadership(led);
+        proposals.beginHistory();
     }
 
     /**

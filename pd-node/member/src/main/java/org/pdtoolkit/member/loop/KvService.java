@@ -276,6 +276,12 @@ public final class KvService implements EtcdKv {
         return physical ? marked.thenCompose(this::afterDeletion) : marked;
     }
 
+    @Override
+    public CompletableFuture<Long> skipRevisions(long revision) {
+        return command(new Command.SkipRevisions(revision))
+                .thenApply(outcome -> ((Outcome.Compacted) outcome).revision());
+    }
+
     private CompletableFuture<Long> afterDeletion(long revision) {
         CompletableFuture<Void> deleted = new CompletableFuture<>();
         // No timeout, as in etcd: deleting a million records takes longer than the request timeout.

@@ -4,9 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.member.group.GroupState;
 import org.pdtoolkit.member.group.MembershipRules;
 import org.pdtoolkit.raft.RaftException;
 import org.pdtoolkit.raft.RaftNode;
+import org.pdtoolkit.raft.Role;
 
 /**
  * Queues local proposals for the Raft core. All proposals of one loop iteration become one append
@@ -20,6 +22,12 @@ final class ProposalQueue {
     private final RaftNode raft;
     private final MembershipRules rules;
     private final int parkedMax;
+    private final GroupState state;
+    private final ApplyLoop apply;
+
+    /** The last term in which this member proposed to begin the history. */
+    private long begunTerm;
+
     private final List<Proposal> proposals = new ArrayList<>();
 
     /** Proposals that wait for a leader or for a pending membership change, in order. */
@@ -32,10 +40,28 @@ final class ProposalQueue {
      * @param parkedMax maximum number of proposals that wait for a leader; further ones are
      *     rejected
      */
-    ProposalQueue(RaftNode raft, MembershipRules rules, int parkedMax) {
+    ProposalQueue(
+            RaftNode raft,
+            MembershipRules rules,
+            int parkedMax,
+            GroupState state,
+            ApplyLoop apply) {
+        this.state = state;
+        this.apply = apply;
         this.raft = raft;
         this.rules = rules;
         this.parkedMax = parkedMax;
+    }
+
+    /**
+     * Proposes to begin a pending history if this member has become leader. Call before any other
+     * proposal is passed to the core.
+     */
+    void beginHistory() {
+        if (raft.role() == Role.LEADER && begunTerm != raft.term() && state.stamp().isPending()) {
+            begunTerm = raft.term();
+            raft.propose(List.of(apply.firstEntry(begunTerm)));
+        }
     }
 
     void add(Proposal proposal) {

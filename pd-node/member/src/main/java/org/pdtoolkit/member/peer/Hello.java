@@ -8,6 +8,7 @@ import java.util.List;
 /**
  * The first frame of a connection, which identifies both members and the stream type.
  *
+ * @param pdClusterId the stored PD cluster id, or 0; all that release 0.3.0 compares
  * @param promiseMillis how long the connecting member refuses to vote after hearing from a leader;
  *     see {@link PeerHandler#promiseMillis}
  * @param urls the connecting member's peer URLs, in case the receiver does not know that member yet
@@ -15,7 +16,7 @@ import java.util.List;
 record Hello(
         PeerFrame.Stream stream,
         long clusterId,
-        long incarnation,
+        long pdClusterId,
         long from,
         long to,
         int promiseMillis,
@@ -27,9 +28,20 @@ record Hello(
         urls = List.copyOf(urls);
     }
 
+    static Hello of(PeerFrame.Stream stream, PeerIdentity self, PeerHandler handler, long to) {
+        return new Hello(
+                stream,
+                self.clusterId(),
+                handler.stamp().pdClusterId(),
+                self.memberId(),
+                to,
+                handler.promiseMillis(),
+                handler.ownUrls());
+    }
+
     void encode(ByteBuf out) {
         out.writeByte(stream.ordinal());
-        out.writeLong(clusterId).writeLong(incarnation).writeLong(from).writeLong(to);
+        out.writeLong(clusterId).writeLong(pdClusterId).writeLong(from).writeLong(to);
         out.writeInt(promiseMillis);
         int room = BYTES_MAX - FIXED_BYTES;
         int countAt = out.writerIndex();

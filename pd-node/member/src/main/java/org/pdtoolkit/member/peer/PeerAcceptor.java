@@ -7,12 +7,14 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.timeout.ReadTimeoutException;
 import io.netty.handler.timeout.ReadTimeoutHandler;
+import io.netty.util.AttributeKey;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.member.group.HistoryStamp;
 import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.MessageType;
 
@@ -26,6 +28,9 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
      * end has been removed.
      */
     static final Object MEMBERS_CHANGED = new Object();
+
+    /** The channel attribute with the HELLO of a connection whose history was accepted. */
+    static final AttributeKey<Hello> ACCEPTED = AttributeKey.valueOf("accepted-hello");
 
     private static final Logger LOG = LogManager.getLogger(PeerAcceptor.class);
 
@@ -41,6 +46,12 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
     private final PeerTraffic traffic;
     private final Consumer<Hello> strangers;
     private Hello hello;
+
+    /** The dialler's history, or {@code null} until its first frame after HELLO. */
+    private HistoryStamp theirs;
+
+    /** This member's history when it was last compared with {@link #theirs}. */
+    private HistoryStamp compared;
 
     /**
      * Whether the connecting member sends and expects keep-alive frames. Earlier pd-node versions
@@ -111,6 +122,8 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
             } finally {
                 frame.payload().release();
             }
+        } else if (!admit(context, frame)) {
+            frame.payload().release();
         } else if (hello.stream() == PeerFrame.Stream.SNAPSHOT) {
             context.fireChannelRead(frame);
         } else {
@@ -140,72 +153,94 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
             throw new IllegalArgumentException("first frame is " + frame.type() + ", not HELLO");
         }
         Hello caller = Hello.decode(frame.payload());
-        Refusal refusal = validate(caller);
-        if (refusal != null) {
-            refuse(context, caller, refusal);
+        PeerIdentity from = new PeerIdentity(caller.clusterId(), caller.from());
+        Handshake.Reply reply =
+                Handshake.reply(self, handler, from, caller.to(), caller.pdClusterId());
+        if (reply.refusal() != null) {
+            refuse(context, caller, reply.refusal());
             return;
         }
         hello = caller;
-        if (!handler.isMember(caller.from()) && caller.stream() != PeerFrame.Stream.PROBE) {
-            // Accept this unknown member as a peer. The membership may have changed while this
-            // member was down, and the unknown member may even be the leader.
-            strangers.accept(caller);
-        }
         context.pipeline().get(PeerTraffic.Meter.class).identify(caller.from());
-        handler.onPromise(caller.from(), caller.promiseMillis());
         if (caller.stream() == PeerFrame.Stream.SNAPSHOT) {
             context.pipeline()
                     .addLast(new ReadTimeoutHandler(SNAPSHOT_SILENCE_SECONDS))
                     .addLast(new SnapshotReceiver(handler, caller, snapshotExecutor, traffic));
         }
-        int flags = handler.hasPublished(caller.from()) ? 1 : 0;
         ChannelFuture welcomed =
                 context.writeAndFlush(
                         PeerFrame.encode(
                                 context.alloc(),
                                 PeerFrame.Type.WELCOME,
                                 out ->
-                                        out.writeByte(flags)
-                                                .writeInt(handler.promiseMillis())
-                                                .writeByte(1)));
+                                        HandshakeCodec.writeWelcome(
+                                                out, reply, handler.promiseMillis())));
         if (caller.stream() == PeerFrame.Stream.PROBE) {
             ended = true;
             welcomed.addListener(ChannelFutureListener.CLOSE);
         }
     }
 
-    private Refusal validate(Hello caller) {
-        if (caller.clusterId() != self.clusterId()) {
-            return Refusal.WRONG_CLUSTER;
+    /**
+     * Compares the histories if either has changed, and returns whether the frame is still to be
+     * processed. A dialler whose first frame is not HISTORY runs an old release.
+     */
+    private boolean admit(ChannelHandlerContext context, PeerFrame frame) {
+        boolean first = theirs == null;
+        boolean announced = frame.type() == PeerFrame.Type.HISTORY;
+        HistoryStamp mine = handler.stamp();
+        if (announced) {
+            try {
+                theirs = HandshakeCodec.readStamp(frame.payload());
+            } catch (IllegalArgumentException e) {
+                exceptionCaught(context, e);
+                return false;
+            }
+        } else if (first) {
+            theirs = HistoryStamp.ofOldRelease(hello.pdClusterId());
+        } else if (mine.equals(compared)) {
+            return true;
         }
-        if (caller.to() != self.memberId()) {
-            return Refusal.WRONG_MEMBER;
+        compared = mine;
+        if (!Handshake.admit(handler, hello.from(), hello.urls(), theirs)) {
+            sendRefusal(context, Refusal.WRONG_DATA);
+            return false;
         }
-        if (handler.shouldRejectAsRemoved(caller.from())) {
-            return Refusal.REMOVED;
+        if (first) {
+            context.channel().attr(ACCEPTED).set(hello);
+            if (!handler.isMember(hello.from())) {
+                // Accept this unknown member as a peer. The membership may have changed while this
+                // member was down, and the unknown member may even be the leader.
+                strangers.accept(hello);
+            }
+            handler.onPromise(hello.from(), hello.promiseMillis());
         }
-        long mine = handler.incarnation();
-        if (mine != 0 && caller.incarnation() != 0 && mine != caller.incarnation()) {
-            return Refusal.WRONG_DATA;
-        }
-        return null;
+        return !announced;
     }
 
     private void refuse(ChannelHandlerContext context, Hello caller, Refusal refusal) {
-        ended = true;
         if (limiter.allow(refusal.name() + caller.from())) {
             LOG.warn(
-                    "peer connection refused: reason={} from={} cluster={} remote={}",
+                    "peer connection refused: reason={} from={} cluster={} remote={} hint=\"{}\"",
                     refusal,
                     handler.nameOf(caller.from()),
                     Long.toHexString(caller.clusterId()),
-                    context.channel().remoteAddress());
+                    context.channel().remoteAddress(),
+                    refusal == Refusal.REMOVED
+                            ? "a removed member has started; stop it if it does not exit"
+                            : "the caller has the data or the --initial-cluster of another cluster;"
+                                    + " run 'pdctl recover' with the client URLs of all members");
         }
+        sendRefusal(context, refusal);
+    }
+
+    private void sendRefusal(ChannelHandlerContext context, Refusal refusal) {
+        ended = true;
         context.writeAndFlush(
                         PeerFrame.encode(
                                 context.alloc(),
                                 PeerFrame.Type.REFUSED,
-                                out -> out.writeByte(refusal.ordinal())))
+                                out -> HandshakeCodec.writeRefusal(out, refusal, handler.stamp())))
                 .addListener(ChannelFutureListener.CLOSE);
     }
 

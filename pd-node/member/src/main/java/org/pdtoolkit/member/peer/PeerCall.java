@@ -43,14 +43,6 @@ final class PeerCall implements AutoCloseable {
                 new BufferedOutputStream(new DataOutputStream(socket.getOutputStream()), 1 << 16);
     }
 
-    /**
-     * The peer's response to a HELLO frame.
-     *
-     * @param published whether the peer knows that this member has already published its name and
-     *     client URLs
-     */
-    record Welcome(boolean published) {}
-
     /** Connects within {@code timeoutMillis}, which is also the timeout of every later read. */
     static PeerCall connect(URI url, SSLSocketFactory tls, int timeoutMillis) throws IOException {
         MemberUrl place = MemberUrl.of(url.toString());
@@ -81,15 +73,42 @@ final class PeerCall implements AutoCloseable {
         return socket;
     }
 
-    Welcome sendHello(Hello hello) throws IOException {
+    /**
+     * Performs the whole handshake, and returns whether the peer knows that this member has
+     * published its client URLs.
+     *
+     * @throws IOException also if either member refuses the other
+     */
+    boolean open(Hello hello, PeerHandler handler, URI url) throws IOException {
+        boolean peerPublished = handler.hasPublished(hello.to());
+        HandshakeCodec.Response response = sendHello(hello);
+        Handshake.Reply reply = response.reply();
+        if (!Handshake.onReply(handler, hello.to(), url.toString(), peerPublished, reply)) {
+            throw new IOException(
+                    (reply.refusal() == null ? Refusal.WRONG_DATA : reply.refusal()).describe());
+        }
+        if (response.comparesHistory() && hello.stream() != PeerFrame.Stream.PROBE) {
+            send(PeerFrame.Type.HISTORY, body -> HandshakeCodec.writeStamp(body, handler.stamp()));
+        }
+        return reply.published();
+    }
+
+    HandshakeCodec.Response sendHello(Hello hello) throws IOException {
         if (socket instanceof SSLSocket secure) {
             handshake(secure);
         }
         out.write(PeerFrame.PREFACE);
         send(PeerFrame.Type.HELLO, hello::encode);
         flush();
-        ByteBuf payload = receive(PeerFrame.Type.WELCOME);
-        return new Welcome((first(payload) & 1) != 0);
+        return response(read());
+    }
+
+    private static HandshakeCodec.Response response(PeerFrame frame) throws IOException {
+        try {
+            return HandshakeCodec.read(frame);
+        } catch (IllegalArgumentException e) {
+            throw new IOException(e.getMessage(), e);
+        }
     }
 
     /**
@@ -143,14 +162,18 @@ final class PeerCall implements AutoCloseable {
         }
     }
 
-    private static int first(ByteBuf payload) throws IOException {
-        if (!payload.isReadable()) {
-            throw new IOException("the peer sent an empty response");
+    ByteBuf receive(PeerFrame.Type expected) throws IOException {
+        PeerFrame frame = read();
+        if (frame.type() == PeerFrame.Type.REFUSED) {
+            throw new IOException(response(frame).reply().refusal().describe());
         }
-        return payload.readUnsignedByte();
+        if (frame.type() != expected) {
+            throw new IOException("expected " + expected + ", got " + frame.type());
+        }
+        return frame.payload();
     }
 
-    ByteBuf receive(PeerFrame.Type expected) throws IOException {
+    private PeerFrame read() throws IOException {
         int length = in.readInt();
         PeerFrame.Type type = PeerFrame.Type.of(in.readUnsignedByte());
         int checksum = in.readInt();
@@ -166,13 +189,7 @@ final class PeerCall implements AutoCloseable {
         if (PeerFrame.checksum(buffer, 0, length) != checksum) {
             throw new IOException("checksum of a " + type + " frame does not match");
         }
-        if (type == PeerFrame.Type.REFUSED) {
-            throw new IOException("the peer " + Refusal.describe(first(buffer)));
-        }
-        if (type != expected) {
-            throw new IOException("expected " + expected + ", got " + type);
-        }
-        return buffer;
+        return new PeerFrame(type, buffer);
     }
 
     @Override

@@ -15,11 +15,12 @@ import java.util.zip.CRC32C;
  *  +--------+------+--------+----------
  *  | length | type | crc32c | payload …      big endian; length and checksum are the payload's
  *  +--------+------+--------+----------
- *  HELLO     stream (1) cluster (8) incarnation (8) from (8) to (8) promise in ms (4)
+ *  HELLO     stream (1) cluster (8) PD cluster (8) from (8) to (8) promise in ms (4)
  *            count (1) of URLs, each length (2) text (UTF-8)
  *  WELCOME   flags (1): bit 0, the dialler has published its attributes; promise in ms (4);
- *            one more byte if the sender supports ALIVE
- *  REFUSED   reason (1) text (UTF-8)
+ *            one more byte if the sender supports ALIVE; then its history, if it supports HISTORY
+ *  REFUSED   reason (1) history
+ *  HISTORY   the dialler's history. Follows WELCOME, and is repeated when it changes
  *  MESSAGE   a Raft message, {@link MessageCodec}
  *  CHUNK     part of a snapshot's content           END   empty; the content is complete
  *  ACCEPTED  empty; the receiver has persisted the snapshot
@@ -46,7 +47,8 @@ record PeerFrame(Type type, ByteBuf payload) {
         CHUNK,
         END,
         ACCEPTED,
-        ALIVE;
+        ALIVE,
+        HISTORY;
 
         private static final Type[] ALL = values();
 

@@ -4,6 +4,7 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.member.group.HistoryStamp;
 import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.Snapshot;
 
@@ -75,11 +76,11 @@ public interface PeerHandler {
     /** Returns whether the member has ever published its name and client URLs. */
     boolean hasPublished(long id);
 
-    /**
-     * Returns the PD cluster id, or 0 while unknown. It distinguishes clusters with equal member
-     * lists.
-     */
-    long incarnation();
+    /** Returns this member's history. The instance changes only when its value does. */
+    HistoryStamp stamp();
+
+    /** Reports a connection that was refused by either side, except for a removal. */
+    void onForeignPeer(ForeignPeer peer);
 
     /**
      * Receives the data of an incoming snapshot. Called on the "snapshot-in" thread, and may block.

@@ -18,6 +18,12 @@ import org.pdtoolkit.kv.group.Member;
 
 /** A blocking client for the {@link PeerHttp} endpoints of another member. Thread-safe. */
 public final class PeerHttpClient {
+    /** The reason to give when {@link #runsEtcd} returns true. */
+    public static final String ETCD_REFUSAL =
+            "the cluster runs pd-server or etcd, and pd-node cannot be a member of it; nothing was"
+                    + " changed. Start this member with the cluster's program, or move the whole"
+                    + " cluster to pd-node: see 'pdctl migrate --help'";
+
     private static final int ANSWER_BYTES_MAX = 1 << 20;
     private static final int PROMOTE_TIMEOUT_MILLIS = 10_000;
     private static final JsonFactory FACTORY = new JsonFactory();
@@ -49,6 +55,41 @@ public final class PeerHttpClient {
             } catch (NumberFormatException e) {
                 throw new IOException("invalid cluster id: " + clusterId, e);
             }
+        } finally {
+            call.disconnect();
+        }
+    }
+
+    /**
+     * Returns whether the first started voter that responds runs pd-server or etcd, whose peer
+     * protocol pd-node does not speak. Returns false if none responds.
+     */
+    public static boolean runsEtcd(Listing cluster, SSLSocketFactory tls, int timeoutMillis) {
+        List<URI> peers =
+                cluster.members().stream()
+                        .filter(member -> !member.learner() && !member.name().isEmpty())
+                        .flatMap(member -> member.peerUrls().stream())
+                        .map(URI::create)
+                        .toList();
+        for (URI peer : peers) {
+            try {
+                if (members(peer, tls, timeoutMillis).clusterId() == cluster.clusterId()) {
+                    return servesEtcdProbe(peer, tls, timeoutMillis);
+                }
+            } catch (IOException e) {
+                // Try the next URL.
+                continue;
+            }
+        }
+        return false;
+    }
+
+    /** Calls the health probe of etcd's Raft transport, which no release of pd-node has. */
+    private static boolean servesEtcdProbe(URI peer, SSLSocketFactory tls, int timeoutMillis)
+            throws IOException {
+        HttpURLConnection call = open(peer, "/raft/probing", tls, timeoutMillis);
+        try {
+            return call.getResponseCode() == HttpURLConnection.HTTP_OK;
         } finally {
             call.disconnect();
         }

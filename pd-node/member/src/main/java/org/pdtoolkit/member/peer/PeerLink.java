@@ -26,6 +26,7 @@ import javax.net.ssl.SSLException;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.kv.group.MemberUrl;
+import org.pdtoolkit.member.group.HistoryStamp;
 import org.pdtoolkit.member.peer.PeerTraffic.Count;
 import org.pdtoolkit.raft.Message;
 
@@ -60,6 +61,10 @@ final class PeerLink {
     private final LogLimiter limiter;
     private volatile List<URI> urls;
     private volatile Channel ready;
+
+    /** The history last sent on {@link #ready}, or {@code null} if the peer does not compare it. */
+    private volatile HistoryStamp announced;
+
     private volatile URI readyUrl;
     private volatile long readyNanos;
     private volatile boolean closed;
@@ -164,6 +169,7 @@ final class PeerLink {
         if (channel == null || channel.bytesBeforeUnwritable() <= unsentBytes) {
             return false;
         }
+        announceChange(channel);
         ByteBuf frame = encode(channel, message);
         unsent.add(frame);
         unsentBytes += frame.readableBytes();
@@ -176,8 +182,28 @@ final class PeerLink {
         if (channel == null || !channel.isWritable()) {
             return false;
         }
+        announceChange(channel);
         channel.writeAndFlush(encode(channel, message), channel.voidPromise());
         return true;
+    }
+
+    /** Sends this member's history again if it has begun since the connection was opened. */
+    private void announceChange(Channel channel) {
+        HistoryStamp sent = announced;
+        if (sent != null && !sent.equals(handler.stamp())) {
+            announce(channel);
+        }
+    }
+
+    private void announce(Channel channel) {
+        HistoryStamp stamp = handler.stamp();
+        channel.writeAndFlush(
+                PeerFrame.encode(
+                        channel.alloc(),
+                        PeerFrame.Type.HISTORY,
+                        out -> HandshakeCodec.writeStamp(out, stamp)),
+                channel.voidPromise());
+        announced = stamp;
     }
 
     private static ByteBuf encode(Channel channel, Message message) {
@@ -313,22 +339,6 @@ final class PeerLink {
         }
     }
 
-    private void onRefused(int reason) {
-        backoffMillis = REFUSED_MILLIS;
-        if (reason == Refusal.REMOVED.ordinal()) {
-            handler.onRemoved(peer);
-            return;
-        }
-        if (limiter.allow("refused-" + peer + reason)) {
-            LOG.error(
-                    "peer rejected this member: peer={} reason=\"the peer {}\""
-                            + " hint=\"check --initial-cluster, --initial-cluster-token and that"
-                            + " the data dir belongs to this cluster\"",
-                    handler.nameOf(peer),
-                    Refusal.describe(reason));
-        }
-    }
-
     private final class Initializer extends ChannelInitializer<Channel> {
         private final URI url;
 
@@ -357,6 +367,7 @@ final class PeerLink {
         private final URI url;
         private final KeepAlive keepAlive;
         private boolean answered;
+        private boolean peerPublished;
         private Throwable error;
 
         Caller(URI url, KeepAlive keepAlive) {
@@ -367,15 +378,8 @@ final class PeerLink {
 
         @Override
         public void channelActive(ChannelHandlerContext context) {
-            Hello hello =
-                    new Hello(
-                            stream,
-                            self.clusterId(),
-                            handler.incarnation(),
-                            self.memberId(),
-                            peer,
-                            handler.promiseMillis(),
-                            handler.ownUrls());
+            peerPublished = handler.hasPublished(peer);
+            Hello hello = Hello.of(stream, self, handler, peer);
             context.write(context.alloc().buffer(8).writeBytes(PeerFrame.PREFACE));
             context.writeAndFlush(
                     PeerFrame.encode(context.alloc(), PeerFrame.Type.HELLO, hello::encode));
@@ -385,28 +389,29 @@ final class PeerLink {
         protected void channelRead0(ChannelHandlerContext context, PeerFrame frame) {
             answered = true;
             try {
-                switch (frame.type()) {
-                    case WELCOME -> welcome(context, frame.payload());
-                    case REFUSED -> {
-                        onRefused(frame.payload().readUnsignedByte());
-                        context.close();
-                    }
-                    case ALIVE -> {}
-                    default ->
-                            throw new IllegalArgumentException(
-                                    "unexpected frame type " + frame.type());
+                if (frame.type() != PeerFrame.Type.ALIVE) {
+                    onResponse(context, HandshakeCodec.read(frame));
                 }
             } finally {
                 frame.payload().release();
             }
         }
 
-        private void welcome(ChannelHandlerContext context, ByteBuf answer) {
-            if (answer.readUnsignedByte() != 0) {
-                handler.onAlreadyPublished(peer);
+        private void onResponse(ChannelHandlerContext context, HandshakeCodec.Response response) {
+            Handshake.Reply reply = response.reply();
+            boolean usable = Handshake.onReply(handler, peer, url.toString(), peerPublished, reply);
+            announced = null;
+            if (reply.refusal() == null && response.comparesHistory()) {
+                // Also after a mismatch, so that the peer can log what it met.
+                announce(context.channel());
             }
-            handler.onPromise(peer, answer.readInt());
-            if (answer.isReadable()) {
+            if (!usable) {
+                backoffMillis = REFUSED_MILLIS;
+                context.close();
+                return;
+            }
+            handler.onPromise(peer, response.promiseMillis());
+            if (response.keepsAlive()) {
                 keepAlive.enablePings();
                 KeepAlive.ping(context);
             } else {

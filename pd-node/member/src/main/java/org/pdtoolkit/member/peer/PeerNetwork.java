@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.raft.Message;
 
@@ -43,6 +44,14 @@ public interface PeerNetwork extends AutoCloseable {
      */
     long connectedMillis(long peer);
 
+    /**
+     * Returns the peer URLs that the peer announced when it connected to this member, or empty if
+     * it has no connection to this member. The default suits a network with symmetric links.
+     */
+    default Optional<List<String>> announcedUrls(long peer) {
+        return connectedMillis(peer) < 0 ? Optional.empty() : Optional.of(List.of());
+    }
+
     /** Starts to probe the machine at the other end of the control stream, without blocking. */
     MachineProbe probeMachine(long peer);
 
@@ -70,9 +79,10 @@ public interface PeerNetwork extends AutoCloseable {
 
     /**
      * Asks the peer at {@code url} whether this member has already published its name and client
-     * URLs. Each network operation blocks for at most {@code timeoutMillis}.
+     * URLs, and passes the response to {@link Handshake#onReply}. Each network operation blocks for
+     * at most {@code timeoutMillis}.
      *
-     * @throws IOException if the peer does not respond
+     * @throws IOException if the peer does not respond, or either member refuses the other
      */
     boolean probePublished(URI url, long peer, int timeoutMillis) throws IOException;
 

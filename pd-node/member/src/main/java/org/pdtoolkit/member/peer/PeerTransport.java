@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -142,7 +143,7 @@ public final class PeerTransport implements PeerNetwork {
         this.snapshots =
                 new SnapshotSender(
                         handler,
-                        peer -> hello(PeerFrame.Stream.SNAPSHOT, peer),
+                        peer -> Hello.of(PeerFrame.Stream.SNAPSHOT, self, handler, peer),
                         sockets(),
                         timeouts.snapshotMillis(),
                         group,
@@ -293,6 +294,16 @@ public final class PeerTransport implements PeerNetwork {
     }
 
     @Override
+    public Optional<List<String>> announcedUrls(long peer) {
+        return callers.stream()
+                .map(caller -> caller.attr(PeerAcceptor.ACCEPTED).get())
+                .filter(hello -> hello != null && hello.from() == peer)
+                .filter(hello -> hello.stream() == PeerFrame.Stream.CONTROL)
+                .map(Hello::urls)
+                .findFirst();
+    }
+
+    @Override
     public MachineProbe probeMachine(long peer) {
         Peer known = peers.get(peer);
         return known == null ? () -> false : known.control().probeMachine();
@@ -381,19 +392,8 @@ public final class PeerTransport implements PeerNetwork {
         int millis =
                 tls == null ? timeoutMillis : Math.max(timeoutMillis, timeouts.handshakeMillis());
         try (PeerCall call = PeerCall.connect(url, sockets(), millis)) {
-            return call.sendHello(hello(PeerFrame.Stream.PROBE, peer)).published();
+            return call.open(Hello.of(PeerFrame.Stream.PROBE, self, handler, peer), handler, url);
         }
-    }
-
-    private Hello hello(PeerFrame.Stream stream, long to) {
-        return new Hello(
-                stream,
-                self.clusterId(),
-                handler.incarnation(),
-                self.memberId(),
-                to,
-                handler.promiseMillis(),
-                handler.ownUrls());
     }
 
     @Override

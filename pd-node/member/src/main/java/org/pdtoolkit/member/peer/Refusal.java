@@ -1,11 +1,12 @@
 package org.pdtoolkit.member.peer;
 
-/** The reason why a member rejects a peer connection. */
-enum Refusal {
+/** The reason why two members do not use a connection. The ordinals are sent. */
+public enum Refusal {
     WRONG_CLUSTER("belongs to another cluster"),
     WRONG_MEMBER("has a different member id than expected"),
     REMOVED("reports that this member was removed from the cluster"),
-    WRONG_DATA("holds data of another cluster with the same member list");
+    WRONG_DATA("holds data of another history"),
+    DATA_LOST("and this member have run together, but one of them has lost that data");
 
     private static final Refusal[] ALL = values();
     private final String text;
@@ -14,11 +15,15 @@ enum Refusal {
         this.text = text;
     }
 
-    String text() {
-        return text;
+    /** Returns the reason as a sentence about the peer. */
+    public String describe() {
+        return "the peer " + text;
     }
 
-    static String describe(int number) {
-        return number < ALL.length ? ALL[number].text : "sent unknown rejection code " + number;
+    static Refusal of(int number) {
+        if (number >= ALL.length) {
+            throw new IllegalArgumentException("the peer sent unknown rejection code " + number);
+        }
+        return ALL[number];
     }
 }

@@ -106,7 +106,7 @@ final class SnapshotSender {
             WatchedCall watched = null;
             try {
                 watched = new WatchedCall(PeerCall.connect(url, tls, patienceMillis));
-                watched.call.sendHello(greeting.apply(peer));
+                watched.call.open(greeting.apply(peer), handler, url);
                 return watched;
             } catch (IOException e) {
                 causes.add(url + ": " + e.getMessage());

@@ -41,7 +41,27 @@ public final class EtcdLayout {
      */
     private static final String PLACEHOLDER = "MIGRATION";
 
+    /**
+     * The file that exists while an offline tool fills a data directory, or was killed doing so.
+     */
+    public static final String IMPORTING = "IMPORTING";
+
     private EtcdLayout() {}
+
+    /**
+     * Checks that no offline tool has left the data directory half-filled.
+     *
+     * @throws NodeStartException if one has
+     */
+    private static void refuseUnfinished(Path dataDir) {
+        if (Files.exists(dataDir.resolve(IMPORTING))) {
+            throw new NodeStartException(
+                    dataDir
+                            + " is incomplete: a snapshot restore, storage import or storage"
+                            + " convert into it is running or was interrupted. Run that command"
+                            + " again");
+        }
+    }
 
     /**
      * Checks, before anything is written, that a data directory does not belong to PD or etcd. A
@@ -52,6 +72,7 @@ public final class EtcdLayout {
      *     migration
      */
     public static void refuseForeign(Path dataDir) {
+        refuseUnfinished(dataDir);
         if (Files.exists(dataDir.resolve(PLACEHOLDER))) {
             throw new NodeStartException(
                     dataDir

@@ -8,9 +8,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.member.disk.ConfStateCodec;
 import org.pdtoolkit.member.group.MemberChange;
 import org.pdtoolkit.raft.Change;
@@ -27,7 +30,8 @@ import org.pdtoolkit.storage.support.DurableFiles;
 
 /**
  * Implements force-new-cluster, which makes a surviving member the only member. Appends the removal
- * of all other members to the log and marks the whole log as committed. Ids and data are kept.
+ * of all other members and a new history to the log, and marks the whole log as committed. Ids and
+ * data are kept.
  *
  * <p>Entries that the survivor never received are lost. Its uncommitted entries are kept, because
  * the old leader may have acknowledged them to a client.
@@ -41,16 +45,6 @@ public final class ForcedCluster {
      * Name of the file in the data directory that records that force-new-cluster has been applied.
      */
     public static final String MARKER = "force-new-cluster.done";
-
-    /**
-     * Name of the file that exists until PD has raised its id and timestamp limits. It outlasts a
-     * restart without the flag.
-     */
-    public static final String MARGINS_PENDING = "force-new-cluster.pending";
-
-    private static final String PENDING_TEXT =
-            "force-new-cluster has not yet raised the id and timestamp limits. Do not"
-                    + " delete this file.\n";
 
     private static final String MARKER_TEXT =
             "force-new-cluster has acted on this data directory and is ignored while this file"
@@ -66,10 +60,19 @@ public final class ForcedCluster {
      * Removes the other members if force-new-cluster is set and has not been applied yet. Call at
      * every start.
      *
+     * @param check runs before the log is changed, and may throw. Its argument has the members that
+     *     the unapplied entries add or update
+     * @param historyEntry creates the entry that begins the new history, given its index
      * @throws NodeStartException if this member was removed, or the marker file cannot be written
      *     or deleted
      */
-    public static void onStart(NodeOptions options, LogStore log, AppliedState applied, long self) {
+    public static void onStart(
+            NodeOptions options,
+            LogStore log,
+            AppliedState applied,
+            long self,
+            Consumer<List<Member>> check,
+            LongFunction<byte[]> historyEntry) {
         Path marker = options.dataDir().resolve(MARKER);
         try {
             if (!options.forceNewCluster()) {
@@ -88,36 +91,21 @@ public final class ForcedCluster {
                 // two steps the removal is repeated, which is safe because no new member can have
                 // joined yet.
                 DurableFiles.createDirectories(options.dataDir());
-                DurableFiles.replace(
-                        options.dataDir().resolve(MARGINS_PENDING),
-                        PENDING_TEXT.getBytes(StandardCharsets.UTF_8));
-                removeOthers(log, applied, self);
+                removeOthers(log, applied, self, check, historyEntry);
                 DurableFiles.replace(marker, MARKER_TEXT.getBytes(StandardCharsets.UTF_8));
             }
         } catch (IOException e) {
             throw new NodeStartException(
-                    "cannot update " + marker + ": " + e + "; check permissions and free space");
+                    "cannot update " + marker + ": " + e + "; check permissions and free space", e);
         }
     }
 
-    /**
-     * Returns whether the cluster was forced and the id and timestamp limits are still to be
-     * raised.
-     */
-    public static boolean needsMargins(Path dataDir) {
-        return Files.exists(dataDir.resolve(MARGINS_PENDING));
-    }
-
-    /** Records that the limits were raised. If this fails, the next start raises them again. */
-    public static void marginsAdded(Path dataDir) {
-        try {
-            Files.deleteIfExists(dataDir.resolve(MARGINS_PENDING));
-        } catch (IOException e) {
-            LOG.warn("cannot delete {}: {}", dataDir.resolve(MARGINS_PENDING), e.toString());
-        }
-    }
-
-    private static void removeOthers(LogStore log, AppliedState applied, long self) {
+    private static void removeOthers(
+            LogStore log,
+            AppliedState applied,
+            long self,
+            Consumer<List<Member>> check,
+            LongFunction<byte[]> historyEntry) {
         Members members = new Members(ConfStateCodec.decode(applied.confState()));
         long next = applied.index() + 1;
         while (next <= log.lastIndex()) {
@@ -131,6 +119,7 @@ public final class ForcedCluster {
                     "--force-new-cluster: this member was removed from the cluster, so"
                             + " its data cannot be used; use the data dir of another member");
         }
+        check.accept(members.logged);
         long term = Math.max(log.hardState().term(), log.term(log.lastIndex()));
         List<LogRecord> records = new ArrayList<>();
         for (ConfChange change : members.changes(self)) {
@@ -141,6 +130,9 @@ public final class ForcedCluster {
                             EntryType.CONF_CHANGE_V2.ordinal(),
                             Bytes.wrap(change.encode())));
         }
+        long index = log.lastIndex() + 1 + records.size();
+        Bytes history = Bytes.wrap(historyEntry.apply(index));
+        records.add(new LogRecord(term, index, EntryType.NORMAL.ordinal(), history));
         long vote = term == log.hardState().term() ? log.hardState().vote() : 0;
         log.append(new HardState(term, vote, log.lastIndex() + records.size()), records);
         LOG.warn(
@@ -155,6 +147,7 @@ public final class ForcedCluster {
     private static final class Members {
         final Set<Long> all = new LinkedHashSet<>();
         final Set<Long> learners = new LinkedHashSet<>();
+        final List<Member> logged = new ArrayList<>();
 
         Members(ConfState applied) {
             all.addAll(applied.voters());
@@ -170,7 +163,12 @@ public final class ForcedCluster {
             }
             byte[] data = record.data().toArray();
             Entry entry = new Entry(record.term(), record.index(), type, data);
-            for (Change change : ConfChange.decode(entry).changes()) {
+            ConfChange decoded = ConfChange.decode(entry);
+            Member member = MemberChange.of(decoded).member();
+            if (member != null) {
+                logged.add(member);
+            }
+            for (Change change : decoded.changes()) {
                 switch (change.type()) {
                     case ADD_NODE -> {
                         all.add(change.nodeId());

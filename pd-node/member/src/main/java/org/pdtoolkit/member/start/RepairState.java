@@ -13,6 +13,7 @@ import java.util.Properties;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.support.DurableFiles;
+import org.pdtoolkit.storage.support.FileAccess;
 
 /**
  * The progress of {@code pd-node storage repair}, stored in a file in the data directory. The
@@ -87,6 +88,10 @@ public record RepairState(
             }
             problem = "the repair of " + dataDir + " has not finished";
         } catch (IOException e) {
+            Optional<String> mistake = FileAccess.explain(e);
+            if (mistake.isPresent()) {
+                throw new NodeStartException(mistake.get(), e);
+            }
             problem = e.getMessage();
         }
         throw new NodeStartException(problem + ": run 'pd-node storage repair' again");

@@ -1,6 +1,5 @@
 package org.pdtoolkit.member.peer;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,6 +9,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.member.group.HistoryStamp;
+import org.pdtoolkit.member.group.Lineage;
 import org.pdtoolkit.member.peer.PeerFrame.Stream;
 import org.pdtoolkit.member.peer.PeerFrame.Type;
 import org.pdtoolkit.member.peer.PeerTransport.Timeouts;
@@ -72,24 +74,24 @@ class PeerPortTest {
             delimiter = '|',
             textBlock =
                     """
-            CLUSTER | INCARNATION | FROM | TO | REFUSAL
+            CLUSTER | PD CLUSTER  | FROM | TO | REFUSAL
             1       | 0           | 2    | 1  | WRONG_CLUSTER
             0       | 0           | 2    | 3  | WRONG_MEMBER
             0       | 0           | 4    | 1  | REMOVED
             0       | 8           | 2    | 1  | WRONG_DATA
-            # the own incarnation is 9, and 0 is a member that does not know it yet
+            # the own PD cluster id is 9, and 0 is a member that does not know it yet
             0       | 9           | 2    | 1  |
             0       | 0           | 2    | 1  |
             """)
     void refusesStrangersAndSaysWhy(
-            long cluster, long incarnation, long from, long to, Refusal refusal) throws Exception {
-        peer.incarnation = 9;
+            long cluster, long pdCluster, long from, long to, Refusal refusal) throws Exception {
+        peer.stamp = HistoryStamp.of(Lineage.upgraded(TestPeer.CLUSTER, 9), 9);
         peer.removed.add(4L);
         Hello hello =
                 new Hello(
                         Stream.CONTROL,
                         TestPeer.CLUSTER + cluster,
-                        incarnation,
+                        pdCluster,
                         from,
                         to,
                         100,
@@ -102,14 +104,50 @@ class PeerPortTest {
                 return;
             }
             assertEquals(Type.REFUSED, answer.type());
-            assertArrayEquals(new byte[] {(byte) refusal.ordinal()}, answer.payload());
+            byte[] payload = answer.payload();
+            assertEquals(refusal.ordinal(), payload[0]);
+            assertEquals(
+                    peer.stamp,
+                    HistoryStamp.decode(Arrays.copyOfRange(payload, 1, payload.length)));
             caller.expectClosed();
         }
         assertStillServes();
     }
 
     @Test
-    void theIncarnationIsNotCheckedWhileItIsUnknown() throws Exception {
+    void anOldReleaseIsRefusedBeforeItsFirstMessageUnlessTheDataWasUpgraded() throws Exception {
+        peer.stamp = HistoryStamp.of(Lineage.NONE.begin(1, 0, 2), 9);
+        Hello hello = new Hello(Stream.CONTROL, TestPeer.CLUSTER, 9, 2, 1, 100, List.of());
+        try (RawPeer caller = call()) {
+            caller.preface().queue(RawPeer.frame(Type.HELLO, hello::encode)).flush();
+            caller.expect(Type.WELCOME);
+            caller.queue(RawPeer.frame(Type.ALIVE, out -> {})).flush();
+            caller.expect(Type.REFUSED);
+        }
+        assertEquals(Refusal.WRONG_DATA, peer.foreign.remove().reason());
+    }
+
+    @Test
+    void anOpenConnectionIsCheckedAgainWhenAHistoryHasBegun() throws Exception {
+        peer.stamp = HistoryStamp.of(Lineage.NONE.begin(1, 0, 2), 0);
+        Hello hello = new Hello(Stream.CONTROL, TestPeer.CLUSTER, 0, 2, 1, 100, List.of());
+        try (RawPeer caller = call()) {
+            caller.preface().queue(RawPeer.frame(Type.HELLO, hello::encode)).flush();
+            caller.expect(Type.WELCOME);
+            for (Lineage lineage : List.of(Lineage.NONE, Lineage.NONE.begin(2, 0, 2))) {
+                HistoryStamp stamp = HistoryStamp.of(lineage, 0);
+                caller.queue(
+                                RawPeer.frame(
+                                        Type.HISTORY, out -> HandshakeCodec.writeStamp(out, stamp)))
+                        .flush();
+            }
+            caller.expect(Type.REFUSED);
+        }
+        assertEquals(2, peer.foreign.remove().stamp().lineage().id());
+    }
+
+    @Test
+    void thePdClusterIdIsNotCheckedWhileItIsUnknown() throws Exception {
         Hello hello = new Hello(Stream.CONTROL, TestPeer.CLUSTER, 8, 2, 1, 100, List.of());
         try (RawPeer caller = call()) {
             caller.preface().queue(RawPeer.frame(Type.HELLO, hello::encode)).flush();

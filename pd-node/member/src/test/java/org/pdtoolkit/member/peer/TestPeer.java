@@ -27,6 +27,8 @@ import java.util.function.Supplier;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.member.group.HistoryStamp;
+import org.pdtoolkit.member.group.Lineage;
 import org.pdtoolkit.raft.ConfState;
 import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.Snapshot;
@@ -78,7 +80,10 @@ final class TestPeer implements PeerHandler, AutoCloseable {
     /** Simulates a full disk after this many bytes of an incoming snapshot. */
     volatile int roomBytes = Integer.MAX_VALUE;
 
-    volatile long incarnation;
+    /** By default, upgraded data, so that a {@link RawPeer} passes as an old release. */
+    volatile HistoryStamp stamp = HistoryStamp.of(Lineage.upgraded(CLUSTER, 0), 0);
+
+    final BlockingQueue<ForeignPeer> foreign = new LinkedBlockingQueue<>();
 
     /** The response to {@code GET /members}. */
     volatile List<Member> list = List.of();
@@ -251,8 +256,13 @@ final class TestPeer implements PeerHandler, AutoCloseable {
     }
 
     @Override
-    public long incarnation() {
-        return incarnation;
+    public HistoryStamp stamp() {
+        return stamp;
+    }
+
+    @Override
+    public void onForeignPeer(ForeignPeer peer) {
+        foreign.add(peer);
     }
 
     @Override

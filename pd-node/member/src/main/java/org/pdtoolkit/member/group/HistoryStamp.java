@@ -1,0 +1,102 @@
+package org.pdtoolkit.member.group;
+
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.List;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.kv.group.History.Origin;
+
+/**
+ * The description of a member's data that peers compare before they exchange Raft messages. ADR
+ * 0015 gives the reasons for the rules.
+ *
+ * @param pdClusterId the stored PD cluster id, or 0
+ * @param joining whether the member was added to a running cluster and has no history yet
+ * @param proposedId the id in the log entry that begins the history, committed or not; 0 if none
+ * @param proposedTerm the term of that entry
+ */
+public record HistoryStamp(
+        Lineage lineage, long pdClusterId, boolean joining, long proposedId, long proposedTerm) {
+    private static final int HEADER_BYTES = 1 + 3 * Long.BYTES;
+
+    public static HistoryStamp of(Lineage lineage, long pdClusterId) {
+        return new HistoryStamp(lineage, pdClusterId, false, lineage.id(), lineage.term());
+    }
+
+    /** Returns the stamp to assume for a peer of release 0.3.0 or earlier, which sends none. */
+    public static HistoryStamp ofOldRelease(long pdClusterId) {
+        return of(new Lineage(0, Origin.UPGRADE, 0, List.of(), 0, 0), pdClusterId);
+    }
+
+    /** Returns whether the member waits for the first leader of a bootstrap or a restore. */
+    public boolean isPending() {
+        return !lineage.hasBegun() && lineage.origin() != Origin.UPGRADE;
+    }
+
+    /** Returns whether the member has no data. */
+    public boolean isEmpty() {
+        return !lineage.hasBegun() && lineage.origin() == Origin.BOOTSTRAP;
+    }
+
+    /** Returns whether the two members may exchange Raft messages. Symmetric. */
+    public boolean accepts(HistoryStamp other) {
+        Lineage theirs = other.lineage;
+        if (joining || other.joining || (lineage.hasBegun() && lineage.id() == theirs.id())) {
+            return true;
+        }
+        if (lineage.origin() == Origin.UPGRADE && theirs.origin() == Origin.UPGRADE) {
+            return pdClusterId == 0 || other.pdClusterId == 0 || pdClusterId == other.pdClusterId;
+        }
+        if (lineage.origin() == Origin.UPGRADE || theirs.origin() == Origin.UPGRADE) {
+            return isEmpty() || other.isEmpty();
+        }
+        // A term has one leader, which proposes one id. Raft would take two logs with different
+        // ids in the same term for equal.
+        boolean rivals =
+                proposedTerm != 0
+                        && proposedTerm == other.proposedTerm
+                        && proposedId != other.proposedId;
+        return (isPending() || other.isPending())
+                && lineage.origin() == theirs.origin()
+                && lineage.source() == theirs.source()
+                && !rivals;
+    }
+
+    /** Returns whether an operator has begun this history to replace {@code other}. */
+    public boolean supersedes(HistoryStamp other) {
+        Lineage theirs = other.lineage;
+        if (!lineage.hasBegun() || !theirs.hasBegun() || lineage.id() == theirs.id()) {
+            return false;
+        }
+        if (lineage.ancestors().contains(theirs.id())) {
+            return true;
+        }
+        // A backup may be older than the history that it replaces, or have no history at all.
+        boolean related =
+                (pdClusterId != 0 && pdClusterId == other.pdClusterId)
+                        || !Collections.disjoint(lineage.ancestors(), theirs.ancestors());
+        return lineage.origin() == Origin.RESTORE
+                && related
+                && !theirs.ancestors().contains(lineage.id())
+                && lineage.startedMillis() > theirs.startedMillis();
+    }
+
+    public Bytes encode() {
+        ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES).put((byte) (joining ? 1 : 0));
+        header.putLong(pdClusterId).putLong(proposedId).putLong(proposedTerm);
+        return Bytes.wrap(header.array()).concat(lineage.encode());
+    }
+
+    /**
+     * @throws IllegalArgumentException if the stamp is malformed
+     */
+    public static HistoryStamp decode(byte[] bytes) {
+        if (bytes.length < HEADER_BYTES) {
+            throw new IllegalArgumentException("the peer's history is truncated");
+        }
+        Lineage lineage = Lineage.decode(Bytes.copyOf(bytes, HEADER_BYTES, bytes.length));
+        ByteBuffer in = ByteBuffer.wrap(bytes);
+        boolean joining = in.get() != 0;
+        return new HistoryStamp(lineage, in.getLong(), joining, in.getLong(), in.getLong());
+    }
+}

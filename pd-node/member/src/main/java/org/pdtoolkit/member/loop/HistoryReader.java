@@ -1,0 +1,188 @@
+package org.pdtoolkit.member.loop;
+
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.Set;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.kv.KeyValue;
+import org.pdtoolkit.kv.Op;
+import org.pdtoolkit.kv.group.History.Origin;
+import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.kv.machine.Command;
+import org.pdtoolkit.kv.mvcc.StoredHistory;
+import org.pdtoolkit.member.group.HistoryStamp;
+import org.pdtoolkit.member.group.Lineage;
+import org.pdtoolkit.member.group.MemberCodec;
+import org.pdtoolkit.member.group.Membership;
+import org.pdtoolkit.raft.EntryType;
+import org.pdtoolkit.storage.LogRecord;
+import org.pdtoolkit.storage.LogStore;
+import org.pdtoolkit.storage.OrderedStore;
+import org.pdtoolkit.storage.Space;
+
+/**
+ * Determines a member's history from its store and from the log entries that the store lacks. After
+ * a crash the store may be far behind the log. Not thread-safe.
+ */
+public final class HistoryReader {
+    /** PD's key for its cluster id, which identifies data that has no history record. */
+    static final Bytes PD_CLUSTER_ID = Bytes.utf8("/pd/cluster_id");
+
+    private static final long READ_BYTES_MAX = 4 << 20;
+
+    private final long raftClusterId;
+    private Lineage record;
+    private long pdClusterId;
+
+    /**
+     * Whether the data was changed before a history began. Only a leader of release 0.3.0 or
+     * earlier does that, because any other leader begins the history first.
+     */
+    private boolean oldRelease;
+
+    private Lineage proposed = Lineage.NONE;
+
+    /** The index of the last entry that {@link #follow} took the history from. */
+    private long decidedIndex;
+
+    private final Set<Long> published = new HashSet<>();
+
+    HistoryReader(OrderedStore.View view, long raftClusterId, long pdClusterId) {
+        this.raftClusterId = raftClusterId;
+        this.pdClusterId = pdClusterId;
+        Bytes stored = view.get(Space.META, Lineage.KEY);
+        record = stored == null ? Lineage.NONE : Lineage.decode(stored);
+        if (!record.hasBegun()) {
+            Membership membership = new Membership(members -> {});
+            membership.load(view);
+            oldRelease =
+                    membership.members().stream().anyMatch(m -> !m.clientUrls().isEmpty())
+                            || (stored == null && view.scan(Space.HISTORY, null, null).hasNext());
+        }
+    }
+
+    /**
+     * Returns the history of a stopped member.
+     *
+     * @throws IllegalArgumentException if a record or an entry is malformed
+     */
+    public static Lineage read(OrderedStore.View view, LogStore log, long raftClusterId) {
+        long pdClusterId = 0;
+        if (view.get(Space.META, Lineage.KEY) == null) {
+            Iterator<OrderedStore.Pair> pairs = view.scan(Space.HISTORY, null, null);
+            while (pairs.hasNext()) {
+                OrderedStore.Pair pair = pairs.next();
+                KeyValue change = StoredHistory.change(pair);
+                if (change.key().equals(PD_CLUSTER_ID)) {
+                    pdClusterId = idIn(StoredHistory.value(pair));
+                }
+            }
+        }
+        HistoryReader state = new HistoryReader(view, raftClusterId, pdClusterId);
+        state.follow(log, view.applied().index(), log.hardState().commit());
+        return state.lineage();
+    }
+
+    static long idIn(Bytes value) {
+        return value.size() == Long.BYTES ? value.toLong() : 0;
+    }
+
+    /** Takes the log entries after {@code applied} into account. */
+    void follow(LogStore log, long applied, long committed) {
+        long next = Math.max(applied + 1, log.firstIndex());
+        while (next <= log.lastIndex()) {
+            for (LogRecord entry : log.read(next, log.lastIndex() + 1, READ_BYTES_MAX)) {
+                if (entry.kind() == EntryType.NORMAL.ordinal() && entry.data().size() > 0) {
+                    follow(Envelope.decode(entry.data().toArray()), entry.index(), committed);
+                }
+                next = entry.index() + 1;
+            }
+        }
+    }
+
+    private void follow(Envelope envelope, long index, long committed) {
+        Optional<Lineage> begun = Optional.empty();
+        if (envelope.kind() == Envelope.Kind.PUBLISH) {
+            Member member = MemberCodec.decode(envelope.payload());
+            published.add(member.id());
+            begun = HistoryEntry.of(member);
+        }
+        if (begun.isPresent()) {
+            if (index > committed) {
+                proposed = proposed.hasBegun() ? proposed : begun.get();
+            } else if (accept(begun.get())) {
+                decidedIndex = index;
+            }
+        } else if (!record.hasBegun() && !proposed.hasBegun()) {
+            if (!oldRelease && envelope.kind() == Envelope.Kind.PUBLISH) {
+                oldRelease = true;
+                decidedIndex = index;
+            }
+            if (pdClusterId == 0
+                    && envelope.kind() == Envelope.Kind.KV
+                    && Command.decode(envelope.payload()) instanceof Command.Write write) {
+                pdClusterId = pdClusterIdIn(write.op());
+                decidedIndex = pdClusterId == 0 ? decidedIndex : index;
+                oldRelease |= pdClusterId != 0;
+            }
+        }
+    }
+
+    private static long pdClusterIdIn(Op op) {
+        if (op instanceof Op.Txn txn && !txn.success().isEmpty()) {
+            return pdClusterIdIn(txn.success().get(0));
+        }
+        return op instanceof Op.Put put && put.key().equals(PD_CLUSTER_ID) ? idIn(put.value()) : 0;
+    }
+
+    /** Applies a committed {@link HistoryEntry}, and returns whether it replaces the record. */
+    boolean accept(Lineage begun) {
+        boolean takesEffect =
+                switch (begun.origin()) {
+                    case FORCED -> true;
+                    case UPGRADE -> !record.hasBegun();
+                    case BOOTSTRAP, RESTORE -> !record.hasBegun() && !oldRelease;
+                };
+        if (takesEffect) {
+            record = begun;
+        }
+        return takesEffect;
+    }
+
+    /** Returns the ids of the members that publish their client URLs in the followed entries. */
+    Set<Long> published() {
+        return Set.copyOf(published);
+    }
+
+    long decidedIndex() {
+        return decidedIndex;
+    }
+
+    /** Returns whether the history has a record, as opposed to being derived or pending. */
+    boolean isRecorded() {
+        return record.hasBegun();
+    }
+
+    Lineage lineage() {
+        return oldRelease && !record.hasBegun()
+                ? Lineage.upgraded(raftClusterId, pdClusterId)
+                : record;
+    }
+
+    /**
+     * @param before the stamp so far, for the facts that the store does not have
+     */
+    HistoryStamp stamp(HistoryStamp before) {
+        Lineage lineage = lineage();
+        if (lineage.hasBegun()) {
+            return HistoryStamp.of(lineage, pdClusterId);
+        }
+        return new HistoryStamp(
+                lineage,
+                pdClusterId,
+                before.joining() && lineage.origin() == Origin.BOOTSTRAP,
+                proposed.hasBegun() ? proposed.id() : before.proposedId(),
+                proposed.hasBegun() ? proposed.term() : before.proposedTerm());
+    }
+}

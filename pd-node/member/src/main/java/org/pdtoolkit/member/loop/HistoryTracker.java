@@ -1,0 +1,158 @@
+package org.pdtoolkit.member.loop;
+
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.kv.KeyValue;
+import org.pdtoolkit.kv.Op;
+import org.pdtoolkit.kv.group.History.Origin;
+import org.pdtoolkit.kv.machine.KvMachine;
+import org.pdtoolkit.member.group.GroupState;
+import org.pdtoolkit.member.group.HistoryFormat;
+import org.pdtoolkit.member.group.HistoryStamp;
+import org.pdtoolkit.member.group.Lineage;
+import org.pdtoolkit.member.start.StartDecision;
+import org.pdtoolkit.storage.AppliedState;
+import org.pdtoolkit.storage.Batch;
+import org.pdtoolkit.storage.LogStore;
+import org.pdtoolkit.storage.OrderedStore;
+import org.pdtoolkit.storage.Space;
+
+/**
+ * Stores this member's history and publishes it in {@link GroupState#stamp}. After the start, call
+ * only on the apply thread, unless a method's comment says otherwise.
+ */
+public final class HistoryTracker {
+    private static final Logger LOG = LogManager.getLogger(HistoryTracker.class);
+
+    private final Environment environment;
+    private final OrderedStore store;
+    private final KvMachine machine;
+    private final GroupState state;
+    private final StartDecision decision;
+    private final AtomicBoolean proposing = new AtomicBoolean();
+
+    /** The id of a history that this process begins. Only one of its proposals can take effect. */
+    private final long newId;
+
+    /** The store does not show the history that was read from the log until it has this index. */
+    private long replayIndex;
+
+    private volatile boolean recorded;
+    private volatile Set<Long> publishedInLog = Set.of();
+
+    public HistoryTracker(
+            NodeContext context,
+            StartDecision decision,
+            OrderedStore store,
+            KvMachine machine,
+            GroupState state) {
+        this.environment = context.environment();
+        this.decision = decision;
+        this.store = store;
+        this.machine = machine;
+        this.state = state;
+        long seed = context.random().nextLong() ^ environment.wallMillis();
+        this.newId = new SplittableRandom(seed).nextLong() | 1;
+    }
+
+    /** Returns the entry that begins the history of force-new-cluster at the given index. */
+    public byte[] forcedEntry(LogStore log, long index) {
+        HistoryReader reader = reader();
+        reader.follow(log, store.applied().index(), log.lastIndex());
+        Lineage forced = reader.lineage().successor(Origin.FORCED, index);
+        return HistoryEntry.encode(forced.begin(newId, environment.wallMillis(), 0));
+    }
+
+    /** Reads the history at the start, before any peer can connect. */
+    public void load(LogStore log) {
+        HistoryReader reader = reader();
+        reader.follow(log, store.applied().index(), log.hardState().commit());
+        replayIndex = reader.decidedIndex();
+        publishedInLog = reader.published();
+        recorded = reader.isRecorded();
+        if (replayIndex == 0 && reader.lineage().origin() == Origin.FORCED) {
+            // Repeat the compaction that follows the entry, in case a crash has prevented it.
+            long index = reader.lineage().source();
+            if (index >= log.firstIndex() && index <= log.lastIndex()) {
+                store.sync();
+                log.compact(index);
+            }
+        }
+        boolean joining = decision.kind() != StartDecision.Kind.FOUND && log.lastIndex() == 0;
+        state.stamp(reader.stamp(new HistoryStamp(Lineage.NONE, 0, joining, 0, 0)));
+    }
+
+    /**
+     * Returns whether a member published its client URLs in an entry that the store lacked at the
+     * start. Peers connect before that entry is applied again. Thread-safe.
+     */
+    public boolean publishedInLog(long member) {
+        return publishedInLog.contains(member);
+    }
+
+    /** Returns the entry with which a leader begins a pending history. Thread-safe. */
+    byte[] firstEntry(long term) {
+        Lineage pending = state.stamp().lineage();
+        return HistoryEntry.encode(pending.begin(newId, environment.wallMillis(), term));
+    }
+
+    /**
+     * Proposes the record for data of an old release, so that backups carry the history. Call once
+     * this member has caught up. Thread-safe.
+     */
+    public void recordUpgrade(KvService kv) {
+        Lineage lineage = state.stamp().lineage();
+        if (!recorded && lineage.origin() == Origin.UPGRADE && !proposing.getAndSet(true)) {
+            kv.propose(Envelope.Kind.PUBLISH, HistoryEntry.payload(lineage))
+                    .whenComplete((outcome, failure) -> proposing.set(false));
+        }
+    }
+
+    /** Applies a {@link HistoryEntry}, and returns whether it has begun a history. */
+    boolean apply(Lineage begun, AppliedState at) {
+        Batch batch = new Batch();
+        boolean takesEffect = reader().accept(begun);
+        if (takesEffect) {
+            batch.put(Space.META, Lineage.KEY, begun.encode());
+        }
+        store.commit(batch, at);
+        if (takesEffect) {
+            // Sync before peers learn of the history: the commit index may not be on disk yet.
+            store.sync();
+            LOG.info("history begun: {}", HistoryFormat.describe(begun.history()));
+            refresh();
+        }
+        return takesEffect;
+    }
+
+    /** Called after entries were applied. */
+    void onApplied() {
+        if (!state.stamp().lineage().hasBegun()) {
+            refresh();
+        }
+    }
+
+    /** Reads the history and the PD cluster id from the store again. */
+    public void refresh() {
+        if (store.applied().index() < replayIndex) {
+            return;
+        }
+        HistoryReader reader = reader();
+        HistoryStamp stamp = reader.stamp(state.stamp());
+        recorded = reader.isRecorded();
+        if (!stamp.equals(state.stamp())) {
+            state.stamp(stamp);
+        }
+    }
+
+    private HistoryReader reader() {
+        KeyValue stored = machine.range(Op.Range.of(HistoryReader.PD_CLUSTER_ID)).first();
+        long pdClusterId = stored == null ? 0 : HistoryReader.idIn(stored.value());
+        try (OrderedStore.View view = store.view()) {
+            return new HistoryReader(view, decision.identity().clusterId(), pdClusterId);
+        }
+    }
+}
