@@ -8,21 +8,6 @@ import java.util.concurrent.CompletableFuture;
  * <p>Thread-safe and non-blocking. Futures fail with {@link PlacementException}.
  */
 public interface PdRestore {
-    /**
-     * Default number of ids to skip after a restore, when the TiKV stores may use ids that PD's
-     * restored data does not record.
-     */
-    long ID_MARGIN = 1_000_000_000;
-
-    /**
-     * The most keyspace ids to skip after a restore, so that a new keyspace cannot get the id, and
-     * with it the data, of one whose record was lost. Keyspace ids have only three bytes.
-     */
-    long KEYSPACE_ID_MARGIN = 100_000;
-
-    /** Default time to add to the stored timestamp limit when that limit may be out of date. */
-    long TIMESTAMP_MARGIN_SECONDS = 600;
-
     /** Result of {@link #resetTimestamp}. */
     enum ResetResult {
         DONE,

@@ -37,6 +37,21 @@ public sealed interface PlacementEvent {
         }
     }
 
+    /** This member raised the limits after a restore or force-new-cluster. */
+    record Recovered(Recovery recovery, RecoveryPlan plan) implements PlacementEvent {
+        @Override
+        public Severity severity() {
+            return Severity.WARN;
+        }
+
+        @Override
+        public String message() {
+            return (recovery.cause() == Recovery.Cause.FORCED ? "force-new-cluster" : "restore")
+                    + ": "
+                    + plan.describe();
+        }
+    }
+
     /** Another member is PD leader. */
     record LeaderFound(long memberId, long revision) implements PlacementEvent {
         @Override
@@ -295,6 +310,25 @@ public sealed interface PlacementEvent {
             return "wall clock is behind the persisted upper bound of TSO timestamps: by="
                     + behindMillis
                     + "ms; timestamps continue from that bound. Check clock synchronization (NTP)";
+        }
+    }
+
+    /** Replaces {@link ClockBehind} while the lead of a recovery explains the difference. */
+    record RecoveryLead(Recovery recovery, long aheadMillis) implements PlacementEvent {
+        @Override
+        public Severity severity() {
+            return Severity.INFO;
+        }
+
+        @Override
+        public String message() {
+            return "timestamps are ahead of the wall clock, as intended after "
+                    + (recovery.cause() == Recovery.Cause.FORCED
+                            ? "force-new-cluster"
+                            : "a restore")
+                    + ": by="
+                    + aheadMillis
+                    + "ms; they advance 10% slower until the clock has caught up";
         }
     }
 

@@ -3,11 +3,13 @@ package org.pdtoolkit.schedule;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import org.pdtoolkit.schedule.checker.Patrol;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Failures;
+import org.pdtoolkit.schedule.cluster.MaintenanceTracker;
 import org.pdtoolkit.schedule.cluster.StoreLifecycle;
 import org.pdtoolkit.schedule.operator.CancelReason;
 import org.pdtoolkit.schedule.operator.Command;
@@ -55,7 +57,9 @@ public final class Scheduling {
     private final SplitScatter splitScatter;
     private final StoreLifecycle storeLifecycle;
     private final UnsafeRecovery recovery;
+    private final MaintenanceTracker maintenance;
     private DiagnosisListener diagnosisListener = DiagnosisListener.SILENT;
+    private BiConsumer<Long, Long> splitListener = (regionId, version) -> {};
     private long nextOperators;
 
     /**
@@ -76,6 +80,7 @@ public final class Scheduling {
         splitScatter = new SplitScatter(cluster, operators, scatter);
         storeLifecycle = new StoreLifecycle(cluster);
         recovery = new UnsafeRecovery(cluster);
+        maintenance = new MaintenanceTracker(cluster);
     }
 
     public Cluster cluster() {
@@ -117,12 +122,27 @@ public final class Scheduling {
         return recovery;
     }
 
+    /** Returns the tracker of the stores that are in maintenance. */
+    public MaintenanceTracker maintenance() {
+        return maintenance;
+    }
+
     /**
      * Sets the listener that is notified when a checker or scheduler skips a store or region. The
      * listener is called up to 100,000 times a second.
      */
     public void diagnosisListener(DiagnosisListener heard) {
         diagnosisListener = heard;
+    }
+
+    /** Sets the listener that receives the id and version of each region that may split now. */
+    public void splitListener(BiConsumer<Long, Long> listener) {
+        splitListener = listener;
+    }
+
+    /** Notifies the split listener that a store was allowed to split this version of a region. */
+    public void onSplitApproved(long regionId, long version) {
+        splitListener.accept(regionId, version);
     }
 
     /**
@@ -175,12 +195,18 @@ public final class Scheduling {
         if (newer != null) {
             return RegionChange.refused(report, newer);
         }
+        Store sender =
+                report.leader() == null ? null : cluster.stores().get(report.leader().storeId());
+        if (sender != null) {
+            sender.onRegionHeartbeat(cluster.now());
+        }
         Region region = regions.complete(report);
         Region before = regions.get(report.id());
         RegionChange change =
                 regions.needsUpdate(region, flowUnit())
                         ? new RegionChange(region, before, regions.put(region), null)
                         : RegionChange.none(before);
+        maintenance.onRegionHeartbeat(region);
         // The region cache is already updated, so catch exceptions from the remaining steps: the
         // caller must receive the change even if one of them fails.
         try {
@@ -219,6 +245,7 @@ public final class Scheduling {
         if (store == null) {
             return false;
         }
+        maintenance.onStoreHeartbeat(store);
         store.heartbeat(stats, cluster.now());
         failures.contain(HOT_STATISTICS, () -> cluster.hot().onStoreHeartbeat(storeId, stats));
         return true;

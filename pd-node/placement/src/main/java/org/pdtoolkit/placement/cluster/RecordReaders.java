@@ -20,9 +20,9 @@ import org.pdtoolkit.schedule.cluster.Failures;
  * their failures. If a reader throws, the record is marked invalid and blocks scheduling, but the
  * other records still load.
  *
- * <p>Not thread-safe; use only on the "regions" thread.
+ * <p>Not thread-safe; use only on the thread that owns the scheduling state.
  */
-final class RecordReaders {
+public final class RecordReaders {
     private static final String SOURCE = "records";
 
     /**
@@ -41,7 +41,7 @@ final class RecordReaders {
      */
     private final Map<RecordReader, Set<String>> unapplied = new HashMap<>();
 
-    RecordReaders(List<RecordReader> readers, Scheduling scheduling) {
+    public RecordReaders(List<RecordReader> readers, Scheduling scheduling) {
         this.readers = readers;
         this.scheduling = scheduling;
         this.failures = scheduling.cluster().failures();
@@ -74,7 +74,7 @@ final class RecordReaders {
     }
 
     /** Validates the values with their readers, and propagates a reader's exception. */
-    void validate(Map<String, Optional<Bytes>> writes) {
+    public void validate(Map<String, Optional<Bytes>> writes) {
         for (RecordReader reader : readers) {
             for (String path : pathsOf(reader, writes.keySet())) {
                 writes.get(path).ifPresent(value -> reader.validate(path, value));
@@ -83,7 +83,7 @@ final class RecordReaders {
     }
 
     /** Applies changed records to the scheduling state. */
-    void apply(Set<String> changed, Records records) {
+    public void apply(Set<String> changed, Records records) {
         changed.forEach(failures::corrected);
         for (RecordReader reader : readers) {
             Set<String> paths = pathsOf(reader, changed);

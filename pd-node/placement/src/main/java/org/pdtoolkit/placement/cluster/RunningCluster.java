@@ -57,6 +57,8 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
     /** Time budget per tick for checking regions, during which heartbeats wait. */
     private static final long CHECKING_NANOS = 2 * NANOS_PER_MILLI;
 
+    private static final long CLOCK_DRIFT_MILLIS_MAX = 1_000;
+
     private final OwnerExecutor owner;
     private final OwnerThreadKv kv;
     private final TimeSource time;
@@ -252,11 +254,23 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
         }
         long begin = time.monotonicNanos();
         scheduling.tick(nowMillis(), () -> time.monotonicNanos() - begin > CHECKING_NANOS);
+        followWallClock(scheduling.cluster());
         sendCommands();
         List<Region> forgotten = scheduling.recovery().takeEvicted();
         if (regions.takeBucketChanges() || !forgotten.isEmpty()) {
             published = regions.snapshot();
             forgotten.forEach(listener::onRegionRemoved);
+        }
+    }
+
+    /**
+     * Corrects the Unix time of scheduling, which advances with the monotonic clock. Otherwise the
+     * expiry times that a long term stores would be wrong for the next leader.
+     */
+    private void followWallClock(Cluster state) {
+        long wall = time.wallMillis() - (nowMillis() - state.now());
+        if (Math.abs(wall - state.unixMillis()) > CLOCK_DRIFT_MILLIS_MAX) {
+            state.unixMillis(wall);
         }
     }
 
@@ -393,7 +407,11 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
         long begin = time.monotonicNanos();
         for (Region region : heartbeats) {
             try {
-                listener.onHeartbeat(scheduling.regionHeartbeat(region));
+                if (region.reported()) {
+                    listener.onHeartbeat(scheduling.regionHeartbeat(region));
+                } else {
+                    CarriedRegions.add(regions, region).ifPresent(listener::onHeartbeat);
+                }
             } catch (RuntimeException | StackOverflowError e) {
                 scheduling.cluster().failures().report(HEARTBEAT, e);
             }

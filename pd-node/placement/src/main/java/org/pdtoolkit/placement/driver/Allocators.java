@@ -80,6 +80,11 @@ final class Allocators {
         return stillServing(global.register(datacentre));
     }
 
+    /** Transfers an allocator. Synchronizing with the lowest timestamp only probes the target. */
+    CompletableFuture<Void> transfer(String datacentre, Member target) {
+        return local.transfer(datacentre, target, () -> syncMaxTimestamp(target.id(), 1));
+    }
+
     CompletableFuture<Long> allocateGlobal(long count) {
         return stillServing(global.allocate(count));
     }

@@ -76,6 +76,9 @@ public final class PlacementDriver
 
     private boolean stopped;
 
+    /** Runs between loading the cluster id and the election; null before that. */
+    private RecoveryStep recovery;
+
     /**
      * The components that depend on the cluster id; null until the id is known. Written only by the
      * "cluster" thread.
@@ -148,10 +151,12 @@ public final class PlacementDriver
             return;
         }
         Services current = services;
-        if (current == null) {
-            identity.tick();
-        } else {
+        if (current != null) {
             current.tick();
+        } else if (recovery != null) {
+            recovery.tick();
+        } else {
+            identity.tick();
         }
     }
 
@@ -164,15 +169,34 @@ public final class PlacementDriver
                 () -> {
                     stopped = true;
                     identity.stop();
-                    if (services != null) {
+                    if (services == null) {
+                        done.complete(null);
+                    } else {
                         services.stop();
+                        services.history.afterStopNote(() -> done.complete(null));
                     }
-                    done.complete(null);
                 });
         return done;
     }
 
     private void onClusterId(long clusterId) {
+        recovery =
+                new RecoveryStep(
+                        store,
+                        kv,
+                        consensus,
+                        time,
+                        new KeyPath(clusterId),
+                        config,
+                        events,
+                        sink -> startServices(clusterId, sink));
+        recovery.tick();
+    }
+
+    private void startServices(long clusterId, EventSink sink) {
+        if (stopped) {
+            return;
+        }
         Services built =
                 new Services(
                         clusterId,
@@ -180,7 +204,7 @@ public final class PlacementDriver
                         kv,
                         consensus,
                         time,
-                        events,
+                        sink,
                         owner,
                         peers,
                         idPool,
@@ -283,10 +307,7 @@ public final class PlacementDriver
         return onOwner(
                 current ->
                         memberNamed(memberName)
-                                .map(
-                                        member ->
-                                                current.allocators.local.transfer(
-                                                        datacentre, member))
+                                .map(member -> current.allocators.transfer(datacentre, member))
                                 .orElseGet(() -> memberNotFound(memberName)));
     }
 

@@ -52,6 +52,9 @@ public final class ElectionHistory implements EventSink {
     private long lostNanos;
     private long wonNanos;
 
+    /** Completes when the write of {@link #announceStop} has ended. */
+    private CompletableFuture<Void> stopNote = CompletableFuture.completedFuture(null);
+
     public ElectionHistory(
             OwnerThreadKv kv, Consensus consensus, TimeSource time, KeyPath keys, EventSink next) {
         this.kv = kv;
@@ -85,16 +88,25 @@ public final class ElectionHistory implements EventSink {
 
     /**
      * Stores a note for the next leader, which otherwise cannot distinguish a shutdown from a
-     * crash. The write precedes the Raft leader transfer of the shutdown; if it is lost, the cause
-     * is "gone".
+     * crash. The shutdown waits for the write before it transfers the Raft leadership. If it fails,
+     * the cause is "gone".
      */
     private void announceStop() {
         Bytes note = Bytes.utf8(STOPPED + SEPARATOR + name(consensus.memberId()));
+        CompletableFuture<Void> written = new CompletableFuture<>();
+        stopNote = written;
         kv.txn(
                 List.of(),
                 List.of(Op.Put.of(keys.leaderTransfer(), note)),
                 List.of(),
-                (result, error) -> {});
+                (result, error) -> written.complete(null));
+    }
+
+    /**
+     * Runs a task once the note of a shutdown is stored or has failed; at once if there is none.
+     */
+    public void afterStopNote(Runnable task) {
+        CompletableFuture<Void> unused = stopNote.thenRun(task);
     }
 
     /**

@@ -610,7 +610,7 @@ public final class LeaderElection {
 
     private void transferToAny(String reason) {
         Member target = successors.next();
-        if (target == null || !consensus.leading()) {
+        if (target == null || !canTransfer()) {
             pause();
         } else {
             // Ignore the future: a failed transfer is already reported as an event.

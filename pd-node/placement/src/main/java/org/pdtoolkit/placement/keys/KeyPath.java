@@ -1,7 +1,6 @@
 package org.pdtoolkit.placement.keys;
 
 import java.util.Locale;
-import java.util.regex.Pattern;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
@@ -31,6 +30,9 @@ public final class KeyPath {
 
     /** Path prefix of the leader and region weights of stores; see {@link #storeWeightPath}. */
     public static final String STORE_WEIGHTS = "schedule/store_weight/";
+
+    /** Path prefix of the stores in maintenance, as JSON; see {@link #storeMaintenancePath}. */
+    public static final String STORE_MAINTENANCE = "store_maintenance/";
 
     /** Path prefix of the metapb.Region of each region; see {@link #regionPath}. */
     public static final String REGIONS = "raft/r/";
@@ -101,6 +103,9 @@ public final class KeyPath {
     /** The GC safe point of unified GC, in lower-case hex. */
     public static final String GC_SAFE_POINT = "gc/safe_point";
 
+    /** Path prefix of the GC safe points of keyspaces; see {@link #gcSafePointPath}. */
+    public static final String KEYSPACE_GC_SAFE_POINTS = "keyspaces/gc_safe_point/";
+
     /**
      * Path prefix of the GC barriers (service safe points) of unified GC, stored as JSON by barrier
      * id.
@@ -121,6 +126,9 @@ public final class KeyPath {
 
     // Resource groups. TiDB watches the keys of the group settings and of the controller
     // configuration.
+
+    /** Common prefix of the resource manager's keys. */
+    public static final Bytes RESOURCE_GROUP_ROOT = Bytes.utf8("resource_group/");
 
     /**
      * Key prefix of the resource groups without a keyspace, stored as
@@ -171,6 +179,21 @@ public final class KeyPath {
     /** Path of the marker whose value is "on" while a point-in-time restore is running. */
     public static final String PITR_RESTORE_MODE = "cluster/markers/pitr-restore-mode";
 
+    /** Path prefix of the records about recoveries, none of which pd-server knows. */
+    public static final String RECOVERY = "recovery/";
+
+    /** Path of the latest restore or force-new-cluster; see {@code Recovery}. */
+    public static final String RECOVERED = "recovery/recovered";
+
+    /**
+     * Path of the margins that {@code snapshot restore} leaves for the first leader; see {@code
+     * RecoveryMargins}. No member serves while this record exists.
+     */
+    public static final String RECOVERY_PENDING = "recovery/pending";
+
+    /** Path of a copy of {@link #RECOVERED}, written when an administrator ends its GC hold. */
+    public static final String GC_HOLD_RELEASED = "recovery/gc_hold_released";
+
     /** The audit and rate limit settings, as JSON. */
     public static final String SERVICE_MIDDLEWARE = "service_middleware";
 
@@ -188,16 +211,6 @@ public final class KeyPath {
 
     /** Items that clients store through the global config calls. The values are opaque. */
     public static final Bytes GLOBAL_CONFIG = Bytes.utf8("/global/config/");
-
-    /**
-     * Matches the keys {@link #allocId}, {@link #KEYSPACE_ALLOC_ID}, {@link #timestamp} and {@link
-     * #allocatorTimestamp} of any cluster. The group {@code id} matches only for the first of them,
-     * and {@code keyspace} only for the second.
-     */
-    public static final Pattern ALLOCATION_LIMITS =
-            Pattern.compile(
-                    "/pd/\\d+/(?:(?<id>alloc_id)|(?<keyspace>keyspaces/alloc_id)"
-                            + "|timestamp|lta/.+/timestamp)");
 
     private static final int ID_DIGITS = 20;
 
@@ -218,6 +231,11 @@ public final class KeyPath {
     /** Returns the path of a store's leader weight or region weight, a decimal number. */
     public static String storeWeightPath(long storeId, boolean leader) {
         return STORE_WEIGHTS + padded(storeId) + (leader ? "/leader" : "/region");
+    }
+
+    /** Returns the path of a store's maintenance record. */
+    public static String storeMaintenancePath(long storeId) {
+        return STORE_MAINTENANCE + padded(storeId);
     }
 
     /** Returns the path of a metapb.Region. */
@@ -242,7 +260,7 @@ public final class KeyPath {
 
     /** Returns the path of the JSON GC safe point of a keyspace with keyspace-level GC. */
     public static String gcSafePointPath(long keyspaceId) {
-        return "keyspaces/gc_safe_point/" + paddedKeyspace(keyspaceId);
+        return KEYSPACE_GC_SAFE_POINTS + paddedKeyspace(keyspaceId);
     }
 
     /** Returns the counterpart of {@link #GC_BARRIERS} for a keyspace with keyspace-level GC. */

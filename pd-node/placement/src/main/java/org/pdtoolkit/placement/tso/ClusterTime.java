@@ -1,5 +1,7 @@
 package org.pdtoolkit.placement.tso;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.WatchListener;
 import org.pdtoolkit.placement.TimeSource;
@@ -12,6 +14,9 @@ import org.pdtoolkit.placement.election.OwnerThreadKv;
  * new leader whose wall clock is far ahead of this estimate continues from the estimate, so
  * timestamps do not jump.
  *
+ * <p>A sample is only a lower bound: it may arrive after a stall, or be replayed from the log hours
+ * after it was written. The estimate therefore counts only while some sample is known to be timely.
+ *
  * <p>Not thread-safe; use only on the "cluster" thread.
  */
 public final class ClusterTime {
@@ -22,14 +27,21 @@ public final class ClusterTime {
      */
     private static final int SAMPLES_KEPT = 16;
 
+    /** Two samples are timely if they arrive as far apart as they were written, within 10%. */
+    private static final int PACE_DIVISOR = 10;
+
     private final TimeSource time;
     private final KeyWatch watch;
     private final long saveIntervalNanos;
+    private final Deque<Sample> samples = new ArrayDeque<>();
 
-    /** Recent samples of the cluster time minus the local monotonic clock. */
-    private final long[] offsetsNanos = new long[SAMPLES_KEPT];
-
-    private long sampleCount;
+    /**
+     * One reading of the leader's clock.
+     *
+     * @param offsetNanos the reading minus the local monotonic clock at its arrival
+     * @param timely whether it agreed with the local wall clock or kept pace with an earlier sample
+     */
+    private record Sample(long clockNanos, long offsetNanos, boolean timely) {}
 
     public ClusterTime(
             OwnerThreadKv kv, TimeSource time, Bytes timestampKey, long saveIntervalNanos) {
@@ -52,24 +64,30 @@ public final class ClusterTime {
             // Derive the leader's clock by subtracting one save interval, because the leader
             // persists the timestamp upper bound that far ahead of its clock.
             long clockNanos = end.toLong() - saveIntervalNanos;
-            offsetsNanos[(int) (sampleCount++ % SAMPLES_KEPT)] = clockNanos - time.monotonicNanos();
+            add(clockNanos, clockNanos - time.monotonicNanos());
         }
     }
 
-    /**
-     * Returns whether an estimate is available, which requires having seen the leader persist a
-     * timestamp upper bound.
-     */
+    private void add(long clockNanos, long offsetNanos) {
+        long wallNanos = SlewedClock.wallNanos(time.wallMillis());
+        boolean timely = wallNanos - clockNanos <= SlewedClock.TRUSTED_AHEAD_NANOS;
+        for (Sample earlier : samples) {
+            long tolerance = (clockNanos - earlier.clockNanos()) / PACE_DIVISOR;
+            timely |= Math.abs(offsetNanos - earlier.offsetNanos()) < tolerance;
+        }
+        if (samples.size() == SAMPLES_KEPT) {
+            samples.removeFirst();
+        }
+        samples.addLast(new Sample(clockNanos, offsetNanos, timely));
+    }
+
+    /** Returns whether the estimate is good enough to overrule the local wall clock. */
     boolean known() {
-        return sampleCount > 0;
+        return samples.stream().anyMatch(Sample::timely);
     }
 
     /** Returns the estimated cluster time in Unix nanoseconds. Requires {@link #known}. */
     long estimateNanos(long monotonicNanos) {
-        long best = Long.MIN_VALUE;
-        for (int i = 0; i < Math.min(sampleCount, SAMPLES_KEPT); i++) {
-            best = Math.max(best, offsetsNanos[i]);
-        }
-        return monotonicNanos + best;
+        return monotonicNanos + samples.stream().mapToLong(Sample::offsetNanos).max().orElseThrow();
     }
 }

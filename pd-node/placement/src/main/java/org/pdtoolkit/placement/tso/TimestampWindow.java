@@ -224,13 +224,10 @@ public final class TimestampWindow implements LeaderService {
         long monotonic = time.monotonicNanos();
         long wall = SlewedClock.wallNanos(time.wallMillis());
         long least = savedNanos + GUARD_MILLIS * NANOS_PER_MILLI;
-        if (clusterTime.known()) {
-            long estimate = clusterTime.estimateNanos(monotonic);
-            long ahead = wall - estimate;
-            if (ahead > SlewedClock.TRUSTED_AHEAD_NANOS) {
-                events.accept(new PlacementEvent.ClockAhead(ahead / NANOS_PER_MILLI));
-                return Math.max(least, estimate);
-            }
+        long now = trustedNanos(monotonic, wall);
+        if (now < wall) {
+            events.accept(new PlacementEvent.ClockAhead((wall - now) / NANOS_PER_MILLI));
+            return Math.max(least, now);
         }
         // Report only a large lag: after a fast failover the wall clock is normally up to one save
         // interval behind the persisted upper bound.
@@ -240,10 +237,18 @@ public final class TimestampWindow implements LeaderService {
         return Math.max(least, wall);
     }
 
+    /** Returns the wall clock, or the {@link ClusterTime} estimate if the former is far ahead. */
+    private long trustedNanos(long monotonic, long wall) {
+        long estimate = clusterTime.known() ? clusterTime.estimateNanos(monotonic) : wall;
+        return wall - estimate > SlewedClock.TRUSTED_AHEAD_NANOS ? estimate : wall;
+    }
+
     private void begin(long startNanos, long newEndNanos, long newRevision) {
         long startMillis = ceilMillis(startNanos);
         long monotonic = time.monotonicNanos();
-        clock = clock(startNanos, monotonic);
+        // The start was chosen before the upper bound was written, which may have taken seconds.
+        long now = trustedNanos(monotonic, SlewedClock.wallNanos(time.wallMillis()));
+        clock = clock(Math.max(startNanos, now), monotonic);
         oracle = new TimestampOracle(startMillis, limitMillis(newEndNanos), suffix);
         endNanos = newEndNanos;
         revision = newRevision;

@@ -67,9 +67,11 @@ class ElectionHistoryTest {
     @Test
     void aShutdownIsNotReportedAsACrash() {
         cluster.run(World.SECOND);
-        CompletableFuture<Void> stopped = cluster.node(1).driver().stop();
-        cluster.await(stopped::isDone);
-        cluster.run(20 * World.MILLI);
+        Bytes note = cluster.keys().leaderTransfer();
+        CompletableFuture<Boolean> noted =
+                cluster.node(1).driver().stop().thenApply(done -> cluster.store.get(note) != null);
+        cluster.await(noted::isDone);
+        assertTrue(noted.join(), "the note is stored before the stop ends");
         cluster.raft.automatic = true;
         cluster.node(1).crash();
         cluster.await(() -> cluster.servingNode().isPresent());

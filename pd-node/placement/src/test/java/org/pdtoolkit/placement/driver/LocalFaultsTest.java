@@ -25,7 +25,6 @@ import org.pdtoolkit.placement.sim.World;
  * requested after its response. After the faults end, the leader and every datacentre must serve
  * again.
  */
-@Tag("slow")
 class LocalFaultsTest {
     private static final int SEEDS = Integer.getInteger("placement.seeds", 100);
     private static final long FIRST_SEED = Long.getLong("placement.seed", 1);
@@ -33,6 +32,16 @@ class LocalFaultsTest {
     private static final long STEP = 1L << PdDatacentres.SUFFIX_BITS;
 
     @Test
+    void invariantsHoldForAFewSeeds() {
+        long globals = 0;
+        for (long seed = 1; seed <= 3; seed++) {
+            globals += run(seed, 20).globals;
+        }
+        assertTrue(globals > 0, "no global timestamp call was answered");
+    }
+
+    @Test
+    @Tag("slow")
     void invariantsHoldUnderRandomFaults() {
         long locals = 0;
         long globals = 0;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -176,6 +177,23 @@ class LocalTimestampsTest {
      * A member must respect an allocator transfer that is requested after it read the allocator's
      * state but before it campaigns.
      */
+    @Test
+    void aTransferToAMemberThatHasJustDiedIsRefusedAndTheHolderKeepsServing() {
+        awaitAll();
+        SimNode leader = cluster.servingNode().orElseThrow();
+        SimNode holder = allocator("dc-3").orElseThrow();
+        SimNode target = cluster.node(holder.id == 5 ? 6 : 5);
+        target.crash();
+
+        CompletableFuture<Void> transfer = leader.driver().transferAllocator("dc-3", target.name);
+        cluster.await(transfer::isDone);
+
+        String refusal = assertThrows(CompletionException.class, transfer::join).getMessage();
+        assertTrue(refusal.contains(target.name + " is not responding"), refusal);
+        cluster.run(World.SECOND);
+        assertTrue(serves(holder, "dc-3"));
+    }
+
     @Test
     void nobodyElseWinsWhileATransferIsOrdered() {
         awaitAll();

@@ -24,12 +24,12 @@ import org.pdtoolkit.placement.sim.World;
  * below the persisted upper bound, and increasing in real-time order. After the faults end, a
  * leader must serve again.
  */
-@Tag("slow")
 class RandomFaultsTest {
     private static final int SEEDS = Integer.getInteger("placement.seeds", 300);
     private static final long FIRST_SEED = Long.getLong("placement.seed", 1);
 
     @Test
+    @Tag("slow")
     void invariantsHoldUnderRandomFaults() {
         long timestamps = 0;
         long given = 0;

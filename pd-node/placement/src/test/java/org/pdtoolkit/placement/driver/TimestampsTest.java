@@ -229,6 +229,50 @@ class TimestampsTest {
                         .anyMatch(PlacementEvent.ClockAhead.class::isInstance));
     }
 
+    /** The member receives its only samples of the cluster time late, and all at once. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void delayedSamplesOfTheClusterTimeDoNotHoldTimestampsBack(int samples) {
+        SimCluster cluster = SimCluster.serving();
+        SimNode late = cluster.node(2);
+        late.crash();
+        late.restart();
+        cluster.run(500 * MILLI);
+        cluster.node(1).crash();
+        long saved = cluster.savedMillis();
+        cluster.run((9 + 3L * samples) * SECOND);
+        for (int i = 1; i <= samples; i++) {
+            Bytes bound = Bytes.ofLong((saved + i * 3_000L) * MILLI);
+            cluster.store.apply(Op.Put.of(cluster.keys().timestamp(), bound));
+        }
+        cluster.run(100 * MILLI);
+
+        cluster.raft.elect(late);
+        cluster.await(late::serving);
+        cluster.run(SECOND);
+
+        long lag = late.wall() - physical(late);
+        assertTrue(lag < 200, "behind by " + lag);
+    }
+
+    @Test
+    void aSlowFirstWriteOfATermDoesNotHoldTimestampsBack() {
+        SimCluster cluster = SimCluster.serving();
+        SimNode slow = cluster.node(2);
+        cluster.run(10 * SECOND);
+        cluster.node(1).crash();
+        cluster.run(5 * SECOND);
+        long saved = cluster.savedMillis();
+        cluster.raft.elect(slow);
+        cluster.await(() -> cluster.savedMillis() > saved);
+        slow.stallOwner(2 * SECOND);
+        cluster.await(slow::serving);
+        cluster.run(SECOND);
+
+        long lag = slow.wall() - physical(slow);
+        assertTrue(lag < 200, "behind by " + lag);
+    }
+
     @Test
     void aNewLeaderWhoseClockIsBehindStartsAfterTheSavedWindow() {
         SimCluster cluster = SimCluster.serving();

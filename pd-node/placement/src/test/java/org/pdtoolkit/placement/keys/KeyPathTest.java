@@ -25,6 +25,7 @@ class KeyPathTest {
             CONFIG config
             CONFIG_SEEDED config_seeded
             CONFIG_TTL config_ttl
+            STORE_MAINTENANCE store_maintenance/
             SCHEDULER_CONFIGS scheduler_config/
             RULES rules/
             RULE_GROUPS rule_group/
@@ -35,11 +36,13 @@ class KeyPathTest {
             KEYSPACE_ALLOC_ID keyspaces/alloc_id
             META_SERVICE_GROUPS meta_service_groups/
             GC_REVISION gc/gc_state_revision
+            KEYSPACE_GC_SAFE_POINTS keyspaces/gc_safe_point/
             GC_SAFE_POINT gc/safe_point
             GC_BARRIERS gc/safe_point/service/
             GLOBAL_GC_BARRIERS gc/global_gc_barriers/
             TXN_SAFE_POINT /tidb/store/gcworker/saved_safe_point
             MIN_START_TS /tidb/server/minstartts/
+            RESOURCE_GROUP_ROOT resource_group/
             RESOURCE_GROUP_SETTINGS resource_group/settings/
             RESOURCE_GROUP_STATES resource_group/states/
             KEYSPACE_RESOURCE_GROUP_SETTINGS resource_group/keyspace/settings/
@@ -49,6 +52,10 @@ class KeyPathTest {
             MAINTENANCE_TASK maintenance/task
             SNAPSHOT_RECOVERING cluster/markers/snapshot-recovering
             PITR_RESTORE_MODE cluster/markers/pitr-restore-mode
+            RECOVERY recovery/
+            RECOVERED recovery/recovered
+            RECOVERY_PENDING recovery/pending
+            GC_HOLD_RELEASED recovery/gc_hold_released
             SERVICE_MIDDLEWARE service_middleware
             AUDIT_HEAD audit/head
             AUDIT_LOG audit/log/

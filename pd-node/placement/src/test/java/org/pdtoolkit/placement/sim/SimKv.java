@@ -90,6 +90,11 @@ final class SimKv implements ReplicatedKv {
     }
 
     @Override
+    public CompletableFuture<Long> skipRevisions(long revision) {
+        return submit(() -> store.skipRevisions(revision));
+    }
+
+    @Override
     public CompletableFuture<Lease> leaseGrant(long id, long ttl) {
         return submit(() -> store.grant(id, ttl));
     }

@@ -77,6 +77,14 @@ public final class SimStore {
         return compactedRevision;
     }
 
+    long skipRevisions(long to) {
+        if (to > revision) {
+            revision = to;
+            compact();
+        }
+        return revision;
+    }
+
     public void compact() {
         compactedRevision = revision;
         history.headMap(revision, true).clear();

@@ -3,12 +3,15 @@ package org.pdtoolkit.placement.sim;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.kv.group.Consensus;
+import org.pdtoolkit.kv.group.History;
 import org.pdtoolkit.kv.group.Member;
 
 /**
  * The Raft state last published by a member's consensus thread; stale while the process is paused.
  */
 public final class SimView implements Consensus {
+    public History history = History.NONE;
+
     private final SimRaft raft;
     private final SimNode node;
     private long term;
@@ -26,6 +29,11 @@ public final class SimView implements Consensus {
     SimView(SimRaft raft, SimNode node) {
         this.raft = raft;
         this.node = node;
+    }
+
+    @Override
+    public History history() {
+        return history;
     }
 
     public void follow(long newTerm, long newLeaderId) {

@@ -4,6 +4,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.function.LongUnaryOperator;
 import java.util.function.ToIntFunction;
 import org.pdtoolkit.schedule.cluster.Cluster;
@@ -272,6 +273,11 @@ public final class CheckerController {
      */
     public void pause(Checker checker, long millis) {
         pauses.put(checker, cluster.now() + millis);
+    }
+
+    /** Returns the monotonic time at which the checker's pause ends; empty if it is not paused. */
+    public OptionalLong pausedUntil(Checker checker) {
+        return isPaused(checker) ? OptionalLong.of(pauses.get(checker)) : OptionalLong.empty();
     }
 
     public boolean isPaused(Checker checker) {

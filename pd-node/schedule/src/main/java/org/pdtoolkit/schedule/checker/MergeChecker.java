@@ -109,6 +109,13 @@ final class MergeChecker {
         if (!region.healthy()) {
             return Reason.REGION_UNHEALTHY;
         }
+        for (Peer peer : region.peers()) {
+            // TiKV merges two regions only while all their peers keep up with the log.
+            Store store = cluster.stores().get(peer.storeId());
+            if (store != null && store.inMaintenance()) {
+                return Reason.STORE_MAINTENANCE;
+            }
+        }
         if (!Replicas.fullyReplicated(cluster, region)) {
             return Reason.REGION_NOT_REPLICATED;
         }

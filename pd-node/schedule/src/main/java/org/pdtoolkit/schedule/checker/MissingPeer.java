@@ -36,8 +36,8 @@ public record MissingPeer(
             }
             for (Peer peer : served.peers()) {
                 Store store = cluster.stores().get(peer.storeId());
-                if (!store.up()
-                        || (region.down(peer.id()) != null && StoreFilter.down(cluster, store))) {
+                boolean down = region.down(peer.id()) != null && StoreFilter.down(cluster, store);
+                if (!store.up() || (down && !RepairHold.holds(cluster, region, peer))) {
                     missing.add(search(cluster, region, served, store.id()));
                 }
             }

@@ -128,6 +128,7 @@ final class OrphanRepair {
         for (Peer orphan : fit.orphans()) {
             if (unhealthy(orphan)
                     || disconnected(orphan)
+                    || cluster.stores().get(orphan.storeId()).inMaintenance()
                     || orphan.witness()
                     || !fit.canReplace(old.storeId(), cluster.stores().get(orphan.storeId()))) {
                 continue;

@@ -103,7 +103,10 @@ final class ReplicaChecker {
                     return null;
                 }
                 if (store.silentMillis(cluster.now()) >= maxDownMillis) {
-                    return replace(store, "down");
+                    if (!RepairHold.holds(cluster, region, down.peer())) {
+                        return replace(store, "down");
+                    }
+                    recordSkip(Reason.STORE_MAINTENANCE, store.id());
                 }
             }
             return null;

@@ -125,7 +125,11 @@ final class RuleRepair {
         if (region.down(peer.id()) != null) {
             long maxDownMillis = cluster.settings().millis(Setting.MAX_STORE_DOWN_TIME);
             if (store.silentMillis(cluster.now()) >= maxDownMillis) {
-                return replace(served, peer, "down");
+                if (!RepairHold.holds(cluster, region, peer)) {
+                    return replace(served, peer, "down");
+                }
+                trail.onSkipped(
+                        RuleChecker.NAME, Reason.STORE_MAINTENANCE, region.id(), store.id());
             }
             Peer witness = witnesses && !peer.isLearner() ? liveWitness(peer) : null;
             if (witness != null) {

@@ -15,6 +15,7 @@ public enum Reason {
     STORE_REMOVED("StoreRemoved"),
     STORE_REMOVING("StoreRemoving"),
     STORE_DOWN("StoreDown"),
+    STORE_MAINTENANCE("StoreInMaintenance"),
     STORE_DISCONNECTED("StoreDisconnected"),
     STORE_BUSY("StoreBusy"),
     STORE_ADD_PEER_THROTTLED("StoreAddPeerThrottled"),
@@ -75,11 +76,13 @@ public enum Reason {
     }
 
     /**
-     * Returns whether the reason is temporary: the store is only busy, throttled or disconnected.
+     * Returns whether the reason is temporary: the store is only busy, throttled, disconnected or
+     * in maintenance.
      */
     public boolean temporary() {
         return switch (this) {
-            case STORE_DISCONNECTED,
+            case STORE_MAINTENANCE,
+                    STORE_DISCONNECTED,
                     STORE_BUSY,
                     STORE_ADD_PEER_THROTTLED,
                     STORE_REMOVE_PEER_THROTTLED,

@@ -39,6 +39,7 @@ public final class StoreFilter {
     private enum State {
         REMOVED(Reason.STORE_REMOVED, (c, s, p) -> s.removed()),
         REMOVING(Reason.STORE_REMOVING, (c, s, p) -> s.removing()),
+        MAINTENANCE(Reason.STORE_MAINTENANCE, (c, s, p) -> s.inMaintenance()),
         DOWN(Reason.STORE_DOWN, (c, s, p) -> down(c, s)),
         LEADER_OUT_PAUSED(Reason.STORE_REJECT_LEADER, (c, s, p) -> s.leaderOutPaused()),
         LEADER_IN_PAUSED(Reason.STORE_REJECT_LEADER, (c, s, p) -> s.leaderInPaused()),
@@ -72,16 +73,18 @@ public final class StoreFilter {
         LEADER_TARGET(
                 State.REMOVED,
                 State.REMOVING,
+                State.MAINTENANCE,
                 State.DOWN,
                 State.LEADER_IN_PAUSED,
                 State.EVICTED,
                 State.DISCONNECTED,
                 State.BUSY,
                 State.REJECTS_LEADERS),
-        REGION_SOURCE(State.BUSY, State.REMOVE_LIMIT, State.SNAPSHOTS),
+        REGION_SOURCE(State.MAINTENANCE, State.BUSY, State.REMOVE_LIMIT, State.SNAPSHOTS),
         REGION_TARGET(
                 State.REMOVED,
                 State.REMOVING,
+                State.MAINTENANCE,
                 State.DOWN,
                 State.DISCONNECTED,
                 State.BUSY,
@@ -94,6 +97,7 @@ public final class StoreFilter {
         HOT_REGION_TARGET(
                 State.REMOVED,
                 State.REMOVING,
+                State.MAINTENANCE,
                 State.DOWN,
                 State.DISCONNECTED,
                 State.BUSY,
@@ -105,7 +109,13 @@ public final class StoreFilter {
          * The destination of a scattered peer or of a witness. Neither is an ordinary data move, so
          * store limits are not checked.
          */
-        SCATTER_TARGET(State.REMOVED, State.REMOVING, State.DOWN, State.DISCONNECTED, State.BUSY);
+        SCATTER_TARGET(
+                State.REMOVED,
+                State.REMOVING,
+                State.MAINTENANCE,
+                State.DOWN,
+                State.DISCONNECTED,
+                State.BUSY);
 
         private final List<State> states;
 

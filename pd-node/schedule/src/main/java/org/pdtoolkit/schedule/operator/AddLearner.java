@@ -1,5 +1,6 @@
 package org.pdtoolkit.schedule.operator;
 
+import java.util.List;
 import java.util.function.LongPredicate;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.region.Peer;
@@ -73,6 +74,11 @@ public record AddLearner(Peer peer, long sender, boolean light) implements Step 
         return region.peerOn(peer.storeId()) == null
                 ? Command.single(Command.PeerChange.Kind.ADD_LEARNER_NODE, peer, joint)
                 : null;
+    }
+
+    @Override
+    public List<Long> storeIds() {
+        return List.of(peer.storeId());
     }
 
     @Override

@@ -3,6 +3,7 @@ package org.pdtoolkit.schedule.operator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.PeerRole;
@@ -84,6 +85,11 @@ public record EnterJoint(List<Peer> promoted, List<Peer> demoted) implements Ste
             changes.add(new Command.PeerChange(Command.PeerChange.Kind.ADD_LEARNER_NODE, peer));
         }
         return new Command.ChangePeers(changes);
+    }
+
+    @Override
+    public List<Long> storeIds() {
+        return Stream.concat(promoted.stream(), demoted.stream()).map(Peer::storeId).toList();
     }
 
     @Override

@@ -10,6 +10,7 @@ import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.option.Feature;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.PeerRole;
+import org.pdtoolkit.schedule.region.Quorum;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.RegionFit;
 import org.pdtoolkit.schedule.rule.Rule;
@@ -66,11 +67,17 @@ public final class Hazards {
         }
         Predicate<Peer> healthy =
                 peer -> region.down(peer.id()) == null && !region.isPending(peer.id());
+        Predicate<Peer> reachable = healthy.and(peer -> connected(cluster, peer));
+        Predicate<Peer> stays = peer -> !inMaintenance(cluster, peer);
         // Check the region leader's view on its own too. A store that has not reached this PD
-        // leader, as after an election, may still be part of the region's quorum.
+        // leader, as after an election, may still be part of the region's quorum. A store in
+        // maintenance may or may not be running, so check both cases.
         boolean loses =
                 losesQuorum(region, then, healthy)
-                        || losesQuorum(region, then, healthy.and(peer -> connected(cluster, peer)));
+                        || losesQuorum(region, then, reachable)
+                        || losesQuorum(region, then, stays)
+                        || losesQuorum(region, then, healthy.and(stays))
+                        || losesQuorum(region, then, reachable.and(stays));
         return loses ? Hazard.LOSES_QUORUM : null;
     }
 
@@ -108,7 +115,19 @@ public final class Hazards {
         return null;
     }
 
-    private static Region after(Region region, Command.Action action) {
+    /** Returns the region after a leader transfer or a configuration change. */
+    public static Region after(Region region, Command.Action action) {
+        if (action instanceof Command.SwitchWitnesses switched) {
+            List<Peer> peers = new ArrayList<>(region.peers());
+            for (Peer peer : switched.peers()) {
+                Peer old = region.peerOn(peer.storeId());
+                if (old != null) {
+                    Peer next = new Peer(old.id(), old.storeId(), old.role(), peer.witness());
+                    peers.set(peers.indexOf(old), next);
+                }
+            }
+            return region.toBuilder().peers(peers).build();
+        }
         if (action instanceof Command.TransferLeader transfer) {
             return region.toBuilder().leader(region.peerOn(transfer.to().storeId())).build();
         }
@@ -200,26 +219,17 @@ public final class Hazards {
         return peer.role() == PeerRole.VOTER || peer.role() == PeerRole.INCOMING_VOTER;
     }
 
-    private static boolean isOldVoter(Peer peer) {
-        return peer.role() == PeerRole.VOTER || peer.role() == PeerRole.DEMOTING_VOTER;
-    }
-
-    /**
-     * Returns whether the available peers form a quorum. The joint state requires a majority of
-     * both the old and the new voters.
-     */
     private static boolean quorum(List<Peer> peers, Predicate<Peer> available) {
-        return majority(peers, Hazards::isOldVoter, available)
-                && majority(peers, Hazards::isNewVoter, available);
-    }
-
-    private static boolean majority(
-            List<Peer> peers, Predicate<Peer> votes, Predicate<Peer> available) {
-        return count(peers, votes.and(available)) > count(peers, votes) / 2;
+        return Quorum.holds(peers, index -> available.test(peers.get(index)));
     }
 
     private static int count(List<Peer> peers, Predicate<Peer> which) {
         return (int) peers.stream().filter(which).count();
+    }
+
+    private static boolean inMaintenance(Cluster cluster, Peer peer) {
+        Store store = cluster.stores().get(peer.storeId());
+        return store != null && store.inMaintenance();
     }
 
     private static boolean connected(Cluster cluster, Peer peer) {

@@ -1,6 +1,7 @@
 package org.pdtoolkit.schedule.operator;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.PeerRole;
@@ -62,6 +63,11 @@ public record LeaveJoint(List<Peer> promoted, List<Peer> demoted) implements Ste
     @Override
     public Command.Action command(Region region, boolean joint) {
         return joint ? new Command.ChangePeers(List.of()) : null;
+    }
+
+    @Override
+    public List<Long> storeIds() {
+        return Stream.concat(promoted.stream(), demoted.stream()).map(Peer::storeId).toList();
     }
 
     @Override

@@ -29,6 +29,9 @@ public final class Operator {
     /** The timestamp of an event that has not happened yet. */
     public static final long NOT_YET = Long.MIN_VALUE;
 
+    /** Starts the list of keys that ends the brief of a split. */
+    static final String KEYS_PREFIX = " and keys [";
+
     /** The status of an operator. The order matches the numeric values in PD's API. */
     public enum Status {
         CREATED,
@@ -140,6 +143,19 @@ public final class Operator {
     /** Returns a summary of the change, for example {@code mv peer: store [1] to [4]}. */
     public String brief() {
         return brief;
+    }
+
+    /** Returns {@link #brief} without the keys of a split, which are user data. */
+    public String briefWithoutKeys() {
+        int keys = brief.indexOf(KEYS_PREFIX);
+        return keys < 0 ? brief : brief.substring(0, keys);
+    }
+
+    /** Returns why the operator was canceled, with the details if any; empty if it was not. */
+    public String cancelReason() {
+        String reason = info.getOrDefault("cancel-reason", "");
+        String detail = info.getOrDefault("hazard", info.get("stale-reason"));
+        return detail == null ? reason : reason + " (" + detail + ")";
     }
 
     public Set<OperatorKind> kinds() {

@@ -189,7 +189,7 @@ public final class OperatorFactory {
             brief +=
                     keys.stream()
                             .map(key -> key.toHex().toUpperCase(Locale.ROOT))
-                            .collect(Collectors.joining(" ", " and keys [", "]"));
+                            .collect(Collectors.joining(" ", Operator.KEYS_PREFIX, "]"));
         }
         Step step = new SplitRegion(region.span(), policy, keys);
         return new Operator(description, brief, region, setOf(kinds), List.of(step), cluster.now());

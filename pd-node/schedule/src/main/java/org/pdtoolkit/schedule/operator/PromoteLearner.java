@@ -1,5 +1,6 @@
 package org.pdtoolkit.schedule.operator;
 
+import java.util.List;
 import java.util.function.LongPredicate;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.region.Peer;
@@ -45,6 +46,11 @@ public record PromoteLearner(Peer peer) implements Step {
     @Override
     public Command.Action command(Region region, boolean joint) {
         return Command.single(Command.PeerChange.Kind.ADD_NODE, peer, joint);
+    }
+
+    @Override
+    public List<Long> storeIds() {
+        return List.of(peer.storeId());
     }
 
     @Override

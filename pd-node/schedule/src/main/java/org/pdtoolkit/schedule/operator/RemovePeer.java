@@ -1,5 +1,6 @@
 package org.pdtoolkit.schedule.operator;
 
+import java.util.List;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
@@ -62,6 +63,11 @@ public record RemovePeer(Peer peer, boolean light, boolean fromDownStore) implem
         return there == null
                 ? null
                 : Command.single(Command.PeerChange.Kind.REMOVE_NODE, there, joint);
+    }
+
+    @Override
+    public List<Long> storeIds() {
+        return List.of(peer.storeId());
     }
 
     @Override

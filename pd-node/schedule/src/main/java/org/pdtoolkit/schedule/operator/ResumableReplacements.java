@@ -70,6 +70,7 @@ final class ResumableReplacements {
         }
         Store store = cluster.stores().get(earlier.learner.storeId());
         if (store == null
+                || store.inMaintenance()
                 || store.disconnected(cluster.now())
                 || region.down(earlier.learner.id()) != null) {
             return found;

@@ -24,7 +24,9 @@ final class StaleOperatorCheck {
      *     region checked for unexpected changes
      */
     CancelReason cancelReason(Operator operator, Step current, Region region, boolean reported) {
-        if (reported && current.staleReason(cluster, region) != null) {
+        String stale = reported ? current.staleReason(cluster, region) : null;
+        if (stale != null) {
+            operator.info("stale-reason", stale);
             return CancelReason.STALE_STATUS;
         }
         long growth = region.epoch().confVer() - operator.epoch().confVer();
@@ -41,11 +43,24 @@ final class StaleOperatorCheck {
         }
         for (Step step :
                 operator.steps().subList(operator.currentStep(), operator.steps().size())) {
-            if (!step.finished(region) && !step.possible(this::reachable)) {
+            if (!step.finished(region)
+                    && !step.possible(
+                            id -> reachable(id) && !barredByMaintenance(operator, step, id))) {
                 return CancelReason.STORE_UNAVAILABLE;
             }
         }
         return null;
+    }
+
+    /** Returns whether the step would give a leader or a new peer to a store in maintenance. */
+    private boolean barredByMaintenance(Operator operator, Step step, long storeId) {
+        return cluster.stores().get(storeId).inMaintenance()
+                && (step instanceof TransferLeader
+                        || operator.steps().stream()
+                                .anyMatch(
+                                        one ->
+                                                one instanceof AddLearner add
+                                                        && add.peer().storeId() == storeId));
     }
 
     private boolean closedToPeers(long storeId) {

@@ -1,5 +1,6 @@
 package org.pdtoolkit.schedule.operator;
 
+import java.util.List;
 import java.util.function.LongPredicate;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
@@ -32,6 +33,11 @@ public sealed interface Step
     /** Returns whether the step can be executed with only the reachable stores. */
     default boolean possible(LongPredicate reachable) {
         return true;
+    }
+
+    /** Returns the ids of the stores whose peers the step changes; none for a split or merge. */
+    default List<Long> storeIds() {
+        return List.of();
     }
 
     /** Adds the step's influence to {@code sum}, given the region before the step. */

@@ -88,6 +88,11 @@ public record SwitchWitnesses(List<Peer> peers, long sender, boolean batch) impl
     }
 
     @Override
+    public List<Long> storeIds() {
+        return peers.stream().map(Peer::storeId).toList();
+    }
+
+    @Override
     public String text() {
         String each = peers.stream().map(this::text).collect(Collectors.joining(", "));
         return batch ? "batch switch witness, " + each : each;

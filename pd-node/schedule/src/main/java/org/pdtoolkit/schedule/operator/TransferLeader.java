@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
@@ -88,6 +89,11 @@ public record TransferLeader(long from, long to, List<Long> any) implements Step
             return null;
         }
         return new Command.TransferLeader(wanted == null ? peers.get(0) : wanted, peers);
+    }
+
+    @Override
+    public List<Long> storeIds() {
+        return Stream.concat(Stream.of(from, to), any.stream()).distinct().toList();
     }
 
     @Override

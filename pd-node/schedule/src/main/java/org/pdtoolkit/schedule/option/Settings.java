@@ -2,6 +2,8 @@ package org.pdtoolkit.schedule.option;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * A value for every {@link Setting}.
@@ -10,12 +12,17 @@ import java.util.List;
  */
 public final class Settings {
     public static final Settings DEFAULTS =
-            new Settings(Arrays.stream(Setting.values()).map(Setting::defaultValue).toArray());
+            new Settings(
+                    Arrays.stream(Setting.values()).map(Setting::defaultValue).toArray(), Map.of());
 
     private final Object[] values;
 
-    private Settings(Object[] values) {
+    /** The expiry of each temporary value, in Unix milliseconds. */
+    private final Map<Setting, Long> expiries;
+
+    private Settings(Object[] values, Map<Setting, Long> expiries) {
         this.values = values;
+        this.expiries = expiries;
     }
 
     /**
@@ -42,7 +49,19 @@ public final class Settings {
         }
         Object[] changed = values.clone();
         changed[setting.ordinal()] = value instanceof List<?> list ? List.copyOf(list) : value;
-        return new Settings(changed);
+        return new Settings(changed, expiries);
+    }
+
+    /** Like {@link #with}, and records when the value expires. The caller must end it then. */
+    public Settings withTemporary(Setting setting, Object value, long untilUnixMillis) {
+        Map<Setting, Long> changed = new TreeMap<>(expiries);
+        changed.put(setting, untilUnixMillis);
+        return new Settings(with(setting, value).values, changed);
+    }
+
+    /** Returns the Unix time in milliseconds at which a temporary value expires, or else 0. */
+    public long temporaryUntil(Setting setting) {
+        return expiries.getOrDefault(setting, 0L);
     }
 
     public Object get(Setting setting) {

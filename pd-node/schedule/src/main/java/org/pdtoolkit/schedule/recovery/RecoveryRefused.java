@@ -1,5 +1,7 @@
 package org.pdtoolkit.schedule.recovery;
 
+import java.util.List;
+
 /** Thrown when a recovery request is not valid in the cluster's current state. */
 public final class RecoveryRefused extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -14,24 +16,30 @@ public final class RecoveryRefused extends RuntimeException {
          * A store that was declared failed is still sending heartbeats, or the PD leader was
          * elected too recently to know that it has stopped.
          */
-        STORE_CONNECTED
+        STORE_CONNECTED,
+        /** Stores without a record exist, and were not declared failed. */
+        STORES_UNREGISTERED
     }
 
     private final Problem problem;
-    private final long storeId;
+    private final String stores;
 
     RecoveryRefused(Problem problem, long storeId) {
-        super(problem + " " + Long.toUnsignedString(storeId));
+        this(problem, List.of(storeId));
+    }
+
+    RecoveryRefused(Problem problem, List<Long> storeIds) {
+        super(problem + " " + PlanFormatter.ids(storeIds));
         this.problem = problem;
-        this.storeId = storeId;
+        this.stores = PlanFormatter.ids(storeIds);
     }
 
     public Problem problem() {
         return problem;
     }
 
-    /** Returns the store that the problem concerns, or 0 if there is none. */
-    public long storeId() {
-        return storeId;
+    /** Returns the ids of the stores concerned, separated by commas; "0" if there are none. */
+    public String stores() {
+        return stores;
     }
 }

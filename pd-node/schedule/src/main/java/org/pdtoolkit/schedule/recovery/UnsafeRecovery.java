@@ -38,7 +38,8 @@ public final class UnsafeRecovery {
      * @param timeoutMillis the timeout for the whole recovery
      * @param planMillis the time after which a plan is resent to a store that has not reported; 0
      *     for PD's default
-     * @param disableParanoidCheck whether new empty regions may overlap existing peers
+     * @param disableParanoidCheck whether new empty regions may overlap existing peers, or cover
+     *     keys whose stores PD does not know
      */
     public record Request(
             Set<Long> lostStores,
@@ -64,6 +65,7 @@ public final class UnsafeRecovery {
             String info, long at, Map<String, List<String>> actions, List<String> details) {}
 
     private final Cluster cluster;
+    private final RecoveryEvidence evidence;
     private final List<Event> events = new ArrayList<>();
     private final List<Region> forgotten = new ArrayList<>();
 
@@ -89,6 +91,12 @@ public final class UnsafeRecovery {
 
     public UnsafeRecovery(Cluster cluster) {
         this.cluster = cluster;
+        evidence = new RecoveryEvidence(cluster, new UnregisteredStores(cluster));
+    }
+
+    /** Returns the stores without a record, which block the recovery. */
+    public UnregisteredStores unregistered() {
+        return evidence.unregistered();
     }
 
     public boolean running() {
@@ -107,15 +115,7 @@ public final class UnsafeRecovery {
         if (!wanted.autoDetect() && wanted.lostStores().isEmpty()) {
             throw new RecoveryRefused(Problem.NO_STORE, 0);
         }
-        for (long id : wanted.lostStores()) {
-            Store store = cluster.stores().get(id);
-            if (store == null) {
-                throw new RecoveryRefused(Problem.STORE_UNKNOWN, id);
-            }
-            if (!store.removed() && !store.silent(cluster.now())) {
-                throw new RecoveryRefused(Problem.STORE_CONNECTED, id);
-            }
-        }
+        evidence.checkRequest(wanted.lostStores());
     }
 
     /**
@@ -132,8 +132,7 @@ public final class UnsafeRecovery {
         events.clear();
         reports.clear();
         for (Store store : cluster.stores().all()) {
-            boolean gone = store.removed() || store.info().physicallyDestroyed();
-            if (!gone && !wanted.lostStores().contains(store.id())) {
+            if (!RecoveryEvidence.isGone(store) && !wanted.lostStores().contains(store.id())) {
                 reports.put(store.id(), null);
             }
         }
@@ -235,9 +234,19 @@ public final class UnsafeRecovery {
     }
 
     private void advanceStage() {
+        if (stage != Stage.RELEASE) {
+            if (!unregistered().settled()) {
+                // Retry on the next heartbeat.
+                return;
+            }
+            evidence.checkReports(reports.keySet(), request.lostStores(), reports.values());
+        }
         ReportedRegions reported = new ReportedRegions(reports.values(), survivors);
         RecoveryPlanner maker = new RecoveryPlanner(cluster, survivors, reported, affected);
         for (Stage next : stage.next()) {
+            if (next == Stage.CREATE && !request.disableParanoidCheck()) {
+                evidence.checkHoles(reported.holes().keySet());
+            }
             if (next == Stage.CREATE && !hasIds(2 * maker.holes())) {
                 // The new empty regions need more ids than are available now. Retry on the next
                 // heartbeat.
@@ -396,9 +405,15 @@ public final class UnsafeRecovery {
                             missing > 0 ? info + ")" : info,
                             cluster.now(),
                             Map.of(),
-                            missing > 0 ? waiting() : List.of()));
+                            missing > 0 ? waiting() : delay()));
         }
         return shown;
+    }
+
+    private List<String> delay() {
+        return unregistered().settled()
+                ? List.of()
+                : List.of("The new PD leader waits for heartbeats of stores that have no record");
     }
 
     private List<String> waiting() {

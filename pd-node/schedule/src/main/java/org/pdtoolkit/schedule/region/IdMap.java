@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  *
  * <p>Not thread-safe, but a map and its copy may be used by different threads.
  */
-final class IdMap {
+public final class IdMap {
     private static final int BITS = 6;
 
     /**
@@ -104,12 +104,12 @@ final class IdMap {
         return copy;
     }
 
-    int size() {
+    public int size() {
         return size;
     }
 
     /** Returns the region, or null if there is none. */
-    Region get(long id) {
+    public Region get(long id) {
         Object slot = root;
         for (int level = 0; slot instanceof Node node; level++) {
             slot = node.get(bit(id, level));
@@ -140,7 +140,7 @@ final class IdMap {
     }
 
     /** Adds a region, or replaces the region with the same id. */
-    void put(Region region) {
+    public void put(Region region) {
         root = root.ownedBy(owner);
         put(root, region, 0);
     }
@@ -164,7 +164,7 @@ final class IdMap {
     }
 
     /** Removes the region with the id, if there is one. */
-    void remove(long id) {
+    public void remove(long id) {
         if (get(id) != null) {
             root = root.ownedBy(owner);
             remove(root, id, 0);

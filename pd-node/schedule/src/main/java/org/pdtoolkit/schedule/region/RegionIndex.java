@@ -3,6 +3,7 @@ package org.pdtoolkit.schedule.region;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
@@ -239,6 +240,19 @@ public final class RegionIndex extends Regions {
     private void count(Region region, int sign) {
         sizeMib += sign * region.flow().sizeMib();
         reported += reported(region) ? sign : 0;
+    }
+
+    /** Returns the ids of the stores that hold a peer of a cached region. */
+    public Stream<Long> storeIds() {
+        return byStore.keySet().stream().filter(id -> byStore.get(id).count() > 0);
+    }
+
+    /**
+     * Sets a store's region count and size without the regions themselves. For a forecast, whose
+     * index stays empty: store filters and scores read only these totals.
+     */
+    public void assumeTotals(long storeId, int count, long mib) {
+        byStore.computeIfAbsent(storeId, id -> new StoreRegions(this)).assume(count, mib);
     }
 
     /** Returns the regions on a store. The result is empty for an unknown store. */

@@ -30,6 +30,8 @@ public final class StoreRegions {
     private final KeyTree[] places = new KeyTree[PARTS.length];
     private final long[] sizesMib = new long[PARTS.length];
     private int reported;
+    private int assumedCount;
+    private long assumedMib;
     private long writtenBytesPerSecond;
     private long writtenKeysPerSecond;
 
@@ -97,7 +99,7 @@ public final class StoreRegions {
 
     /** Returns the number of regions with a peer in any role on this store. */
     public int count() {
-        return count(Part.LEADER) + count(Part.FOLLOWER) + count(Part.LEARNER);
+        return count(Part.LEADER) + count(Part.FOLLOWER) + count(Part.LEARNER) + assumedCount;
     }
 
     /**
@@ -119,7 +121,12 @@ public final class StoreRegions {
 
     /** Returns the total approximate size of all regions on this store. */
     public long sizeMib() {
-        return sizeMib(Part.LEADER) + sizeMib(Part.FOLLOWER) + sizeMib(Part.LEARNER);
+        return sizeMib(Part.LEADER) + sizeMib(Part.FOLLOWER) + sizeMib(Part.LEARNER) + assumedMib;
+    }
+
+    void assume(int count, long mib) {
+        assumedCount = count;
+        assumedMib = mib;
     }
 
     void resetReported() {

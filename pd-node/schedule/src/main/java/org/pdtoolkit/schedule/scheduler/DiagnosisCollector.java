@@ -101,7 +101,13 @@ final class DiagnosisCollector implements DiagnosisListener {
                     STORE_REMOVE_PEER_THROTTLED ->
                     2;
             case STORE_REJECT_LEADER, STORE_NOT_MATCH_ISOLATION -> 3;
-            case STORE_BUSY, STORE_REMOVED, STORE_REMOVING, STORE_DOWN, STORE_DISCONNECTED -> 4;
+            case STORE_BUSY,
+                    STORE_REMOVED,
+                    STORE_REMOVING,
+                    STORE_DOWN,
+                    STORE_MAINTENANCE,
+                    STORE_DISCONNECTED ->
+                    4;
             case STORE_LOW_SPACE, STORE_NOT_EXISTED -> 5;
             case CREATE_OPERATOR_FAILED -> 20;
             default -> 10;

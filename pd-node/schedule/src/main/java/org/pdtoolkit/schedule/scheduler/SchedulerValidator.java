@@ -1,5 +1,6 @@
 package org.pdtoolkit.schedule.scheduler;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.pdtoolkit.schedule.cluster.Cluster;
@@ -26,5 +27,19 @@ public final class SchedulerValidator {
         SchedulerType ranged = SchedulerType.SCATTER_RANGE;
         (name.startsWith(ranged.text()) ? Optional.of(ranged) : SchedulerType.of(name))
                 .ifPresent(type -> maker.create(type, config));
+    }
+
+    /** Returns the configuration of a new scheduler of a type that takes no arguments. */
+    public Map<String, Object> defaults(SchedulerType type) {
+        return maker.create(type, maker.config(type, List.of())).config();
+    }
+
+    /**
+     * Validates a client's change of the settings of such a scheduler.
+     *
+     * @throws SchedulerRequestException if the scheduler would reject the change
+     */
+    public void checkUpdate(SchedulerType type, Map<String, Object> input) {
+        maker.create(type, defaults(type)).updatedConfig(input);
     }
 }

@@ -77,6 +77,7 @@ public final class Schedulers {
     private final OperatorController operators;
     private final SchedulerFactory maker;
     private final Map<String, ScheduleController> running = new TreeMap<>();
+    private final ScheduleController maintenance;
     private List<Entry> list = List.of();
 
     /** The configurations that are persisted or being persisted, keyed by scheduler name. */
@@ -98,6 +99,7 @@ public final class Schedulers {
         this.cluster = Objects.requireNonNull(cluster, "cluster");
         this.operators = Objects.requireNonNull(operators, "operators");
         maker = new SchedulerFactory(cluster, operators);
+        maintenance = new ScheduleController(new MaintenanceEviction(cluster, operators), cluster);
     }
 
     /** Returns the default scheduler list of a new cluster. */
@@ -343,17 +345,23 @@ public final class Schedulers {
     public void tick(DiagnosisListener trail) {
         List<ScheduleController> turns = new ArrayList<>(running.values());
         turns.sort(URGENT_FIRST);
+        // The listener would count these rounds as those of evict-leader-scheduler.
+        tick(maintenance, DiagnosisListener.SILENT);
         for (ScheduleController turn : turns) {
-            try {
-                List<Operator> found = turn.tick(trail);
-                if (!found.isEmpty()) {
-                    operators.offer(found);
-                    turn.offered(found);
-                }
-            } catch (RuntimeException | StackOverflowError e) {
-                turn.failed();
-                cluster.failures().report(turn.scheduler.type().text(), e);
+            tick(turn, trail);
+        }
+    }
+
+    private void tick(ScheduleController turn, DiagnosisListener trail) {
+        try {
+            List<Operator> found = turn.tick(trail);
+            if (!found.isEmpty()) {
+                operators.offer(found);
+                turn.offered(found);
             }
+        } catch (RuntimeException | StackOverflowError e) {
+            turn.failed();
+            cluster.failures().report(turn.scheduler.type().text(), e);
         }
     }
 

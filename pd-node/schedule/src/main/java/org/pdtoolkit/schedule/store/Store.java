@@ -38,6 +38,7 @@ public final class Store {
     private long inheritedAt = NEVER;
 
     private boolean hasHeartbeatInTerm;
+    private long lastRegionHeartbeat = NEVER;
 
     /** When PD last sent a command that adds a peer to this store, or {@link #NEVER}. */
     private long peerSentAt = NEVER;
@@ -51,6 +52,7 @@ public final class Store {
     private boolean evictedAsSlow;
     private boolean evictedAsStopping;
     private boolean evictedByTrend;
+    private Maintenance maintenance;
 
     public Store(StoreInfo info) {
         this.info = Objects.requireNonNull(info, "info");
@@ -75,6 +77,16 @@ public final class Store {
     /** Returns the time of the last heartbeat in monotonic milliseconds, or {@link #NEVER}. */
     public long lastHeartbeat() {
         return lastHeartbeat;
+    }
+
+    /** Records that a region leader on this store has sent a heartbeat. */
+    public void onRegionHeartbeat(long now) {
+        lastRegionHeartbeat = now;
+    }
+
+    /** Returns the time of the store's last store or region heartbeat, or {@link #NEVER}. */
+    public long lastContact() {
+        return Math.max(lastHeartbeat, lastRegionHeartbeat);
     }
 
     public void heartbeat(StoreStats reported, long now) {
@@ -194,6 +206,21 @@ public final class Store {
      */
     public boolean silent(long now) {
         return silentMillis(now) > DISCONNECTED_MILLIS;
+    }
+
+    /** Returns whether an administrator may stop the store at any moment. */
+    public boolean inMaintenance() {
+        return maintenance != null;
+    }
+
+    /** Returns the store's maintenance, or null if it is not in maintenance. */
+    public Maintenance maintenance() {
+        return maintenance;
+    }
+
+    /** Sets or clears the maintenance. Use {@code MaintenanceTracker.set}, which also tracks it. */
+    public void maintenance(Maintenance current) {
+        maintenance = current;
     }
 
     public double leaderWeight() {

@@ -2,7 +2,9 @@ package org.pdtoolkit.schedule.store;
 
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * All known stores, including tombstones, ordered by id.
@@ -23,6 +25,17 @@ public final class StoreTable {
 
     public void remove(long id) {
         stores.remove(id);
+    }
+
+    /** Returns the ids of the stores that are in maintenance, in order. */
+    public Set<Long> inMaintenance() {
+        Set<Long> ids = new TreeSet<>(Long::compareUnsigned);
+        for (Store store : stores.values()) {
+            if (store.inMaintenance()) {
+                ids.add(store.id());
+            }
+        }
+        return ids;
     }
 
     public Collection<Store> all() {

@@ -236,7 +236,7 @@ class UnsafeRecoveryTest {
         Request wanted = store == 0 ? request() : request(store);
         var refused = assertThrows(RecoveryRefused.class, () -> recovery.check(wanted));
         assertEquals(problem, refused.problem());
-        assertEquals(store, refused.storeId());
+        assertEquals(Long.toString(store), refused.stores());
     }
 
     @Test
@@ -253,6 +253,132 @@ class UnsafeRecoveryTest {
         }
         assertNotNull(next);
         assertEquals(KeySpan.ALL, next.creations().get(0).span());
+    }
+
+    private String refusal(Request wanted) {
+        return assertThrows(RecoveryRefused.class, () -> recovery.check(wanted)).getMessage();
+    }
+
+    /** Runs a recovery in which stores 1 to 5 report, and returns its last event. */
+    private String outcome(Request wanted) {
+        for (long id = 1; id <= 5; id++) {
+            stores.peers.computeIfAbsent(id, store -> new TreeMap<>());
+        }
+        recovery.start(wanted, 1_000);
+        return finish();
+    }
+
+    private String finish() {
+        for (int i = 0; i < ROUNDS_MAX && recovery.running(); i++) {
+            cluster.now(cluster.now() + 5_000);
+            stores.heartbeats(recovery);
+        }
+        List<Event> events = recovery.show();
+        return events.get(events.size() - 1).info();
+    }
+
+    private static Request autoDetect(boolean disableParanoidCheck) {
+        return new Request(Set.of(), true, 600_000, 0, disableParanoidCheck);
+    }
+
+    @Test
+    void unregisteredStoresBlockUntilTheyRegisterOrAreDeclaredFailed() {
+        recovery.unregistered().mayHaveLostRecords(true);
+        recovery.unregistered().onHeartbeat(6);
+        cluster.regions().put(region(1, "", "", 3, 1, 2, 7));
+        assertEquals("STORES_UNREGISTERED 6, 7", refusal(autoDetect(true)));
+        assertEquals("STORE_CONNECTED 7", refusal(request(7L)), "the leader is new");
+
+        cluster.now(cluster.now() + 21_000);
+        recovery.unregistered().onHeartbeat(6);
+        assertEquals("STORE_CONNECTED 6", refusal(request(6L, 7L)));
+        assertEquals("STORES_UNREGISTERED 6", refusal(request(7L)));
+        Fixture.stores(cluster, 6);
+        recovery.check(request(7L));
+    }
+
+    @Test
+    void aNewLeaderWaitsForUnregisteredStoresBeforeItPlans() {
+        recovery.unregistered().mayHaveLostRecords(true);
+        stores.put(1, region(1, "", "m", 3, 1), 6, 20);
+        for (long id = 2; id <= 5; id++) {
+            stores.peers.put(id, new TreeMap<>());
+        }
+        recovery.check(autoDetect(true));
+        recovery.start(autoDetect(true), 1_000);
+        for (int i = 0; i < 3; i++) {
+            cluster.now(cluster.now() + 5_000);
+            stores.heartbeats(recovery);
+        }
+        recovery.unregistered().onHeartbeat(8);
+
+        assertTrue(finish().contains("Failed: PD has no record of stores 8,"));
+        assertEquals(1, stores.all().size(), "no region was created");
+    }
+
+    @Test
+    void keepsPeersOnStoresThatOnlyAReportMentions() {
+        recovery.unregistered().mayHaveLostRecords(true);
+        Region region = region(1, "", "", 3, 1, 8, 9);
+        stores.put(1, region, 6, 20);
+
+        assertTrue(outcome(autoDetect(true)).contains("Failed: PD has no record of stores 8, 9,"));
+        assertEquals(region.peers(), stores.peers.get(1L).get(1L).region().peers());
+        recovery.check(request(8L, 9L));
+    }
+
+    @Test
+    void autoDetectTakesDeletedTombstonesForLostIfNoRecordWasLost() {
+        stores.put(1, region(1, "", "", 3, 1, 8, 9), 6, 20);
+        assertEquals("Unsafe recovery Finished", outcome(autoDetect(false)));
+    }
+
+    @Test
+    void failsIfAStoreRegistersMeanwhile() {
+        recovery.unregistered().mayHaveLostRecords(true);
+        for (long id = 1; id <= 5; id++) {
+            stores.peers.put(id, new TreeMap<>());
+        }
+        recovery.start(autoDetect(true), 1_000);
+        Fixture.stores(cluster, 6);
+
+        assertTrue(finish().contains("Failed: stores 6 registered during the recovery"));
+        assertEquals(List.of(), stores.all());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "none, false, 1",
+        "stale, false, 1",
+        "partial, false, 1",
+        "reported, false, 2",
+        "none, true, 2"
+    })
+    void fillsAHoleAfterARestoreOnlyWithEvidenceOrADecision(
+            String cached, boolean decided, int regions) {
+        recovery.unregistered().mayHaveLostRecords(true);
+        stores.put(1, region(1, "", "m", 3, 1), 6, 20);
+        if (!cached.equals("none")) {
+            Region lost = region(2, "m", cached.equals("partial") ? "x" : "", 3, 5);
+            cluster.regions().put(lost.toBuilder().reported(true).build());
+        }
+        if (cached.equals("stale")) {
+            cluster.regions().startLeadership();
+        }
+        String outcome = outcome(autoDetect(decided));
+        assertEquals(regions, stores.all().size(), outcome);
+        assertEquals(regions == 1, outcome.contains("does not know which stores held them"));
+    }
+
+    @Test
+    void tracksABoundedNumberOfUnregisteredStores() {
+        for (long id = 0; id < 3 * UnregisteredStores.STORES_MAX; id++) {
+            recovery.unregistered().onHeartbeat(id);
+        }
+        assertEquals(UnregisteredStores.STORES_MAX, recovery.unregistered().ids().size());
+        assertEquals(6, recovery.unregistered().ids().get(0));
+        cluster.now(cluster.now() + 600_001);
+        assertEquals(List.of(), recovery.unregistered().ids(), "no record was lost");
     }
 
     /** An id allocator that has no id available on every second call. */

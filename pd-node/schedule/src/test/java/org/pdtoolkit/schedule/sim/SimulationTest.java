@@ -37,6 +37,11 @@ class SimulationTest {
     }
 
     @Test
+    void theFirstSeedsAreFine() {
+        assertNull(firstViolation(3));
+    }
+
+    @Test
     @Tag("slow")
     void regionsAreRepairedAndNothingIsLost() {
         assertNull(firstViolation(SEEDS));

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.Compare;
 import org.pdtoolkit.kv.KeyRange;
@@ -318,8 +319,12 @@ public final class LocalAllocators {
     /**
      * Requests a transfer of a datacentre's allocator to {@code target}; see {@link
      * org.pdtoolkit.placement.PdDatacentres#transferAllocator}.
+     *
+     * @param probe calls the target. The holder steps down as soon as the transfer is requested, so
+     *     that happens only after the target has responded
      */
-    public CompletableFuture<Void> transfer(String datacentre, Member target) {
+    public CompletableFuture<Void> transfer(
+            String datacentre, Member target, Supplier<CompletableFuture<?>> probe) {
         CompletableFuture<Void> answer = new CompletableFuture<>();
         reader.read(
                 (found, error) -> {
@@ -338,10 +343,31 @@ public final class LocalAllocators {
                     } else if (asked.holder() == target.id()) {
                         answer.complete(null);
                     } else {
-                        pass(requestTransfer(datacentre, target.id()), answer);
+                        pass(
+                                responding(target, probe)
+                                        .thenCompose(
+                                                up -> requestTransfer(datacentre, target.id())),
+                                answer);
                     }
                 });
         return answer;
+    }
+
+    private static CompletableFuture<Void> responding(
+            Member target, Supplier<CompletableFuture<?>> probe) {
+        return probe.get()
+                .handle(
+                        (response, failure) -> {
+                            if (failure == null) {
+                                return null;
+                            }
+                            throw new PlacementException(
+                                    PlacementError.STORE,
+                                    "cannot transfer the allocator: member "
+                                            + target.name()
+                                            + " is not responding; start it, or choose"
+                                            + " another member");
+                        });
     }
 
     private static void pass(CompletableFuture<Void> from, CompletableFuture<Void> to) {
@@ -351,7 +377,7 @@ public final class LocalAllocators {
                             if (failure == null) {
                                 to.complete(null);
                             } else {
-                                to.completeExceptionally(failure);
+                                to.completeExceptionally(KvException.unwrapped(failure));
                             }
                         });
     }

@@ -1,0 +1,102 @@
+package org.pdtoolkit.schedule.forecast;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.checker.Checker;
+import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.region.StoreRegions;
+import org.pdtoolkit.schedule.scheduler.SchedulerType;
+import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreStats;
+
+/**
+ * The inputs of a forecast that are not persisted: what the stores have reported, and what is
+ * paused.
+ *
+ * <p>Immutable and thread-safe.
+ *
+ * @param halts the conditions other than settings that stop the checkers, as messages for users
+ * @param balancing whether balance-region-scheduler exists and is not paused
+ */
+public record ClusterStatus(Map<Long, StoreStatus> stores, List<String> halts, boolean balancing) {
+    /**
+     * The status of one store.
+     *
+     * @param stats the last heartbeat; its capacity is 0 if there has been none
+     * @param regions the store's peers in the region cache
+     * @param silentMillis see {@link Store#silentMillis}
+     * @param evicted whether a scheduler keeps leaders off the store
+     */
+    public record StoreStatus(
+            StoreStats stats, int regions, long regionMib, long silentMillis, boolean evicted) {
+        static final StoreStatus UNKNOWN = new StoreStatus(StoreStats.NONE, 0, 0, 0, false);
+
+        boolean silent() {
+            return silentMillis > Store.DISCONNECTED_MILLIS;
+        }
+    }
+
+    public ClusterStatus {
+        stores = Map.copyOf(stores);
+        halts = List.copyOf(halts);
+    }
+
+    /**
+     * Copies the status of the running cluster. Call it on the "regions" thread; the cost depends
+     * only on the number of stores.
+     */
+    public static ClusterStatus of(Scheduling state) {
+        Cluster cluster = state.cluster();
+        Map<Long, StoreStatus> stores = new HashMap<>();
+        for (Store store : cluster.stores().all()) {
+            StoreRegions regions = cluster.regions().onStore(store.id());
+            stores.put(
+                    store.id(),
+                    new StoreStatus(
+                            store.stats(),
+                            regions.count(),
+                            regions.sizeMib(),
+                            store.silentMillis(cluster.now()),
+                            store.leaderInPaused() || store.evicted()));
+        }
+        List<String> halts = new ArrayList<>();
+        if (cluster.recovering()) {
+            halts.add("scheduling is halted until unsafe recovery has ended");
+        }
+        if (cluster.failures().blocksScheduling()) {
+            halts.add("an invalid record stops scheduling; correct it as 'pdctl doctor' says");
+        }
+        Checker checker = repairer(cluster);
+        if (state.patrol().check().isPaused(checker)) {
+            halts.add(paused(checker));
+        }
+        String balancer = SchedulerType.BALANCE_REGION.text();
+        return new ClusterStatus(
+                stores,
+                halts,
+                state.schedulers().names().contains(balancer)
+                        && !state.schedulers().paused().containsKey(balancer));
+    }
+
+    /** Returns the checker that adds and replaces peers under the cluster's settings. */
+    public static Checker repairer(Cluster cluster) {
+        return cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES)
+                ? Checker.RULE
+                : Checker.REPLICA;
+    }
+
+    /** Returns the entry of {@link #halts} for a paused checker. */
+    public static String paused(Checker checker) {
+        return "the %s checker is paused; resume it: POST {\"delay\":0} to /pd/api/v1/checker/%1$s"
+                .formatted(checker.text());
+    }
+
+    /** Returns the status of a store, which is empty if the store is unknown. */
+    public StoreStatus store(long id) {
+        return stores.getOrDefault(id, StoreStatus.UNKNOWN);
+    }
+}

@@ -1,0 +1,115 @@
+package org.pdtoolkit.schedule.forecast;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * The result of a {@link Forecast}.
+ *
+ * @param warnings the messages of the obstacles, followed by risks that do not block the change
+ * @param unchecked what the forecast could not take into account
+ * @param plan null if the change does not affect placement
+ */
+public record Outcome(
+        List<AffectedRegions> regions, List<String> warnings, List<String> unchecked, Plan plan) {
+    public static final Outcome NONE = new Outcome(List.of(), List.of(), List.of(), null);
+
+    /** Whether the checkers can complete the change. */
+    public enum Verdict {
+        FINISHES,
+        BLOCKED,
+        /** No obstacle was found, but something was not checked. */
+        UNKNOWN
+    }
+
+    /** The kind of an obstacle. */
+    public enum Cause {
+        HALTED,
+        NO_QUORUM,
+        TOO_FEW_STORES,
+        ISOLATION,
+        LOW_SPACE,
+        STORE_DOWN,
+        RESERVED_STORE,
+        NO_OPERATOR
+    }
+
+    /**
+     * A reason why the change cannot finish.
+     *
+     * @param regions the number of regions that it blocks; 0 if it stops all scheduling
+     */
+    public record Obstacle(Cause cause, String message, long regions, List<Long> examples) {}
+
+    /** A store's peers and used disk space, now and when the checkers are done. */
+    public record StoreUsage(
+            long id,
+            long capacityBytes,
+            long usedBytes,
+            long usedBytesAfter,
+            long peers,
+            long peersAfter) {}
+
+    /**
+     * The work that the change causes. For a blocked change, this is the part that is possible.
+     *
+     * @param peers the number of peers to copy
+     * @param limitedBy the limit that determines {@code seconds}; empty if there is no work
+     */
+    public record Plan(
+            Verdict verdict,
+            List<Obstacle> obstacles,
+            long peers,
+            long sizeMib,
+            long seconds,
+            String limitedBy,
+            List<StoreUsage> stores) {}
+
+    /** Returns the fields that the outcome contributes to the JSON report of a dry run. */
+    public Map<String, Object> tree() {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("regions", regions.stream().map(AffectedRegions::tree).toList());
+        json.put("warnings", warnings);
+        json.put("unchecked", unchecked);
+        json.put("forecast", plan == null ? null : tree(plan));
+        return json;
+    }
+
+    private static Map<String, Object> tree(Plan plan) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("verdict", text(plan.verdict()));
+        json.put("obstacles", plan.obstacles().stream().map(Outcome::tree).toList());
+        json.put("peers", plan.peers());
+        json.put("size_mib", plan.sizeMib());
+        json.put("seconds", plan.seconds());
+        json.put("limited_by", plan.limitedBy());
+        json.put("stores", plan.stores().stream().map(Outcome::tree).toList());
+        return json;
+    }
+
+    private static Map<String, Object> tree(Obstacle obstacle) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("cause", text(obstacle.cause()));
+        json.put("message", obstacle.message());
+        json.put("regions", obstacle.regions());
+        json.put("examples", obstacle.examples().stream().map(Phrases::unsigned).toList());
+        return json;
+    }
+
+    private static Map<String, Object> tree(StoreUsage store) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("id", Phrases.unsigned(store.id()));
+        json.put("capacity_bytes", store.capacityBytes());
+        json.put("used_bytes", store.usedBytes());
+        json.put("used_bytes_after", store.usedBytesAfter());
+        json.put("peers", store.peers());
+        json.put("peers_after", store.peersAfter());
+        return json;
+    }
+
+    private static String text(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

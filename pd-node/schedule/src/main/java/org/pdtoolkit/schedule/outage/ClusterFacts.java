@@ -1,0 +1,126 @@
+package org.pdtoolkit.schedule.outage;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.pdtoolkit.schedule.operator.AddLearner;
+import org.pdtoolkit.schedule.operator.Hazards;
+import org.pdtoolkit.schedule.operator.Step;
+import org.pdtoolkit.schedule.operator.SwitchWitnesses;
+import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.store.StoreInfo;
+
+/** The inputs of the checks other than the regions: stores and running operators. Immutable. */
+public final class ClusterFacts {
+    private final List<StoreHealth> stores;
+    private final Map<Long, StoreHealth> byId = new HashMap<>();
+    private final Map<Long, List<Step>> steps;
+    private final Set<Long> unknownOperators;
+
+    /**
+     * Creates the facts.
+     *
+     * @param steps the remaining steps of each running operator, by region id
+     * @param unknownOperators the ids of regions whose operator could not be parsed
+     */
+    public ClusterFacts(
+            Collection<StoreHealth> stores,
+            Map<Long, List<Step>> steps,
+            Set<Long> unknownOperators) {
+        this.stores = List.copyOf(stores);
+        this.steps = new HashMap<>(steps);
+        this.unknownOperators = Set.copyOf(unknownOperators);
+        stores.forEach(store -> byId.put(store.id(), store));
+    }
+
+    List<StoreHealth> stores() {
+        return stores;
+    }
+
+    boolean hasStore(long id) {
+        return byId.containsKey(id);
+    }
+
+    boolean hasUnknownOperator(Region region) {
+        return !unknownOperators.isEmpty() && unknownOperators.contains(region.id());
+    }
+
+    /**
+     * Returns the region's current configuration, followed by the configuration after each
+     * remaining step of its operator. A store may stop at any of them.
+     */
+    List<Configuration> configurations(Region region) {
+        Configuration current = configuration(region, region.peers(), List.of());
+        List<Step> remaining = steps.get(region.id());
+        if (remaining == null) {
+            return List.of(current);
+        }
+        List<Configuration> all = new ArrayList<>(List.of(current));
+        // A step that copies data finishes only when its peers have caught up.
+        List<Long> caughtUp = new ArrayList<>();
+        Region then = region;
+        for (Step step : remaining) {
+            if (step instanceof AddLearner add) {
+                caughtUp.add(add.peer().storeId());
+            } else if (step instanceof SwitchWitnesses change) {
+                change.peers().stream()
+                        .filter(peer -> !peer.witness())
+                        .forEach(peer -> caughtUp.add(peer.storeId()));
+            }
+            if (!step.finished(then)) {
+                then = after(then, step);
+                all.add(configuration(region, then.peers(), caughtUp));
+            }
+        }
+        return all;
+    }
+
+    private static Region after(Region region, Step step) {
+        List<Peer> peers = new ArrayList<>();
+        for (Peer peer : Hazards.after(region, step.command(region, true)).peers()) {
+            // Only SwitchWitnesses changes the witness flag of an existing peer. PD's description
+            // of the other steps omits the flag.
+            Peer before = region.peerOn(peer.storeId());
+            boolean witness = before == null ? peer.witness() : before.witness();
+            if (step instanceof SwitchWitnesses change) {
+                for (Peer switched : change.peers()) {
+                    witness = switched.storeId() == peer.storeId() ? switched.witness() : witness;
+                }
+            }
+            peers.add(new Peer(peer.id(), peer.storeId(), peer.role(), witness));
+        }
+        return region.toBuilder().peers(peers).build();
+    }
+
+    private Configuration configuration(Region region, List<Peer> peers, List<Long> caughtUp) {
+        StoreHealth[] hosts = new StoreHealth[peers.size()];
+        Availability[] states = new Availability[peers.size()];
+        for (int i = 0; i < hosts.length; i++) {
+            Peer peer = peers.get(i);
+            hosts[i] = store(peer.storeId());
+            states[i] = hosts[i].availability();
+            if (states[i] == Availability.UP
+                    && !region.healthy()
+                    && !caughtUp.contains(peer.storeId())) {
+                if (region.down(peer.id()) != null) {
+                    states[i] = Availability.PEER_DOWN;
+                } else if (region.isPending(peer.id())) {
+                    states[i] = Availability.PEER_PENDING;
+                }
+            }
+        }
+        return new Configuration(peers, hosts, states);
+    }
+
+    private StoreHealth store(long id) {
+        StoreHealth store = byId.get(id);
+        return store != null
+                ? store
+                : new StoreHealth(
+                        StoreInfo.of(id, "", Map.of()), Availability.DOWN, Long.MAX_VALUE);
+    }
+}

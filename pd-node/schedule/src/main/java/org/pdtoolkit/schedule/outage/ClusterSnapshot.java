@@ -1,0 +1,100 @@
+package org.pdtoolkit.schedule.outage;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorController;
+import org.pdtoolkit.schedule.operator.Step;
+import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionReader;
+import org.pdtoolkit.schedule.store.Store;
+
+/**
+ * The PD leader's stores, operators and regions at one moment.
+ *
+ * <p>Create it on the "regions" thread, which takes no time per region. The checks scan all regions
+ * and can run on any thread.
+ */
+public final class ClusterSnapshot {
+    private static final int PAGE_REGIONS = 1_024;
+
+    private final ClusterFacts facts;
+    private final RegionReader regions;
+    private final List<String> locationLabels;
+
+    /**
+     * Takes a snapshot.
+     *
+     * @param mayStop the ids of stores that may stop at any moment, besides those in maintenance
+     */
+    public ClusterSnapshot(
+            Cluster cluster, OperatorController operators, Collection<Long> mayStop) {
+        List<StoreHealth> stores = new ArrayList<>();
+        for (Store store : cluster.stores().all()) {
+            StoreHealth health = health(store, cluster.now());
+            boolean leaving =
+                    store.inMaintenance()
+                            || store.stats().stopping()
+                            || mayStop.contains(store.id());
+            stores.add(leaving ? health.inMaintenance() : health);
+        }
+        Map<Long, List<Step>> steps = new HashMap<>();
+        for (Operator operator : operators.running()) {
+            List<Step> all = operator.steps();
+            steps.put(operator.regionId(), all.subList(operator.currentStep(), all.size()));
+        }
+        facts = new ClusterFacts(stores, steps, Set.of());
+        regions = cluster.regions().snapshot();
+        locationLabels = cluster.settings().strings(Setting.LOCATION_LABELS);
+    }
+
+    private static StoreHealth health(Store store, long now) {
+        long silent = store.silentMillis(now);
+        Availability state;
+        if (store.removed() || store.silent(now)) {
+            state = Availability.DOWN;
+        } else if (!store.hasHeartbeatInTerm()) {
+            state = Availability.UNKNOWN;
+        } else {
+            state = silent > StoreHealth.LATE_MILLIS ? Availability.LATE : Availability.UP;
+        }
+        long unheard = state == Availability.UP ? now - store.lastContact() : silent;
+        return new StoreHealth(store.info(), state, unheard);
+    }
+
+    /** Returns whether the stores may stop together, judging by the heartbeats so far. */
+    public OutageVerdict okToStop(Collection<Long> stores) {
+        return okToStop(stores, Long.MAX_VALUE);
+    }
+
+    /** Like {@link #okToStop(Collection)}, and fills {@link OutageVerdict#unconfirmed}. */
+    public OutageVerdict okToStop(Collection<Long> stores, long heardWithinMillis) {
+        OutageCheck check = new OutageCheck(facts, stores, heardWithinMillis);
+        scan(check);
+        return check.verdict();
+    }
+
+    /** Returns the failures that all regions survive. */
+    public FaultTolerance tolerance() {
+        ToleranceCheck check = new ToleranceCheck(facts, locationLabels);
+        scan(check);
+        return check.result();
+    }
+
+    private void scan(RegionSink sink) {
+        Bytes from = Bytes.EMPTY;
+        do {
+            List<Region> page = regions.scan(new KeySpan(from, Bytes.EMPTY), PAGE_REGIONS);
+            page.forEach(region -> sink.add(region, regions.reported(region)));
+            from = page.isEmpty() ? Bytes.EMPTY : page.get(page.size() - 1).endKey();
+        } while (!from.isEmpty());
+    }
+}

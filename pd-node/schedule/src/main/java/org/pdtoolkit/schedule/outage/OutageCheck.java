@@ -1,0 +1,253 @@
+package org.pdtoolkit.schedule.outage;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.StringJoiner;
+import java.util.TreeSet;
+import java.util.function.IntPredicate;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.Quorum;
+import org.pdtoolkit.schedule.region.Region;
+
+/**
+ * Checks that every region stays available if a set of stores stops.
+ *
+ * <p>Anything that cannot be verified is a problem. That includes a region without a heartbeat that
+ * has no known peer on these stores, because its cached peers may be out of date.
+ */
+public final class OutageCheck extends RegionSink {
+    /** The number of regions that a verdict names for each cause. */
+    public static final int EXAMPLES_MAX = 100;
+
+    private static final class Tally {
+        private long count;
+        private final SortedSet<Long> stores = new TreeSet<>(Long::compareUnsigned);
+        private final List<OutageVerdict.Example> examples = new ArrayList<>();
+    }
+
+    private final ClusterFacts facts;
+    private final Set<Long> stopping;
+    private final long heardWithinMillis;
+    private final Map<Cause, Tally> tallies = new EnumMap<>(Cause.class);
+    private final Set<Long> unconfirmed = new HashSet<>();
+    private long affected;
+
+    /**
+     * Starts a check.
+     *
+     * @param heardWithinMillis stores that have been silent for longer are listed in {@link
+     *     OutageVerdict#unconfirmed}
+     */
+    public OutageCheck(ClusterFacts facts, Collection<Long> stopping, long heardWithinMillis) {
+        this.facts = facts;
+        this.stopping = new HashSet<>(stopping);
+        this.heardWithinMillis = heardWithinMillis;
+        for (long store : stopping) {
+            if (!facts.hasStore(store)) {
+                tally(Cause.NO_SUCH_STORE).stores.add(store);
+            }
+        }
+    }
+
+    /** Returns the verdict. Call this after the last region. */
+    public OutageVerdict verdict() {
+        long regions = finish();
+        List<OutageVerdict.Problem> problems = new ArrayList<>();
+        tallies.forEach(
+                (cause, tally) ->
+                        problems.add(
+                                new OutageVerdict.Problem(
+                                        cause.word(),
+                                        cause.message(
+                                                tally.count,
+                                                OutageVerdict.storeNames(tally.stores)),
+                                        tally.count,
+                                        List.copyOf(tally.stores),
+                                        tally.examples)));
+        return new OutageVerdict(
+                sorted(stopping), regions, affected, problems, sorted(unconfirmed));
+    }
+
+    private static List<Long> sorted(Set<Long> ids) {
+        return ids.stream().sorted(Long::compareUnsigned).toList();
+    }
+
+    @Override
+    void onHole(KeySpan hole) {
+        Tally tally = tally(Cause.KEY_RANGE_HOLE);
+        if (tally.count++ < EXAMPLES_MAX) {
+            HexFormat hex = HexFormat.of().withUpperCase();
+            String from = hex.formatHex(hole.start().toArray());
+            String until = hex.formatHex(hole.end().toArray());
+            tally.examples.add(
+                    new OutageVerdict.Example(0, "keys \"" + from + "\" to \"" + until + "\""));
+        }
+    }
+
+    @Override
+    void onRegion(Region region, boolean reported) {
+        List<Configuration> all = facts.configurations(region);
+        Configuration current = all.get(0);
+        boolean hasPeer = false;
+        boolean hasVoter = false;
+        for (Configuration peers : all) {
+            for (int i = 0; i < peers.size(); i++) {
+                if (stops(peers, i)) {
+                    hasPeer = true;
+                    hasVoter |= peers.votes(i);
+                }
+            }
+        }
+        affected += hasPeer ? 1 : 0;
+        if (current.size() > 0 && current.unavailable()) {
+            record(Cause.NO_QUORUM, region, current, Availability.DOWN);
+        } else if (!reported || current.size() == 0) {
+            record(Cause.NOT_REPORTED, region, current, null);
+        } else if (facts.hasUnknownOperator(region)) {
+            record(Cause.UNKNOWN_OPERATOR, region, current, null);
+        } else {
+            if (hasVoter) {
+                checkVoters(region, all);
+            } else if (!current.survivesIfHealthy(i -> !current.state(i).storeUp())) {
+                // The stop does not affect this quorum, so lagging peers do not matter. The region
+                // may have lost it already, through stores that are not known to be down yet.
+                recordUnavailableVoter(region, current, Availability.LATE);
+            } else {
+                relyOn(current, current::votes);
+            }
+            if (hasPeer) {
+                checkTiflash(region, all);
+            }
+        }
+    }
+
+    private void checkVoters(Region region, List<Configuration> all) {
+        Configuration current = all.get(0);
+        IntPredicate stopped = i -> stops(current, i);
+        if (!current.survivesIfHealthy(stopped)) {
+            Cause cause = region.inJointState() ? Cause.JOINT_STATE : Cause.MAJORITY;
+            boolean quorum = Quorum.holds(current.peers(), stopped.negate());
+            record(quorum ? Cause.WITNESS : cause, region, current, null);
+            return;
+        }
+        if (!current.survives(stopped)) {
+            recordUnavailableVoter(region, current, Availability.DOWN);
+            return;
+        }
+        for (Configuration peers : all) {
+            if (!peers.survives(i -> stops(peers, i))) {
+                record(Cause.OPERATOR, region, peers, null);
+                return;
+            }
+            relyOn(peers, peers::votes);
+        }
+    }
+
+    /**
+     * Records the region under the most serious state among the voters that do not stop.
+     *
+     * @param limit more serious states are ignored
+     */
+    private void recordUnavailableVoter(Region region, Configuration peers, Availability limit) {
+        Availability worst = Availability.UP;
+        for (int i = 0; i < peers.size(); i++) {
+            Availability state = peers.state(i);
+            if (peers.votes(i)
+                    && !stops(peers, i)
+                    && state.compareTo(worst) < 0
+                    && state.compareTo(limit) >= 0) {
+                worst = state;
+            }
+        }
+        record(worst.cause(), region, peers, worst);
+    }
+
+    private void checkTiflash(Region region, List<Configuration> all) {
+        for (Configuration peers : all) {
+            IntPredicate tiflash = i -> !peers.votes(i) && peers.store(i).info().tiflash();
+            boolean loses = false;
+            boolean keeps = false;
+            for (int i = 0; i < peers.size(); i++) {
+                if (tiflash.test(i)) {
+                    loses |= stops(peers, i) && peers.state(i) != Availability.DOWN;
+                    keeps |= !stops(peers, i) && peers.state(i) == Availability.UP;
+                }
+            }
+            if (loses && !keeps) {
+                record(Cause.LAST_TIFLASH_REPLICA, region, peers, null);
+                return;
+            }
+            if (loses) {
+                relyOn(peers, tiflash);
+            }
+        }
+    }
+
+    private void relyOn(Configuration peers, IntPredicate which) {
+        for (int i = 0; i < peers.size(); i++) {
+            if (which.test(i)
+                    && peers.state(i) == Availability.UP
+                    && peers.store(i).silentMillis() > heardWithinMillis
+                    && !stops(peers, i)) {
+                unconfirmed.add(peers.store(i).id());
+            }
+        }
+    }
+
+    private boolean stops(Configuration peers, int index) {
+        return stopping.contains(peers.store(index).id());
+    }
+
+    /**
+     * Counts a region under a cause.
+     *
+     * @param blamed the state of the voters whose stores the problem names; null for none
+     */
+    private void record(Cause cause, Region region, Configuration peers, Availability blamed) {
+        Tally tally = tally(cause);
+        for (int i = 0; i < peers.size(); i++) {
+            if (peers.votes(i)
+                    && peers.state(i) == blamed
+                    && (cause == Cause.NO_QUORUM || !stops(peers, i))) {
+                tally.stores.add(peers.store(i).id());
+            }
+        }
+        if (tally.count++ < EXAMPLES_MAX) {
+            tally.examples.add(new OutageVerdict.Example(region.id(), describe(peers)));
+        }
+    }
+
+    /** Lists the peers by store, such as {@code 1 up, 3 to stop, 5 down, 7 up (learner)}. */
+    private String describe(Configuration peers) {
+        StringJoiner text = new StringJoiner(", ");
+        for (int i = 0; i < peers.size(); i++) {
+            Peer peer = peers.peers().get(i);
+            String role =
+                    switch (peer.role()) {
+                        case VOTER -> "";
+                        case LEARNER -> peers.store(i).info().tiflash() ? "TiFlash" : "learner";
+                        case INCOMING_VOTER -> "incoming";
+                        case DEMOTING_VOTER -> "demoting";
+                    };
+            String kind = (role + (peer.witness() ? " witness" : "")).strip();
+            boolean stops = stops(peers, i) && peers.state(i) != Availability.DOWN;
+            text.add(
+                    Long.toUnsignedString(peer.storeId())
+                            + (stops ? " to stop" : " " + peers.state(i).text())
+                            + (kind.isEmpty() ? "" : " (" + kind + ")"));
+        }
+        return text.toString();
+    }
+
+    private Tally tally(Cause cause) {
+        return tallies.computeIfAbsent(cause, unused -> new Tally());
+    }
+}

@@ -1,0 +1,148 @@
+package org.pdtoolkit.schedule.outage;
+
+import java.math.BigInteger;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Whether a set of stores may stop together.
+ *
+ * @param stores the ids of the stores to stop, ascending
+ * @param regions the number of regions checked
+ * @param affected the number of regions that have a peer on these stores, or are about to get one
+ * @param problems the reasons against stopping, one for each cause
+ * @param unconfirmed the stores that regions rely on and that have sent nothing within the time
+ *     that the caller asked for. They may have failed without PD noticing yet
+ */
+public record OutageVerdict(
+        List<Long> stores,
+        long regions,
+        long affected,
+        List<Problem> problems,
+        List<Long> unconfirmed) {
+    private static final int NAMED_STORES_MAX = 10;
+
+    /**
+     * The regions that have one cause in common.
+     *
+     * @param cause a {@link Cause#word}; a newer server may send others
+     * @param count the number of regions, or of key ranges for holes
+     * @param stores the other stores that contribute to the problem, ascending
+     * @param examples up to {@link OutageCheck#EXAMPLES_MAX} of the regions, in key order
+     */
+    public record Problem(
+            String cause, String message, long count, List<Long> stores, List<Example> examples) {
+        public Problem {
+            stores = List.copyOf(stores);
+            examples = List.copyOf(examples);
+        }
+
+        public boolean is(Cause other) {
+            return cause.equals(other.word());
+        }
+    }
+
+    /**
+     * A region and the state of its peers, or a hole and its keys.
+     *
+     * @param region the region id; 0 for a hole
+     */
+    public record Example(long region, String detail) {}
+
+    public OutageVerdict {
+        stores = List.copyOf(stores);
+        problems = List.copyOf(problems);
+        unconfirmed = List.copyOf(unconfirmed);
+    }
+
+    /** Returns whether every region was checked and stays available. */
+    public boolean safe() {
+        return problems.isEmpty();
+    }
+
+    /**
+     * Returns whether the only problems are gaps in PD's knowledge, as just after an election. Such
+     * a verdict is not safe, but may become safe without any action.
+     */
+    public boolean undecided() {
+        return accepting(Cause.STORE_UNKNOWN)
+                        .accepting(Cause.UNKNOWN_OPERATOR)
+                        .accepting(Cause.NOT_REPORTED)
+                        .accepting(Cause.KEY_RANGE_HOLE)
+                        .safe()
+                && !safe();
+    }
+
+    public boolean has(Cause cause) {
+        return problems.stream().anyMatch(problem -> problem.is(cause));
+    }
+
+    /** Returns this verdict without the problem of a cause that the user has accepted. */
+    public OutageVerdict accepting(Cause cause) {
+        List<Problem> others = problems.stream().filter(problem -> !problem.is(cause)).toList();
+        return new OutageVerdict(stores, regions, affected, others, unconfirmed);
+    }
+
+    /** Returns this verdict after all unconfirmed stores have sent a heartbeat. */
+    public OutageVerdict confirmed() {
+        return new OutageVerdict(stores, regions, affected, problems, List.of());
+    }
+
+    /** Returns the messages of all problems on one line. */
+    public String reasons() {
+        return problems.stream().map(Problem::message).collect(Collectors.joining("; "));
+    }
+
+    /** Formats store ids, such as {@code store 3} or {@code stores 1, 2}. */
+    public static String storeNames(Collection<Long> ids) {
+        int more = ids.size() - NAMED_STORES_MAX;
+        return (ids.size() == 1 ? "store " : "stores ")
+                + ids.stream()
+                        .limit(NAMED_STORES_MAX)
+                        .map(Long::toUnsignedString)
+                        .collect(Collectors.joining(", "))
+                + (more > 0 ? " and " + more + " more" : "");
+    }
+
+    /**
+     * Returns the JSON form as maps and lists. Ids are {@link BigInteger}, as they are unsigned.
+     */
+    public Map<String, Object> json() {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("ok", safe());
+        json.put("store_ids", ids(stores));
+        json.put("regions", regions);
+        json.put("affected_regions", affected);
+        json.put("problems", problems.stream().map(OutageVerdict::json).toList());
+        json.put("unconfirmed_store_ids", ids(unconfirmed));
+        return json;
+    }
+
+    private static Map<String, Object> json(Problem problem) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("cause", problem.cause());
+        json.put("message", problem.message());
+        json.put("count", problem.count());
+        json.put("store_ids", ids(problem.stores()));
+        json.put("examples", problem.examples().stream().map(OutageVerdict::json).toList());
+        return json;
+    }
+
+    private static Map<String, Object> json(Example example) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("region_id", id(example.region()));
+        json.put("detail", example.detail());
+        return json;
+    }
+
+    static List<BigInteger> ids(List<Long> ids) {
+        return ids.stream().map(OutageVerdict::id).toList();
+    }
+
+    private static BigInteger id(long id) {
+        return new BigInteger(Long.toUnsignedString(id));
+    }
+}

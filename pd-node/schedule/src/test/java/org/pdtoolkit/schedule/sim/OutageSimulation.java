@@ -1,0 +1,309 @@
+package org.pdtoolkit.schedule.sim;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.SimulatedRegion;
+import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
+import org.pdtoolkit.schedule.operator.Command;
+import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorBuilder;
+import org.pdtoolkit.schedule.operator.OperatorRefused;
+import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.option.Settings;
+import org.pdtoolkit.schedule.outage.ClusterSnapshot;
+import org.pdtoolkit.schedule.outage.OutageVerdict;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.PeerRole;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreInfo;
+import org.pdtoolkit.schedule.store.StoreStats;
+
+/**
+ * A seeded cluster in which PD is asked whether stores may stop, and the stores then stop.
+ *
+ * <p>Regions start with learners, witnesses, TiFlash replicas and joint states, and the real
+ * checkers and random operators move them. Stores fail, some just before the question, and a new PD
+ * leader may start from an old, incomplete cache. The outcome is read from {@link SimWorld} alone.
+ */
+final class OutageSimulation {
+    private static final long STEP_MILLIS = 1_000;
+    private static final long BEAT_STEPS = 10;
+    private static final long GIB = 1L << 30;
+    private static final List<Long> TIFLASH = List.of(21L, 22L);
+
+    private final SplittableRandom random;
+    private final SimWorld world;
+    private final Settings settings;
+    private final Map<Long, StoreInfo> stores = new TreeMap<>();
+    private final List<Long> tikv = new ArrayList<>();
+
+    /** The peers in each region's last heartbeat. A region reports when they change. */
+    private final Map<Long, List<Object>> reported = new HashMap<>();
+
+    private final Map<Long, Long> reconnectsAt = new HashMap<>();
+    private Scheduling pd;
+    private long ids = 1_000;
+    private long now = 1_000_000;
+
+    /** The operators that the verdict knew; null before the verdict. Later ones do not run. */
+    private List<Operator> known;
+
+    OutageSimulation(long seed) {
+        random = new SplittableRandom(seed);
+        world = new SimWorld(random, () -> ++ids);
+        int replicas = random.nextInt(3) == 0 ? 5 : 3;
+        for (long id = replicas + 1 + random.nextInt(5); id > 0; id--) {
+            tikv.add(id);
+            stores.put(id, StoreInfo.of(id, "h" + id + ":1", Map.of("zone", "z" + id % 3)));
+        }
+        TIFLASH.forEach(
+                id -> stores.put(id, StoreInfo.of(id, "h" + id, Map.of("engine", "tiflash"))));
+        settings =
+                Settings.DEFAULTS
+                        .with(Setting.MAX_REPLICAS, (long) replicas)
+                        .with(Setting.PATROL_REGION_INTERVAL, 1_000L)
+                        .with(Setting.MAX_STORE_DOWN_TIME, 30_000L)
+                        .with(Setting.REPLICA_SCHEDULE_LIMIT, random.nextBoolean() ? 64L : 0L)
+                        .with(Setting.ENABLE_JOINT_CONSENSUS, random.nextInt(4) > 0)
+                        .with(
+                                Setting.LOCATION_LABELS,
+                                random.nextBoolean() ? List.of("zone") : List.of());
+        world.fill(2 + random.nextInt(8), tikv);
+        world.regions.replaceAll(
+                (id, region) ->
+                        new SimulatedRegion(vary(region.report(now), replicas), world::alive));
+        elect(List.of());
+        run();
+    }
+
+    private Region vary(Region region, int replicas) {
+        List<Long> free = new ArrayList<>(tikv);
+        List<Peer> peers = new ArrayList<>();
+        while (peers.size() <= replicas) {
+            peers.add(Peer.voter(++ids, free.remove(random.nextInt(free.size()))));
+        }
+        Peer spare = peers.remove(replicas);
+        switch (random.nextInt(12)) {
+            case 0 -> peers.add(spare.as(PeerRole.LEARNER));
+            case 1 -> peers.add(spare);
+            case 2 -> {
+                peers.set(1, peers.get(1).as(PeerRole.DEMOTING_VOTER));
+                peers.add(spare.as(PeerRole.INCOMING_VOTER));
+            }
+            case 3 -> {
+                for (int i = 1 + random.nextInt(replicas - 1); i < replicas; i++) {
+                    Peer full = peers.get(i);
+                    peers.set(i, new Peer(full.id(), full.storeId(), PeerRole.VOTER, true));
+                }
+            }
+            case 4, 5 ->
+                    TIFLASH.subList(0, 1 + random.nextInt(2))
+                            .forEach(store -> peers.add(Peer.learner(++ids, store)));
+            default -> {}
+        }
+        return region.toBuilder().peers(peers).leader(peers.get(0)).build();
+    }
+
+    /** Runs the cluster up to the moment of the question. */
+    private void run() {
+        List<Region> onDisk = new ArrayList<>();
+        world.regions.values().forEach(region -> onDisk.add(region.report(now)));
+        int steps = 12 + random.nextInt(60);
+        int oldFailure = random.nextInt(5 * steps);
+        int newFailure = steps - 1 - random.nextInt(80);
+        int election = steps - 1 - random.nextInt(150);
+        for (int i = 0; i < steps; i++) {
+            if (i == oldFailure || (i == newFailure && i > steps - 20)) {
+                world.dead.putIfAbsent(anyStore(), now);
+            }
+            if (i == election && i > steps - 30) {
+                onDisk.removeIf(region -> random.nextInt(6) == 0);
+                elect(onDisk);
+            }
+            step();
+        }
+    }
+
+    private long anyStore() {
+        return random.nextInt(8) == 0
+                ? TIFLASH.get(random.nextInt(TIFLASH.size()))
+                : tikv.get(random.nextInt(tikv.size()));
+    }
+
+    private void elect(List<Region> cache) {
+        Cluster cluster = new Cluster(() -> ++ids, random.split());
+        cluster.settings(settings);
+        cluster.now(now);
+        for (StoreInfo info : stores.values()) {
+            Store store = new Store(info);
+            store.inherit(now);
+            cluster.stores().put(store);
+        }
+        cache.forEach(region -> cluster.regions().put(region.toBuilder().reported(false).build()));
+        pd = new Scheduling(cluster);
+        reported.clear();
+        world.regions.keySet().forEach(id -> reconnectsAt.put(id, now + random.nextInt(10_000)));
+    }
+
+    private void step() {
+        now += STEP_MILLIS;
+        world.now(now);
+        world.elect();
+        pd.cluster().now(now);
+        pd.operators().tick();
+        if (known == null) {
+            pd.patrol().tick(DiagnosisListener.SILENT, () -> false);
+            moveAnyPeer();
+        }
+        for (long store : stores.keySet()) {
+            if (world.alive(store) && (now / STEP_MILLIS + 3 * store) % BEAT_STEPS == 0) {
+                pd.storeHeartbeat(store, StoreStats.ofSpace(1_000 * GIB, 900 * GIB, 100 * GIB));
+            }
+        }
+        for (Command command : pd.takeCommands()) {
+            long id = command.region().id();
+            boolean runs = known == null || known.contains(pd.operators().get(id));
+            if (runs && world.regions.get(id).quorum(now)) {
+                world.execute(command);
+            }
+        }
+        world.regions.keySet().forEach(this::report);
+    }
+
+    /** Stands in for the balancers, which would take most of the test's time. */
+    private void moveAnyPeer() {
+        List<Region> regions = pd.cluster().regions().scan(KeySpan.ALL, 0);
+        if (regions.isEmpty() || !pd.patrol().prepared() || random.nextInt(8) > 0) {
+            return;
+        }
+        Region region = regions.get(random.nextInt(regions.size()));
+        long from = region.peers().get(random.nextInt(region.peers().size())).storeId();
+        long to = tikv.get(random.nextInt(tikv.size()));
+        try {
+            OperatorBuilder move = OperatorBuilder.of(pd.cluster(), region, "move");
+            pd.operators().add(move.remove(from).add(Peer.voter(++ids, to)).build());
+        } catch (OperatorRefused e) {
+            // The random move is not valid for this region.
+        }
+    }
+
+    /**
+     * Sends a heartbeat. As in TiKV, a voter does not become pending just because it has failed.
+     */
+    private void report(long id) {
+        Region region = world.report(id);
+        if (region == null || now < reconnectsAt.get(id) || !world.regions.get(id).quorum(now)) {
+            return;
+        }
+        Region.Builder report =
+                Region.builder(id)
+                        .span(region.span())
+                        .epoch(region.epoch())
+                        .peers(region.peers())
+                        .leader(region.leader())
+                        .flow(region.flow())
+                        .reported(true);
+        List<Peer> pending =
+                region.pendingPeers().stream()
+                        .filter(peer -> peer.isLearner() || world.alive(peer.storeId()))
+                        .toList();
+        pending.forEach(report::pending);
+        List<Object> state = List.of(region.peers(), region.leader(), pending);
+        if (!state.equals(reported.put(id, state))) {
+            pd.regionHeartbeat(report.build());
+        }
+    }
+
+    /** Returns one or two stores, or a zone. */
+    Set<Long> chooseStores() {
+        return switch (random.nextInt(6)) {
+            case 0 -> zone("z" + random.nextInt(3));
+            case 1 -> new TreeSet<>(List.of(anyStore(), anyStore()));
+            default -> Set.of(anyStore());
+        };
+    }
+
+    Set<Long> zone(String name) {
+        Set<Long> members = new TreeSet<>(tikv);
+        members.removeIf(id -> !stores.get(id).label("zone").equals(name));
+        return members;
+    }
+
+    /** Returns whether a TiFlash store is dead, or has sent no heartbeat to this PD leader. */
+    boolean tiflashInDoubt() {
+        return TIFLASH.stream()
+                .anyMatch(
+                        id ->
+                                !world.alive(id)
+                                        || !pd.cluster().stores().get(id).hasHeartbeatInTerm());
+    }
+
+    ClusterSnapshot snapshot() {
+        return new ClusterSnapshot(pd.cluster(), pd.operators(), List.of());
+    }
+
+    /**
+     * Returns the verdict.
+     *
+     * @param confirm whether to wait for new heartbeats before a yes, as pdctl does
+     */
+    OutageVerdict ask(Set<Long> stopping, boolean confirm) {
+        long asked = now;
+        OutageVerdict verdict = snapshot().okToStop(stopping, 0);
+        while (confirm && verdict.safe() && !verdict.unconfirmed().isEmpty()) {
+            step();
+            verdict = snapshot().okToStop(stopping, now - asked);
+        }
+        known = List.copyOf(pd.operators().running());
+        return verdict;
+    }
+
+    /** Lets the running operators continue for a random time, as while an administrator types. */
+    void hesitate() {
+        for (int steps = random.nextInt(30); steps > 0; steps--) {
+            step();
+        }
+    }
+
+    /** Stops the stores, and returns whether a region is unavailable then or in the next 30 s. */
+    boolean stop(Set<Long> stopping) {
+        List<Long> onTiflash =
+                world.regions.keySet().stream().filter(id -> onTiflash(id, stopping)).toList();
+        stopping.forEach(store -> world.dead.putIfAbsent(store, now));
+        boolean outage = onTiflash.stream().anyMatch(id -> !servedByTiflash(id));
+        for (int i = 0; i < 30 && !outage; i++) {
+            outage = !world.regions.values().stream().allMatch(this::serves);
+            step();
+        }
+        return outage;
+    }
+
+    private boolean serves(SimulatedRegion region) {
+        return region.quorum(now)
+                && readyPeers(region).stream().anyMatch(p -> !p.isLearner() && !p.witness());
+    }
+
+    private boolean onTiflash(long region, Set<Long> among) {
+        return readyPeers(world.regions.get(region)).stream()
+                .anyMatch(p -> TIFLASH.contains(p.storeId()) && among.contains(p.storeId()));
+    }
+
+    private boolean servedByTiflash(long region) {
+        return onTiflash(region, stores.keySet());
+    }
+
+    private List<Peer> readyPeers(SimulatedRegion region) {
+        Region state = region.report(now);
+        return state.peers().stream().filter(peer -> !state.isPending(peer.id())).toList();
+    }
+}
