@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.toml.TomlMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.pdtoolkit.storage.support.FileAccess;
 
 /**
  * Reads a configuration file, in TOML (PD) or YAML (etcd), into dotted keys and raw values. The
@@ -25,6 +28,9 @@ public final class ConfigFile {
     /** The maximum nesting depth of a setting's value. */
     private static final int VALUE_DEPTH_MAX = 4;
 
+    /** The content of pipes, which a reload would otherwise find empty. */
+    private static final Map<Path, byte[]> PIPES = new ConcurrentHashMap<>();
+
     private ConfigFile() {}
 
     /**
@@ -36,15 +42,17 @@ public final class ConfigFile {
     static Map<String, JsonNode> read(Path file) throws ConfigValueException {
         JsonNode root;
         try {
-            if (!Files.isRegularFile(file)) {
+            FileAccess.requireReadable(file);
+            if (!Files.exists(file) || Files.isDirectory(file)) {
                 String kind = Files.exists(file) ? "is not a file" : "does not exist";
                 throw new ConfigValueException("configuration file " + file + " " + kind);
             }
-            if (Files.size(file) > FILE_BYTES_MAX) {
+            byte[] content = content(file);
+            if (content.length > FILE_BYTES_MAX) {
                 throw new ConfigValueException(
                         "configuration file " + file + " is larger than 1 MiB");
             }
-            String text = TextFile.read(file);
+            String text = TextFile.decode(content);
             root = isYaml(file) ? new YAMLMapper().readTree(text) : new TomlMapper().readTree(text);
         } catch (JacksonException e) {
             String where = e.getLocation() == null ? "" : ", line " + e.getLocation().getLineNr();
@@ -57,11 +65,30 @@ public final class ConfigFile {
         } catch (CharacterCodingException e) {
             throw new ConfigValueException("configuration file " + file + " is not UTF-8 text");
         } catch (IOException e) {
-            throw new ConfigValueException("configuration file " + file + " cannot be read: " + e);
+            throw new ConfigValueException(
+                    "configuration file "
+                            + file
+                            + " cannot be read: "
+                            + FileAccess.explain(e).orElse(e.toString()));
         }
         Map<String, JsonNode> values = new LinkedHashMap<>();
         flatten("", root, values);
         return values;
+    }
+
+    /** Reads a file or a pipe, up to one byte beyond the limit. */
+    private static byte[] content(Path file) throws IOException {
+        boolean pipe = !Files.isRegularFile(file);
+        if (pipe && PIPES.containsKey(file)) {
+            return PIPES.get(file);
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] content = in.readNBytes((int) FILE_BYTES_MAX + 1);
+            if (pipe) {
+                PIPES.put(file, content);
+            }
+            return content;
+        }
     }
 
     /** Returns whether the file extension denotes YAML. JSON is a subset of YAML. */

@@ -198,7 +198,12 @@ public final class ConfigLoader {
         }
         try {
             requireUnit(option, value.text());
-            values.put(option, option.parse(value.text()));
+            String text =
+                    option == ConfigSchema.JOIN
+                            ? Urls.completeList(
+                                    value.text(), sources.value(ConfigSchema.CLIENT_URLS).text())
+                            : value.text();
+            values.put(option, option.parse(text));
         } catch (ConfigValueException e) {
             // Fall back to the default, so that the rules for other options can still be checked.
             parseDefault(option).ifPresent(fallback -> values.put(option, fallback));

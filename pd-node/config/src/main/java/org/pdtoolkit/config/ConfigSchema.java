@@ -115,6 +115,7 @@ public final class ConfigSchema {
 
     public static final ConfigKey<String> INITIAL_CLUSTER_TOKEN =
             key("initial-cluster-token", ConfigType.text("TOKEN"), Group.CLUSTER)
+                    .secret()
                     .defaults("pd-cluster")
                     .doc(
                             "Token from which the cluster and member ids are derived."
@@ -124,9 +125,9 @@ public final class ConfigSchema {
     public static final ConfigKey<List<URI>> JOIN =
             key("join", ConfigType.clientUrls(), Group.CLUSTER)
                     .doc(
-                            "Client URLs of a running cluster to join; this member adds"
-                                    + " itself to that cluster. Ignored if the data directory is"
-                                    + " already initialized.")
+                            "Client URLs or peer URLs of a running cluster to join; this member"
+                                    + " adds itself to that cluster. Ignored if the data directory"
+                                    + " is already initialized.")
                     .register(LIST::add);
 
     public static final ConfigKey<Boolean> FORCE_NEW_CLUSTER =
@@ -192,6 +193,7 @@ public final class ConfigSchema {
 
     public static final ConfigKey<String> DISCOVERY_TOKEN =
             key("discovery-token", ConfigType.text("TOKEN"), Group.DISCOVERY)
+                    .secret()
                     .doc(
                             "Token that identifies this cluster at discovery-endpoints;"
                                     + " also used as initial-cluster-token. Before starting, write"
@@ -286,6 +288,7 @@ public final class ConfigSchema {
 
     public static final ConfigKey<URI> DISCOVERY =
             key("discovery", ConfigType.tokenUrl(), Group.DISCOVERY)
+                    .secret()
                     .doc(
                             "Token URL of a discovery service that uses etcd's v2 keys"
                                     + " API. Ignored if the data directory is already initialized.")
@@ -405,6 +408,7 @@ public final class ConfigSchema {
 
     public static final ConfigKey<Map<String, String>> STORAGE_OPTIONS =
             key("storage-options", ConfigType.assignments(), Group.STORAGE)
+                    .secret()
                     .defaults("")
                     .doc("Options for the storage backend. See pd-node/docs/STORAGE.md.")
                     .register(LIST::add);
@@ -657,6 +661,7 @@ public final class ConfigSchema {
     static {
         LIST.addAll(EtcdKeys.ROWS);
         LIST.addAll(ProxyKeys.ROWS);
+        LIST.addAll(HistoryKeys.ROWS);
         LIST.addAll(TuningKeys.ROWS);
     }
 

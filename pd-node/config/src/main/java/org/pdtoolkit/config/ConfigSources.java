@@ -39,6 +39,17 @@ final class ConfigSources {
                     "PD_NODE_DEFAULT_NAME", ConfigSchema.NAME,
                     "PD_NODE_DEFAULT_DATA_DIR", ConfigSchema.DATA_DIR);
 
+    /** The keys of a TOML file for which pd-server takes zero to mean the default. */
+    private static final Set<String> ZERO_IS_DEFAULT =
+            Set.of(
+                    "lease",
+                    "tso-save-interval",
+                    "tso-update-physical-interval",
+                    "tick-interval",
+                    "election-interval",
+                    "leader-priority-check-interval",
+                    "log.file.max-size");
+
     /**
      * The {@link ConfigLayer} instances in order of precedence. Read values with {@code
      * getProperty}: the typed getters would expand variable references in the user's values.
@@ -237,6 +248,13 @@ final class ConfigSources {
         } catch (ConfigValueException e) {
             problems.add(origin(ConfigSchema.CONFIG) + ": " + e.getMessage());
             return;
+        }
+        if (!yaml) {
+            ZERO_IS_DEFAULT.forEach(
+                    key ->
+                            content.computeIfPresent(
+                                    key,
+                                    (same, text) -> text.matches("0(ms|s|m|h)?") ? null : text));
         }
         for (String[] keys : UnimplementedOptions.PD_DEPRECATED_KEYS) {
             if (content.containsKey(keys[1]) && content.remove(keys[0]) != null) {

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.pdtoolkit.kv.group.MemberUrl;
 import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.storage.StorageException;
+import org.pdtoolkit.storage.support.FileAccess;
 import org.pdtoolkit.units.GoDuration;
 
 /**
@@ -334,29 +335,38 @@ final class ConfigValidator {
      * these problems when it opens them.
      */
     private void checkPaths() {
-        Path data = config.dataDir();
-        if (Files.exists(data) && !(Files.isDirectory(data) && Files.isWritable(data))) {
-            problems.add("data-dir: " + data + " is not a writable directory");
+        try {
+            // A missing directory passes, because systemd creates it when the unit starts.
+            if (FileAccess.exists(config.dataDir())
+                    || !Files.isDirectory(FileAccess.nearestExisting(config.dataDir()))) {
+                FileAccess.requireWritableDirectory(config.dataDir());
+            }
+        } catch (IOException e) {
+            problems.add("data-dir: " + e.getMessage());
         }
-        config.logFile()
-                .filter(file -> Files.isDirectory(file) || lacksWritableParent(file))
-                .ifPresent(file -> problems.add("log-file: cannot write file " + file));
+        try {
+            if (config.logFile().isPresent()) {
+                FileAccess.requireWritableFile(config.logFile().get());
+            }
+        } catch (IOException e) {
+            problems.add("log-file: " + e.getMessage());
+        }
         if (allParsed(ConfigSchema.STORAGE, ConfigSchema.STORAGE_OPTIONS)) {
             try {
-                new StorageChoice(config.storage(), config.storageOptions()).provider();
+                StorageChoice choice = new StorageChoice(config.storage(), config.storageOptions());
+                choice.provider();
+                if (!config.storageOptions().isEmpty()) {
+                    // The data directory may be in use, or belong to another user.
+                    choice.tryIn(Path.of(System.getProperty("java.io.tmpdir")));
+                }
             } catch (StorageException.Incompatible e) {
                 problems.add(e.getMessage());
+            } catch (IOException | StorageException e) {
+                warnings.add(
+                        "storage-options were not checked in a temporary directory: "
+                                + e.getMessage());
             }
         }
-    }
-
-    /** Returns whether the file's nearest existing ancestor is not a writable directory. */
-    private static boolean lacksWritableParent(Path file) {
-        Path above = file.toAbsolutePath().getParent();
-        while (above != null && !Files.exists(above)) {
-            above = above.getParent();
-        }
-        return above == null || !Files.isDirectory(above) || !Files.isWritable(above);
     }
 
     private void bootstrap() {

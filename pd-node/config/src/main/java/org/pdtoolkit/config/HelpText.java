@@ -62,7 +62,8 @@ final class HelpText {
                 text,
                 0,
                 "Exit codes: 0 normal shutdown, 1 failure, 2 invalid configuration, 10"
-                        + " the configuration uses a feature that is not supported yet.");
+                        + " the configuration uses a feature that is not supported yet, 11"
+                        + " this member was removed from its cluster.");
         return text.toString();
     }
 

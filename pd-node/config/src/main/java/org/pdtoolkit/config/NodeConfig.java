@@ -268,6 +268,15 @@ public final class NodeConfig {
         return get(ConfigSchema.ANNOUNCED_VERSION);
     }
 
+    /** Returns the size limit of the member's history, or 0 if the history is off. */
+    public long historySizeBytes() {
+        return get(HistoryKeys.SIZE);
+    }
+
+    public long historyRetentionMillis() {
+        return get(HistoryKeys.RETENTION);
+    }
+
     public boolean warmUp() {
         return get(TuningKeys.WARM_UP);
     }

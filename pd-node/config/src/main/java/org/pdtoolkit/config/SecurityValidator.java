@@ -15,6 +15,7 @@ import org.pdtoolkit.net.tls.CipherSuites;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFileException;
 import org.pdtoolkit.net.tls.TlsFiles;
+import org.pdtoolkit.storage.support.FileAccess;
 
 /** Validates certificates, keys and token options by loading the files as a real start would. */
 final class SecurityValidator {
@@ -108,7 +109,7 @@ final class SecurityValidator {
                         Duration.ofMillis(token.ttlMillis()));
             }
         } catch (ConfigValueException | IllegalArgumentException e) {
-            errors.add(e.getMessage());
+            errors.add(FileAccess.explain(e).map("auth-token: "::concat).orElse(e.getMessage()));
         }
         if (config.find(ConfigSchema.CLIENT_CERT_AUTH).orElseThrow()
                 && config.security().caCert().isEmpty()) {
@@ -272,7 +273,17 @@ final class SecurityValidator {
     private void checkReadable(ConfigKey<Path> option, List<String> findings) {
         config.find(option)
                 .filter(file -> !isReadable(file))
-                .ifPresent(file -> findings.add(option + ": cannot read file " + file));
+                .ifPresent(
+                        file -> findings.add(option + ": cannot read file " + whyUnreadable(file)));
+    }
+
+    private static String whyUnreadable(Path file) {
+        try {
+            FileAccess.requireReadable(file);
+            return file + (Files.isDirectory(file) ? ": it is a directory" : ": it does not exist");
+        } catch (IOException e) {
+            return e.getMessage();
+        }
     }
 
     private boolean isReadable(Path file) {

@@ -1,14 +1,11 @@
 package org.pdtoolkit.config;
 
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 
-/** Reads text files in UTF-8, or in UTF-16 if they start with its byte order mark. */
+/** Decodes text files in UTF-8, or in UTF-16 if they start with its byte order mark. */
 final class TextFile {
     private TextFile() {}
 
@@ -17,8 +14,7 @@ final class TextFile {
      *
      * @throws CharacterCodingException if the content is not valid in its encoding
      */
-    static String read(Path file) throws IOException {
-        byte[] bytes = Files.readAllBytes(file);
+    static String decode(byte[] bytes) throws CharacterCodingException {
         Charset charset = StandardCharsets.UTF_8;
         if (begins(bytes, 0xFF, 0xFE)) {
             charset = StandardCharsets.UTF_16LE;

@@ -5,6 +5,8 @@ import java.net.URISyntaxException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.kv.group.MemberUrl;
 
@@ -39,6 +41,19 @@ final class Urls {
             throw new ConfigValueException(String.join("; ", problems));
         }
         return List.copyOf(urls);
+    }
+
+    /**
+     * Rewrites a list of endpoints that etcd's client accepts into one for {@link #parseList}:
+     * removes repeated entries, and gives {@code HOST:PORT} the scheme of {@code ownUrls}.
+     */
+    static String completeList(String text, String ownUrls) {
+        String scheme = ownUrls.contains("https://") ? "https://" : "http://";
+        return Stream.of(text.split(",", -1))
+                .map(String::strip)
+                .map(item -> item.matches("[^/]+:\\d+") ? scheme + item : item)
+                .distinct()
+                .collect(Collectors.joining(","));
     }
 
     /** Throws if the number of URLs exceeds the limit for one member. */

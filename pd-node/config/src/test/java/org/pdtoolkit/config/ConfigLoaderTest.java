@@ -118,7 +118,7 @@ class ConfigLoaderTest {
     @Test
     void anErrorNamesTheSourceThatWins() throws IOException {
         Map<String, String> variables = Map.of("PD_NODE_LEASE", "x", "ETCD_LEASE", "y");
-        String errors = refused(load(variables, "--config=" + file("lease = 0"))).stderrText();
+        String errors = refused(load(variables, "--config=" + file("lease = 3601"))).stderrText();
 
         assertTrue(errors.contains("1 problem:\n  PD_NODE_LEASE: "), errors);
     }

@@ -82,14 +82,22 @@ final class ManPages {
         item(
                 "\\fBPD_NODE_DEFAULT_NAME\\fR, \\fBPD_NODE_DEFAULT_DATA_DIR",
                 "Replace the defaults of name and data-dir; the systemd unit sets them. The"
-                        + " variables above override the file, with a warning; these do not.");
+                        + " variables above override the file, with a warning; these do not."
+                        + " For the file /etc/pd-node/NAME.toml, \\fB\\-\\-config\\-check\\fR"
+                        + " uses the unit's values and /etc/pd-node/NAME.env.");
         item(
                 "\\fBPD_NODE_JAVA_OPTS",
                 "Replaces the JVM's heap and collector flags of \\fBscripts/pd-node\\fR."
                         + " By default the heap may grow to half the memory of the machine or"
                         + " container, up to about 30 GiB; set it where several members or other"
                         + " services share a machine.");
-        item("\\fBJAVA_HOME", "The JDK to use, 17 or later. Default: the java on the PATH.");
+        item(
+                "\\fBPD_NODE_CLASS_PATH",
+                "Further jars, such as a storage backend, separated by colons.");
+        item(
+                "\\fBJAVA_HOME",
+                "The JDK to use, 17 or later. Default: the packaged runtime if there is one,"
+                        + " otherwise the java on the PATH.");
         item("\\fBJOURNAL_STREAM", "Set by systemd. Log lines then start with a syslog priority.");
         item(
                 "\\fBNOTIFY_SOCKET\\fR, \\fBWATCHDOG_USEC",
@@ -99,10 +107,10 @@ final class ManPages {
         item("\\fBSIGTERM\\fR, \\fBSIGINT", "Stop serving, give up leadership, and exit with 0.");
         item(
                 "\\fBSIGHUP",
-                "Under systemd, reload the configuration. The log level changes"
+                "Under systemd, reload the configuration. The log level and the roles change"
                         + " immediately, and the log lists the keys that need a restart."
                         + " Renewed certificates need no signal. Outside systemd, the same as"
-                        + " SIGTERM.");
+                        + " SIGTERM; use \\fBpdctl member reload\\fR there.");
         section("FILES");
         text(
                 "\\fIscripts/systemd/pd-node@.service\\fR is a systemd unit. The"
@@ -118,12 +126,16 @@ final class ManPages {
                 1,
                 "Startup failed or a fatal error occurred. The end of the log gives"
                         + " the cause.");
-        status(2, "The configuration is invalid. Nothing was started.");
+        status(
+                2,
+                "The configuration is invalid. Nothing was started. Under systemd, also a failed"
+                        + " start that a restart cannot fix, such as a wrong permission, damaged"
+                        + " data or invalid JVM options.");
         status(10, "The configuration uses an unsupported feature. Nothing was started.");
         status(
                 11,
-                "This member was removed from its cluster. Its data directory cannot"
-                        + " be reused.");
+                "This member was removed from its cluster. Its data cannot be reused;"
+                        + " \\fBpd-node storage repair\\fR adds it again as a new member.");
     }
 
     private void commandExamples() {
@@ -148,6 +160,8 @@ final class ManPages {
                 "pd-node --name pd1 --discovery-endpoints 10.0.0.1:2379 --discovery-token blue \\",
                 "  --client-urls http://10.0.1.11:2379 --peer-urls http://10.0.1.11:2380");
         section("SEE ALSO");
+        line(".BR pd-node\\-certs (8),");
+        line(".BR pd-node\\-snapshot (8),");
         line(".BR pd-node\\-storage (8),");
         line(".BR pd-node\\-stores (8),");
         line(".BR pd-node.conf (5),");
@@ -171,6 +185,10 @@ final class ManPages {
                 "Write durations as 500ms, 3s or 1m30s, and sizes as 1572864, 512KiB or"
                         + " 8GiB; KB, MB and GB are powers of 1024. Write a list as a"
                         + " comma-separated string or as an array.");
+        page.text(
+                "As in pd-server, 0 selects the default of lease, tick-interval,"
+                        + " election-interval, leader-priority-check-interval, tso-save-interval,"
+                        + " tso-update-physical-interval and log.file.max-size.");
         page.section("KEYS");
         for (Group group : Group.values()) {
             List<ConfigKey<?>> rows =

@@ -96,7 +96,7 @@ public enum ClusterErrors implements ErrorRow {
             "PD-1631",
             ErrorForm.header(ErrorType.REGION_NOT_FOUND, 404),
             "region not found",
-            "the region is not in this follower's cache: send the request to the leader"),
+            "this follower cannot look up the region: send the request to the leader"),
     RANGES_OVERLAP("PD-1632", refused(), "invalid key range, ranges overlapped", Hints.RANGES),
     RANGE_BACKWARDS("PD-1633", refused(), "invalid key range, start key > end key", Hints.RANGES),
     HOLE_BETWEEN_REGIONS(
@@ -127,7 +127,7 @@ public enum ClusterErrors implements ErrorRow {
             "PD-1643",
             refused().named("cluster:ErrSchedulingIsHalted"),
             "scheduling is halted",
-            "set halt-scheduling to false"),
+            "set halt-scheduling to false, or wait for the running unsafe recovery to" + " finish"),
     SPLIT_DISABLED(
             "PD-1644",
             refused().named("scheduler:ErrSchedulerTiKVSplitDisabled"),
@@ -238,7 +238,8 @@ public enum ClusterErrors implements ErrorRow {
 
     private static final class Hints {
         static final String STORE = "list the store ids with 'pdctl store'";
-        static final String STORE_BUG = "the store sent a malformed request";
+        static final String STORE_BUG =
+                "the store sent a malformed request: check its version and its log";
         static final String REGION = "list the region ids with 'pdctl region'";
         static final String RANGES = "send non-overlapping ranges in ascending key order";
         static final String HOLE =

@@ -37,8 +37,10 @@ public enum ConfigErrors implements ErrorRow {
             "PD-1808",
             refused(400),
             "need to clean up TTL first for %s",
-            "wait until the temporary value expires, or delete it with ttlSecond=0"),
-    OUT_OF_RANGE("PD-1809", refused(400), "%s cannot be %s: it must be %s", Hints.RANGE),
+            "wait until the temporary value expires, or delete it with"
+                    + " 'pdctl config delete temporary'"),
+    OUT_OF_RANGE(
+            "PD-1809", refused(400), "%s cannot be %s: it must be %s", "choose an allowed value"),
     TOO_LARGE(
             "PD-1810",
             refused(400),
@@ -67,7 +69,7 @@ public enum ConfigErrors implements ErrorRow {
             "PD-1821",
             refused(500),
             "%s does not match format \"%s\"",
-            "labels may contain only letters, digits and - _ . /"),
+            "use letters, digits and - _ . /, and start and end a key with a letter" + " or digit"),
     ISOLATION_LEVEL(
             "PD-1822",
             refused(500),
@@ -108,7 +110,11 @@ public enum ConfigErrors implements ErrorRow {
             refused(500),
             "dashboard address %s is not the client url of any member",
             "use auto, none, or a client URL from 'pdctl member'"),
-    ONLY_LOG_LEVEL("PD-1833", refused(400), "only support changing log level", Hints.SHOW),
+    ONLY_LOG_LEVEL(
+            "PD-1833",
+            refused(400),
+            "only support changing log level",
+            "set log.level; the other log settings need a restart"),
     LOG_LEVEL(
             "PD-1834",
             refused(400),
@@ -126,14 +132,22 @@ public enum ConfigErrors implements ErrorRow {
             refused(500).named("semver:ErrSemverNewVersion"),
             "%1$s: %1$s",
             "use a semantic version, such as 8.5.0"),
-    VERSION_MISSING("PD-1838", refused(400), "not set cluster-version", Hints.SHOW),
+    VERSION_MISSING(
+            "PD-1838",
+            refused(400),
+            "not set cluster-version",
+            "send the field cluster-version, with a version such as 8.5.0"),
     LABEL_ACTION("PD-1839", refused(500), "unknown action %s", "the actions are set and delete"),
-    CONTROLLER_UNKNOWN("PD-1840", refused(400), "controller config item %s not found", Hints.SHOW),
+    CONTROLLER_UNKNOWN(
+            "PD-1840",
+            refused(400),
+            "controller config item %s not found",
+            "'pdctl resource-manager config controller show' shows the controller's" + " settings"),
     CONTROLLER_PART(
             "PD-1841",
             refused(400),
             "can't update controller child item %s, only top-level items are allowed",
-            "use 'pdctl resource-manager' to set nested items"),
+            "set a nested item with 'pdctl resource-manager config controller set'"),
     CONTROLLER_FAILED(
             "PD-1842", refused(400), "failed to update controller config: %s", Hints.SHOW),
     PREFIX_ALONE("PD-1843", refused(400), "cannot update config prefix %s", Hints.SHOW),
@@ -157,8 +171,9 @@ public enum ConfigErrors implements ErrorRow {
 
     private static final class Hints {
         static final String URL = "include a scheme and a host, such as http://10.0.0.1:2379";
-        static final String SHOW = "GET /pd/api/v1/config shows all settings and their formats";
-        static final String RANGE = "choose a value in the allowed range";
+        static final String SHOW =
+                "'pdctl config show all' shows the settings with their current values";
+        static final String RANGE = "pd-node.conf(5) gives the range of each setting";
         static final String RULE =
                 "update the placement rules instead, with 'pdctl config placement-rules'";
     }

@@ -71,6 +71,23 @@ public enum DataErrors implements ErrorRow {
             refused(""),
             "the GC safe point in key %s cannot be parsed: %s",
             "delete the key with etcdctl; the next GC run writes it again"),
+    GC_SAFE_POINT_HELD(
+            "PD-1713",
+            refused(""),
+            "the GC safe point is withheld until GC advances it to %s, because PD was restored or"
+                    + " forced to a new cluster and its value may be out of date",
+            "see 'pdctl gc-state hold'"),
+    GC_HOLD_STORES_RUNNING(
+            "PD-1714",
+            ErrorForm.header(ErrorType.UNKNOWN, 409),
+            "stores %s have not restarted since PD's recovery, and may panic on the stored GC safe"
+                    + " point",
+            "restart these stores, or wait until GC advances the safe point"),
+    GC_HOLD_LEADER_NEW(
+            "PD-1715",
+            ErrorForm.header(ErrorType.UNKNOWN, 409),
+            "the PD leader is too new to have heard from every running store",
+            "try again in 20 seconds"),
 
     // Errors about keyspaces.
     KEYSPACE_NOT_FOUND(
@@ -140,7 +157,11 @@ public enum DataErrors implements ErrorRow {
             refused("keyspace:ErrRegionSplitTimeout"),
             "region split timeout",
             "check that the stores are up, or set keyspace.wait-region-split to false"),
-    KEYSPACE_INCOMPLETE("PD-1734", refused(""), "keyspace %s is empty", Hints.KEYSPACE_ID),
+    KEYSPACE_INCOMPLETE(
+            "PD-1734",
+            refused(""),
+            "keyspace %s is empty",
+            "send both the keyspace's id and its name"),
     KEYSPACE_UNREADABLE(
             "PD-1735",
             refused(""),
@@ -162,7 +183,7 @@ public enum DataErrors implements ErrorRow {
             "PD-1742",
             failed("resourcemanager:ErrKeyspaceNotExists", 404),
             "the keyspace does not exist with id %s",
-            Hints.GROUPS),
+            Hints.KEYSPACES),
     RESOURCE_KEYSPACE_UNKNOWN(
             "PD-1749",
             failed("resourcemanager:ErrKeyspaceNotExistsByName", 404),
@@ -290,7 +311,8 @@ public enum DataErrors implements ErrorRow {
         static final String KEYSPACE_NAME =
                 "use 1 to 20 letters, digits, hyphens or underscores; DEFAULT is reserved";
         static final String KEYSPACE_ID = "use a keyspace id from 1 to 16777215";
-        static final String GROUPS = "list the resource groups to check the name";
+        static final String GROUPS =
+                "list the resource groups with GET /resource-manager/api/v1/config/groups";
         static final String GROUP_SETTINGS =
                 "use RU mode, a name of at most 32 characters, and a priority from 0 to 16";
         static final String BARRIER_TS =

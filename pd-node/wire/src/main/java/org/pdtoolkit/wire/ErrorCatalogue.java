@@ -48,17 +48,21 @@ public enum ErrorCatalogue implements ErrorRow {
             "PD-1006",
             grpc(Status.Code.UNAVAILABLE, 503).named("apiutil:ErrRedirectNoLeader"),
             "redirect finds no leader",
-            "no PD leader was elected in time: check that a majority of members is up"),
+            "no PD leader was elected in time: check with 'pdctl health' that a"
+                    + " majority of members is up, then retry"),
     REDIRECT_FAILED(
             "PD-1007",
             grpc(Status.Code.UNAVAILABLE, 500).named("apiutil:ErrRedirect"),
             "redirect failed",
-            "the leader's client URLs cannot be reached from this member"),
+            "this member cannot reach the leader's client URLs, or the leader has"
+                    + " just failed: check 'pdctl health', and whether a write took effect,"
+                    + " before you retry"),
     LEADER_NIL(
             "PD-1008",
             grpc(Status.Code.UNAVAILABLE, 503).named("server:ErrLeaderNil"),
             "leader is nil",
-            Hints.ASK_LEADER),
+            "the cluster has no PD leader: check with 'pdctl health' that a majority"
+                    + " of members is up, then retry"),
     FORWARD_HOST_NOT_LEADER(
             "PD-1009",
             grpc(Status.Code.INVALID_ARGUMENT, 400),
@@ -134,12 +138,12 @@ public enum ErrorCatalogue implements ErrorRow {
             "PD-1201",
             header(ErrorType.NOT_BOOTSTRAPPED, 500),
             "cluster is not bootstrapped",
-            "start a TiKV store; the first store bootstraps the cluster"),
+            Hints.BOOTSTRAP),
     CLUSTER_NOT_BOOTSTRAPPED(
             "PD-1202",
             header(ErrorType.NOT_BOOTSTRAPPED, 500).named("cluster:ErrNotBootstrapped"),
             "TiKV cluster not bootstrapped, please start TiKV first",
-            "start a TiKV store; the first store bootstraps the cluster"),
+            Hints.BOOTSTRAP),
     ALREADY_BOOTSTRAPPED(
             "PD-1203",
             header(ErrorType.ALREADY_BOOTSTRAPPED, 409),
@@ -178,7 +182,8 @@ public enum ErrorCatalogue implements ErrorRow {
             "PD-1302",
             header(ErrorType.UNKNOWN, 500).named("idalloc:ErrIDExhausted"),
             "id exhausted",
-            "request fewer ids at a time"),
+            "the request asks for too many ids, or contains an id that is too large"
+                    + " for the id allocator: check its counts and ids"),
     MEMBER_NOT_FOUND(
             "PD-1303",
             grpc(Status.Code.NOT_FOUND, 404),
@@ -188,7 +193,8 @@ public enum ErrorCatalogue implements ErrorRow {
             "PD-1304",
             grpc(Status.Code.FAILED_PRECONDITION, 500),
             "no valid pd to transfer etcd leader",
-            "choose a member that is up and is not a learner"),
+            "choose another member that is up and is not a learner; 'pdctl member"
+                    + " list' shows the members"),
     BAD_LEADER_PRIORITY(
             "PD-1305",
             grpc(Status.Code.INVALID_ARGUMENT, 400),
@@ -227,7 +233,7 @@ public enum ErrorCatalogue implements ErrorRow {
             "PD-1403",
             grpc(Status.Code.NOT_FOUND, 404),
             "Not Found",
-            "the JSON gateway has no such path; see docs/ETCD.md"),
+            "the JSON gateway has no such path; its paths are etcd's, such as" + " /v3/kv/range"),
     GATEWAY_METHOD_WRONG(
             "PD-1404",
             grpc(Status.Code.UNIMPLEMENTED, 501),
@@ -257,14 +263,36 @@ public enum ErrorCatalogue implements ErrorRow {
             "send writes to a member, or to a proxy started with --proxy on"),
 
     // The key-value store, with etcd's messages.
-    ETCD_KEY_EMPTY("PD-2001", invalid(), "etcdserver: key is not provided", Hints.REQUEST),
-    ETCD_KEY_NOT_FOUND("PD-2002", invalid(), "etcdserver: key not found", Hints.REQUEST),
-    ETCD_VALUE_PROVIDED("PD-2003", invalid(), "etcdserver: value is provided", Hints.REQUEST),
-    ETCD_LEASE_PROVIDED("PD-2004", invalid(), "etcdserver: lease is provided", Hints.REQUEST),
+    ETCD_KEY_EMPTY(
+            "PD-2001",
+            invalid(),
+            "etcdserver: key is not provided",
+            "send a key that is not empty"),
+    ETCD_KEY_NOT_FOUND(
+            "PD-2002",
+            invalid(),
+            "etcdserver: key not found",
+            "ignore_value and ignore_lease need an existing key"),
+    ETCD_VALUE_PROVIDED(
+            "PD-2003",
+            invalid(),
+            "etcdserver: value is provided",
+            "send either a value or ignore_value"),
+    ETCD_LEASE_PROVIDED(
+            "PD-2004",
+            invalid(),
+            "etcdserver: lease is provided",
+            "send either a lease or ignore_lease"),
     ETCD_TOO_MANY_OPS(
-            "PD-2005", invalid(), "etcdserver: too many operations in txn request", Hints.REQUEST),
+            "PD-2005",
+            invalid(),
+            "etcdserver: too many operations in txn request",
+            "split the transaction"),
     ETCD_DUPLICATE_KEY(
-            "PD-2006", invalid(), "etcdserver: duplicate key given in txn request", Hints.REQUEST),
+            "PD-2006",
+            invalid(),
+            "etcdserver: duplicate key given in txn request",
+            "write each key only once in a branch of the transaction"),
     ETCD_COMPACTED(
             "PD-2007",
             grpc(Status.Code.OUT_OF_RANGE, 400),
@@ -289,9 +317,12 @@ public enum ErrorCatalogue implements ErrorRow {
             "PD-2011",
             grpc(Status.Code.OUT_OF_RANGE, 400),
             "etcdserver: too large lease TTL",
-            Hints.REQUEST),
+            "request a shorter TTL"),
     ETCD_REQUEST_TOO_LARGE(
-            "PD-2012", invalid(), "etcdserver: request is too large", "split the request"),
+            "PD-2012",
+            invalid(),
+            "etcdserver: request is too large",
+            "split the request, or raise max-request-bytes"),
     // etcd defines RESOURCE_EXHAUSTED for this error but sends UNKNOWN, which clients expect.
     ETCD_TOO_MANY_REQUESTS(
             "PD-2013",
@@ -302,7 +333,7 @@ public enum ErrorCatalogue implements ErrorRow {
             "PD-2014",
             unavailable(),
             "etcdserver: no leader",
-            "check that a majority of members is up and connected"),
+            "check with 'pdctl health' that a majority of members is up, then retry"),
     ETCD_BAD_TRANSFEREE(
             "PD-2019",
             precondition(),
@@ -325,7 +356,8 @@ public enum ErrorCatalogue implements ErrorRow {
             "PD-2022",
             grpc(Status.Code.RESOURCE_EXHAUSTED, 429),
             "etcdserver: mvcc: database space exceeded",
-            "compact and defragment, or raise quota-backend-bytes; then disarm the alarm"),
+            "delete keys, compact and defragment, or raise quota-backend-bytes; the"
+                    + " alarm clears below 90% of the quota"),
     ETCD_WATCH_CANCELED(
             "PD-2023", canceled(), "etcdserver: watch canceled", "open the watch again"),
 
@@ -345,14 +377,18 @@ public enum ErrorCatalogue implements ErrorRow {
             "PD-2026",
             unknown(),
             "etcdserver: re-configuration failed due to not enough started members",
-            "start the previously added members, then retry"),
+            "the change would leave too few started members for a quorum: start the"
+                    + " members that were added but never ran, or remove them"),
     ETCD_MEMBER_URLS(
-            "PD-2027", invalid(), "etcdserver: given member URLs are invalid", Hints.REQUEST),
+            "PD-2027",
+            invalid(),
+            "etcdserver: given member URLs are invalid",
+            "send peer URLs with a scheme, a host and a port, such as" + " http://10.0.0.1:2380"),
     ETCD_MEMBER_NOT_FOUND(
             "PD-2028",
             grpc(Status.Code.NOT_FOUND, 404),
             "etcdserver: member not found",
-            "list the member ids with 'etcdctl member list'"),
+            "list the members with 'pdctl member list' or 'etcdctl member list'"),
     ETCD_NOT_LEARNER(
             "PD-2029",
             precondition(),
@@ -367,7 +403,7 @@ public enum ErrorCatalogue implements ErrorRow {
             "PD-2031",
             precondition(),
             "etcdserver: too many learner members in cluster",
-            "promote or remove a learner first"),
+            "promote or remove a learner first, or raise max-learners"),
     ETCD_CLUSTER_ID_MISMATCH(
             "PD-2032",
             precondition(),
@@ -383,18 +419,30 @@ public enum ErrorCatalogue implements ErrorRow {
             "etcdserver: root user does not have root role",
             "grant the role root to the user root"),
     ETCD_USER_EXISTS(
-            "PD-2035", precondition(), "etcdserver: user name already exists", Hints.REQUEST),
+            "PD-2035",
+            precondition(),
+            "etcdserver: user name already exists",
+            "choose another name; 'etcdctl user list' shows the users"),
     ETCD_USER_EMPTY(
             "PD-2036",
             invalid(),
             "etcdserver: user name is empty",
             "send a user name, or a token if authentication is enabled"),
     ETCD_USER_NOT_FOUND(
-            "PD-2037", precondition(), "etcdserver: user name not found", Hints.REQUEST),
+            "PD-2037",
+            precondition(),
+            "etcdserver: user name not found",
+            "list the users with 'etcdctl user list'"),
     ETCD_ROLE_EXISTS(
-            "PD-2038", precondition(), "etcdserver: role name already exists", Hints.REQUEST),
+            "PD-2038",
+            precondition(),
+            "etcdserver: role name already exists",
+            "choose another name; 'etcdctl role list' shows the roles"),
     ETCD_ROLE_NOT_FOUND(
-            "PD-2039", precondition(), "etcdserver: role name not found", Hints.REQUEST),
+            "PD-2039",
+            precondition(),
+            "etcdserver: role name not found",
+            "list the roles with 'etcdctl role list'"),
     ETCD_ROLE_EMPTY("PD-2040", invalid(), "etcdserver: role name is empty", Hints.REQUEST),
     ETCD_AUTH_FAILED(
             "PD-2041",
@@ -407,17 +455,17 @@ public enum ErrorCatalogue implements ErrorRow {
             "PD-2043",
             grpc(Status.Code.PERMISSION_DENIED, 403),
             "etcdserver: permission denied",
-            "the user needs a role with that permission"),
+            "authenticate as an etcd user that has a role with this permission"),
     ETCD_ROLE_NOT_GRANTED(
             "PD-2044",
             precondition(),
             "etcdserver: role is not granted to the user",
-            Hints.REQUEST),
+            "list the user's roles with 'etcdctl user get'"),
     ETCD_PERMISSION_NOT_GRANTED(
             "PD-2045",
             precondition(),
             "etcdserver: permission is not granted to the role",
-            Hints.REQUEST),
+            "list the role's permissions with 'etcdctl role get'"),
     ETCD_AUTH_NOT_ENABLED(
             "PD-2046",
             precondition(),
@@ -461,7 +509,8 @@ public enum ErrorCatalogue implements ErrorRow {
             "PD-2054",
             unavailable(),
             "etcdserver: unhealthy cluster",
-            "wait until a majority of members has been connected for five seconds"),
+            "the other members must have been connected for five seconds: check"
+                    + " 'pdctl health', then retry"),
     ETCD_CORRUPT(
             "PD-2055",
             grpc(Status.Code.DATA_LOSS, 500),
@@ -481,7 +530,7 @@ public enum ErrorCatalogue implements ErrorRow {
             "PD-2058",
             invalid(),
             "etcdserver: invalid downgrade target version",
-            "the target must be exactly one minor version lower"),
+            "pd-node implements one version of the etcd API and accepts no downgrade" + " target"),
     ETCD_DOWNGRADE_NO_VERSION(
             "PD-2059",
             precondition(),
@@ -533,7 +582,12 @@ public enum ErrorCatalogue implements ErrorRow {
             "the leadership was lost: campaign again"),
     ETCD_ELECTION_LEADER_MISSING(
             "PD-2071", unknown(), "\"leader\" field must be provided", Hints.REQUEST),
-    ETCD_DEADLINE("PD-2072", deadline(), "context deadline exceeded", Hints.OUTCOME_UNKNOWN),
+    ETCD_DEADLINE(
+            "PD-2072",
+            deadline(),
+            "context deadline exceeded",
+            "no leader accepted the write in time, so nothing was written: check with"
+                    + " 'pdctl health' that a majority of members is up, then retry"),
     ETCD_MESSAGE_TOO_LARGE(
             "PD-2073",
             grpc(Status.Code.RESOURCE_EXHAUSTED, 429),
@@ -616,8 +670,12 @@ public enum ErrorCatalogue implements ErrorRow {
 
     private static final class Hints {
         static final String ASK_LEADER =
-                "send the request to the PD leader, which GetMembers returns";
-        static final String STORE_BUG = "the store sent a malformed bootstrap request";
+                "send the request to the leader, which 'pdctl member' and GetMembers show";
+        static final String STORE_BUG =
+                "the store sent a malformed bootstrap request: check its version and its" + " log";
+        static final String BOOTSTRAP =
+                "a new cluster is bootstrapped by its first TiKV store: start one; in a"
+                        + " running cluster, send the request to the PD leader";
         static final String REQUEST = "correct the request";
         static final String OUTCOME_UNKNOWN =
                 "a write may or may not have been applied: read the state before retrying";

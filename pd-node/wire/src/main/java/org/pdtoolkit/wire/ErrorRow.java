@@ -61,13 +61,18 @@ public interface ErrorRow {
 
     /** Returns a gRPC status whose description is {@link #text}. */
     default Status status(Object... arguments) {
-        return grpcCode().toStatus().withDescription(text(arguments));
+        return attachTo(grpcCode().toStatus().withDescription(text(arguments)));
     }
 
     /**
      * Returns a gRPC status whose description is {@link #namedText}, like PD's normalized errors.
      */
     default Status namedStatus(Object... arguments) {
-        return grpcCode().toStatus().withDescription(namedText(arguments));
+        return attachTo(grpcCode().toStatus().withDescription(namedText(arguments)));
+    }
+
+    /** Returns the status with this entry's {@link ErrorDetails}, for the trailers of the call. */
+    default Status attachTo(Status status) {
+        return status.withCause(ErrorDetails.of(this));
     }
 }

@@ -13,12 +13,21 @@ public enum RequestErrors implements ErrorRow {
             refused(400),
             "strconv.%s: parsing \"%s\": %s",
             "send an integer, or true or false for a boolean parameter"),
-    URL("PD-1902", refused(400), "invalid URL escape \"%s\"", "encode % as %25 in paths"),
+    URL(
+            "PD-1902",
+            refused(400),
+            "invalid URL escape \"%s\"",
+            "encode % as %25 in paths and parameters"),
     QUERY_MISSING(
             "PD-1903",
             refused(400),
             "need query parameters",
             "send the query parameter id or action"),
+    QUERY_INVALID(
+            "PD-1900",
+            refused(400),
+            "invalid %s '%s': expected %s",
+            "correct this query parameter"),
 
     // Unsafe recovery.
     RECOVERY_RUNNING(
@@ -46,6 +55,11 @@ public enum RequestErrors implements ErrorRow {
             refused(500).named(Hints.RECOVERY),
             "invalid input store %s is up and connected",
             "unsafe recovery removes only permanently failed stores: stop the store first"),
+    RECOVERY_STORES_UNREGISTERED(
+            "PD-1999",
+            refused(500).named(Hints.RECOVERY),
+            "PD has no record of stores %s, which may hold data that the recovery would replace",
+            "restart these stores, so that they register; if they are lost, list them as failed"),
     RECOVERY_STORES(
             "PD-1975", refused(400), "Store ids are invalid", "send a list of integer store ids"),
     RECOVERY_OPTION(
@@ -74,7 +88,8 @@ public enum RequestErrors implements ErrorRow {
             "PD-1906",
             refused(410).named("core:ErrStoreRemoved"),
             "store %s has been removed",
-            "a removed store cannot rejoin: restart it with an empty data directory"),
+            "the store is a tombstone and cannot be changed; to use its host again,"
+                    + " start TiKV with an empty data directory"),
     STORE_DESTROYED(
             "PD-1907",
             refused(400).named("core:ErrStoreDestroyed"),
@@ -90,6 +105,16 @@ public enum RequestErrors implements ErrorRow {
             refused(400).named("core:ErrNoStoreForRegionLeader"),
             "can not remove store %s since there are no extra up store to store the leader",
             "no other store accepts leaders: check the evict-leader-scheduler"),
+    MAINTENANCE_INVALID(
+            "PD-1990",
+            refused(400),
+            "invalid %s: expected %s",
+            "see 'pdctl store maintenance --help'"),
+    MAINTENANCE_UNSAFE(
+            "PD-1991",
+            refused(409),
+            "%s must not stop now: %s",
+            "name fewer stores, or wait until the other stores are back and have caught up"),
     STORE_INVALID_ID(
             "PD-1910",
             refused(500).named("cluster:ErrInvalidStoreID"),
@@ -143,8 +168,7 @@ public enum RequestErrors implements ErrorRow {
             "PD-1922",
             refused(400),
             "current store limit version:%s not support %s limit",
-            "store limits in peers per minute can be read or set only if"
-                    + " store-limit-version is v1"),
+            "these limits apply only after 'pdctl config set store-limit-version v1'"),
     RATE_UNSET(
             "PD-1923",
             refused(400),
@@ -226,7 +250,8 @@ public enum RequestErrors implements ErrorRow {
             "PD-1941",
             refused(500).named("operator:ErrAddOperator"),
             "failed to add operator, maybe already have one",
-            "the region already has an operator: cancel it or wait"),
+            "'pdctl operator show' lists the running operators: cancel the region's"
+                    + " operator or wait; a store limit can also reject an operator"),
     STORE_UNHEALTHY(
             "PD-1942",
             refused(500).named("core:ErrStoreUnhealthy"),
@@ -237,7 +262,11 @@ public enum RequestErrors implements ErrorRow {
             refused(500).named("core:ErrStoreRemoved"),
             "store %s has been removed",
             "choose another store"),
-    NO_PEER("PD-1944", refused(500), "region has no %s in store %s", Hints.REGIONS),
+    NO_PEER(
+            "PD-1944",
+            refused(500),
+            "region has no %s in store %s",
+            "list the region's peers with 'pdctl region ID'"),
     PEER_EXISTS(
             "PD-1945",
             refused(500),
@@ -275,7 +304,7 @@ public enum RequestErrors implements ErrorRow {
             "PD-1952",
             refused(500).named("checker:ErrCheckerNotFound"),
             "checker not found",
-            "the checkers are learner, replica, rule, split, merge and joint-state"),
+            "the checkers are learner, replica, rule, split, merge, joint-state and" + " affinity"),
     PAUSE_MISSING(
             "PD-1953",
             refused(400),
@@ -324,12 +353,12 @@ public enum RequestErrors implements ErrorRow {
             "PD-1959",
             refused(412).named("placement:ErrPlacementDisabled"),
             "placement rules feature is disabled",
-            "set enable-placement-rules to true"),
+            "enable them with 'pdctl config placement-rules enable'"),
     RULE_UNKNOWN(
             "PD-1960",
             refused(404).named("placement:ErrRuleNotFound"),
             "rule not found",
-            "list the placement rules to check the group and id"),
+            "list the rules with 'pdctl config placement-rules show'"),
     RULE_GROUP_DIFFERS(
             "PD-1961",
             refused(400),
@@ -348,7 +377,11 @@ public enum RequestErrors implements ErrorRow {
             "list the keyspaces with 'pdctl keyspace list'"),
 
     // Cluster restore.
-    RESTORE_VALUE("PD-1965", refused(400), "invalid %s value", "send tso as a decimal string"),
+    RESTORE_VALUE(
+            "PD-1965",
+            refused(400),
+            "invalid %s value",
+            "send tso as a decimal string, and force-use-larger as true or false"),
     TIMESTAMP(
             "PD-1966",
             refused(403).named("tso:ErrResetUserTimestamp"),

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.Metadata;
 import io.grpc.Status;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,20 +17,49 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class ErrorCatalogueTest {
+    static Stream<ErrorRow> rows() {
+        return Stream.<ErrorRow[]>of(
+                        ErrorCatalogue.values(),
+                        ClusterErrors.values(),
+                        ConfigErrors.values(),
+                        DataErrors.values(),
+                        GroupErrors.values(),
+                        RequestErrors.values())
+                .flatMap(Stream::of);
+    }
+
     @Test
     void codesAreUnique() {
         Set<String> seen = new HashSet<>();
-        for (ErrorCatalogue row : ErrorCatalogue.values()) {
-            assertTrue(seen.add(row.code()), row.code());
-        }
+        rows().forEach(row -> assertTrue(seen.add(row.code()), row.code()));
+    }
+
+    @Test
+    void everyHintFitsAHeaderUnchanged() {
+        rows().forEach(row -> assertEquals(row.hint(), ErrorDetails.of(row).hint()));
+    }
+
+    @Test
+    void anotherMembersHintIsMadeFitForAHeader() {
+        Metadata trailers = new Metadata();
+        ErrorDetails.of(ErrorCatalogue.NOT_LEADER).writeTo(trailers);
+        trailers.put(
+                Metadata.Key.of(ErrorDetails.HINT_HEADER, Metadata.ASCII_STRING_MARSHALLER),
+                "a\r\nb" + "x".repeat(10_000));
+
+        Status status = ErrorDetails.statusOf(Status.UNKNOWN.asRuntimeException(trailers));
+
+        ErrorDetails details = ErrorDetails.find(status).orElseThrow();
+        assertEquals("PD-1001", details.code());
+        assertEquals("a??b" + "x".repeat(296), details.hint());
     }
 
     @ParameterizedTest
-    @EnumSource
-    void everyRowIsAFailureWithAHintAndAnHttpStatus(ErrorCatalogue row) {
+    @MethodSource("rows")
+    void everyRowIsAFailureWithAHintAndAnHttpStatus(ErrorRow row) {
         assertTrue(row.code().matches("PD-\\d{4}"));
         assertFalse(row.hint().isBlank());
         assertFalse(row.grpcCode() == Status.Code.OK);

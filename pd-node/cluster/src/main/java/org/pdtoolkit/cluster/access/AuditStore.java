@@ -134,14 +134,14 @@ public final class AuditStore {
          * @return true if the record is stored, false if the caller should retry; never fails
          */
         public CompletableFuture<Boolean> attempt() {
-            if (headKey().equals(new KeyPath(0).of(KeyPath.AUDIT_HEAD))) {
+            if (!knowsClusterId()) {
                 // The key contains the cluster id, which this member does not know yet.
                 return CompletableFuture.completedFuture(false);
             }
             CompletableFuture<Op.Txn> next =
                     sent != null
                             ? CompletableFuture.completedFuture(sent)
-                            : head().thenApply(this::transaction);
+                            : head(false).thenApply(this::transaction);
             return next.thenCompose(kv::txn)
                     .handle((result, failure) -> failure == null && isStored(result));
         }
@@ -181,13 +181,32 @@ public final class AuditStore {
 
     /** Returns up to {@code limit} records with numbers below {@code before}, newest first. */
     public CompletableFuture<List<Entry>> read(long before, int limit) {
-        return head().thenCompose(head -> read(head, before, limit));
+        return read(before, limit, false);
     }
 
-    private CompletableFuture<List<Entry>> read(Head head, long before, int limit) {
+    /**
+     * Like {@link #read(long, int)}.
+     *
+     * @param serializable whether to read this member's copy, which needs no quorum
+     */
+    public CompletableFuture<List<Entry>> read(long before, int limit, boolean serializable) {
+        // Without the cluster id, a local read would find no records instead of failing.
+        boolean local = serializable && knowsClusterId();
+        return head(local).thenCompose(head -> read(head, before, limit, local));
+    }
+
+    private boolean knowsClusterId() {
+        return !headKey().equals(new KeyPath(0).of(KeyPath.AUDIT_HEAD));
+    }
+
+    private CompletableFuture<OpResult.Range> range(Op.Range range, boolean local) {
+        return kv.range(local ? range.asSerializable() : range);
+    }
+
+    private CompletableFuture<List<Entry>> read(Head head, long before, int limit, boolean local) {
         long newest = Math.min(head.number(), before - 1);
         long oldest = 1 + Math.max(0, Math.max(newest - limit, head.number() - KEPT_MAX));
-        return records(oldest, newest + 2)
+        return records(oldest, newest + 2, local)
                 .thenApplyAsync(found -> verify(found, head, newest, oldest), executor);
     }
 
@@ -219,23 +238,23 @@ public final class AuditStore {
      * key is missing or invalid, takes the number from the last stored record, so that no record is
      * ever overwritten.
      */
-    private CompletableFuture<Head> head() {
-        return kv.range(Op.Range.of(headKey()))
+    private CompletableFuture<Head> head(boolean local) {
+        return range(Op.Range.of(headKey()), local)
                 .thenApply(found -> Head.of(found.first()))
                 .thenCompose(
                         head ->
                                 head.number() > 0
                                         ? CompletableFuture.completedFuture(head)
-                                        : recover(head));
+                                        : recover(head, local));
     }
 
-    private CompletableFuture<Head> recover(Head lost) {
-        return records(1, Long.MAX_VALUE)
+    private CompletableFuture<Head> recover(Head lost, boolean local) {
+        return records(1, Long.MAX_VALUE, local)
                 .thenApply(all -> new Head(all.isEmpty() ? 0 : all.lastKey(), "", lost.revision()));
     }
 
-    private CompletableFuture<TreeMap<Long, Bytes>> records(long from, long until) {
-        return kv.range(Op.Range.of(new KeyRange(key(from), key(until))))
+    private CompletableFuture<TreeMap<Long, Bytes>> records(long from, long until, boolean local) {
+        return range(Op.Range.of(new KeyRange(key(from), key(until))), local)
                 .thenApply(AuditStore::byNumber);
     }
 

@@ -13,7 +13,7 @@ public enum Role {
     ADMIN,
     /** Calls what TiKV, TiFlash, TiDB and their tools need. */
     STORE,
-    /** A PD member, which joins the cluster and forwards its clients' requests. */
+    /** A PD member, which joins, changes its own entry and forwards its clients' requests. */
     MEMBER,
     /** A node in proxy mode, which forwards its clients' requests. */
     PROXY;

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,6 +18,8 @@ import org.pdtoolkit.cluster.operator.OperatorRequests;
 import org.pdtoolkit.cluster.operator.RegionRequests;
 import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.settings.ControllerSettings;
+import org.pdtoolkit.cluster.store.RecoveryRequests;
+import org.pdtoolkit.cluster.store.StoreDirectory;
 import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.OpResult;
@@ -25,8 +28,11 @@ import org.pdtoolkit.placement.PdKv;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.forecast.ClusterStatus;
+import org.pdtoolkit.schedule.forecast.Outcome;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.Step;
+import org.pdtoolkit.schedule.recovery.UnsafeRecovery;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionReader;
 import org.pdtoolkit.schedule.scheduler.Schedulers;
@@ -35,12 +41,15 @@ import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
 
 /**
- * The dry run of one request. It stands in for the running cluster and the KV store, so the classes
- * that handle the real request validate it unchanged. Reads see the real state; writes are
- * collected instead of stored.
+ * A dry run. It stands in for the running cluster and the KV store, so the classes that handle the
+ * real request validate it unchanged. Reads see the real state; writes are collected instead of
+ * stored.
  *
  * <p>{@link #query} cannot intercept changes to state that is not persisted. Requests that make
  * such changes must use the methods of this class for operators and pauses, or must not run on it.
+ *
+ * <p>A dry run can span several requests that change stores, settings or rules: after {@link
+ * #assumeApplied}, reads see the collected writes.
  *
  * <p>The storage quota is not checked, because that check can raise the NOSPACE alarm.
  *
@@ -54,8 +63,22 @@ public final class DryRun implements PdScheduling, PdKv {
     private final List<Effect> effects = new CopyOnWriteArrayList<>();
     private final List<String> unchecked = new CopyOnWriteArrayList<>();
 
-    /** The records against which the request was validated. */
+    /** The paths that the reported requests have written. */
+    private final Set<String> paths = ConcurrentHashMap.newKeySet();
+
+    /** The records of the running cluster against which the first change was validated. */
+    private volatile Records stored = Records.NONE;
+
+    /** The records before the reported requests. */
     private volatile Records before = Records.NONE;
+
+    private volatile ClusterStatus status;
+
+    /** Null until the writes of a request are assumed to be applied. */
+    private volatile AssumedState assumed;
+
+    /** The unsafe recovery that the request would start, or null. */
+    private volatile UnsafeRecovery.Request recovery;
 
     /** Creates a dry run. {@code timer} schedules the retries of {@link #addOperator}. */
     public DryRun(PdScheduling cluster, PdKv kv, ScheduledExecutorService timer) {
@@ -66,14 +89,53 @@ public final class DryRun implements PdScheduling, PdKv {
 
     @Override
     public <T> CompletableFuture<T> change(Function<Scheduling, Change<T>> decision) {
+        if (assumed != null) {
+            return assumed.query(state -> collect(decision.apply(state)).apply(state));
+        }
         return cluster.change(
                 state -> {
-                    Change<T> change = decision.apply(state);
-                    cluster.validate(change.writes());
-                    before = cluster.records();
-                    writes.putAll(change.writes());
-                    return new Change<>(Map.of(), change.result());
+                    stored = cluster.records();
+                    before = stored;
+                    status = ClusterStatus.of(state);
+                    return new Change<>(Map.of(), collect(decision.apply(state)));
                 });
+    }
+
+    /** Collects the writes of a change, and returns the function that computes its result. */
+    private <T> Function<Scheduling, T> collect(Change<T> change) {
+        validate(change.writes());
+        writes.putAll(change.writes());
+        paths.addAll(change.writes().keySet());
+        // The result function of a recovery would start it in the running cluster.
+        return recovery == null ? change.result() : state -> null;
+    }
+
+    /**
+     * Makes later requests see the writes so far. Loads all rules, so do not call it on an event
+     * loop or the "regions" thread; later requests are handled on their caller's thread.
+     *
+     * @param reported whether {@link #preview} lists the changes so far. Its forecast covers them
+     *     in either case
+     */
+    public void assumeApplied(boolean reported) {
+        if (!writes.isEmpty()) {
+            AssumedState next = assumed == null ? new AssumedState(stored, status) : assumed;
+            next.apply(writes);
+            assumed = next;
+            writes.clear();
+        }
+        if (!reported) {
+            before = records();
+            paths.clear();
+            effects.clear();
+            unchecked.clear();
+        }
+    }
+
+    /** Checks that an unsafe recovery could start. */
+    public CompletableFuture<Void> startRecovery(UnsafeRecovery.Request request) {
+        recovery = request;
+        return new RecoveryRequests(this, new StoreDirectory(this), () -> 0).start(request);
     }
 
     /** Collects the writes of the settings that are stored outside the cluster metadata. */
@@ -126,7 +188,7 @@ public final class DryRun implements PdScheduling, PdKv {
 
     /** Checks that the region has a running operator to cancel. */
     public CompletableFuture<Void> cancelOperator(long regionId) {
-        return query(
+        return cluster.query(
                 state -> {
                     Operator running = state.operators().get(regionId);
                     if (running == null) {
@@ -153,7 +215,7 @@ public final class DryRun implements PdScheduling, PdKv {
 
     /** Checks that a scheduler can be paused, or resumed if {@code seconds} is 0. */
     public CompletableFuture<Void> pauseScheduler(String name, long seconds) {
-        return query(
+        return cluster.query(
                 state -> {
                     Schedulers schedulers = state.schedulers();
                     List<String> names =
@@ -185,31 +247,43 @@ public final class DryRun implements PdScheduling, PdKv {
      * event loop or the "regions" thread.
      */
     public Preview preview() {
-        Records after = before.with(writes);
+        Records after = (assumed == null ? before : assumed.records()).with(writes);
         List<Effect> changes =
-                new ArrayList<>(RecordDiff.between(before, after, new TreeSet<>(writes.keySet())));
+                new ArrayList<>(RecordDiff.between(before, after, new TreeSet<>(paths)));
         changes.addAll(effects);
         changes.removeIf(effect -> Objects.equals(effect.before(), effect.after()));
-        Preview moves = RegionForecast.of(before, after, writes.keySet(), cluster.regions());
-        changes.addAll(moves.changes());
+        Outcome outcome = Outcome.NONE;
+        if (recovery != null) {
+            outcome = RegionForecast.ofRecovery(recovery.lostStores(), stored, status, regions());
+        } else if (!paths.isEmpty()) {
+            Preview moves = RegionForecast.of(stored, before, after, status, regions());
+            changes.addAll(moves.changes());
+            outcome = moves.outcome();
+        }
         List<String> unknown = new ArrayList<>(unchecked);
-        unknown.addAll(moves.unchecked());
-        return new Preview(changes, moves.regions(), moves.warnings(), unknown);
+        unknown.addAll(outcome.unchecked());
+        return new Preview(
+                changes,
+                new Outcome(outcome.regions(), outcome.warnings(), unknown, outcome.plan()));
     }
 
     @Override
     public <T> CompletableFuture<T> query(Function<Scheduling, T> question) {
-        return cluster.query(question);
+        return assumed == null ? cluster.query(question) : assumed.query(question);
     }
 
     @Override
     public void validate(Map<String, Optional<Bytes>> changed) {
-        cluster.validate(changed);
+        if (assumed == null) {
+            cluster.validate(changed);
+        } else {
+            assumed.validate(changed);
+        }
     }
 
     @Override
     public Records records() {
-        return cluster.records();
+        return assumed == null ? cluster.records() : assumed.records();
     }
 
     @Override

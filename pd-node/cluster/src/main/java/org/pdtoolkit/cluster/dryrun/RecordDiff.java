@@ -1,5 +1,6 @@
 package org.pdtoolkit.cluster.dryrun;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -14,6 +15,7 @@ import org.pdtoolkit.cluster.record.SchedulerList;
 import org.pdtoolkit.cluster.record.StoreLimitConfig;
 import org.pdtoolkit.cluster.rule.RuleJson;
 import org.pdtoolkit.cluster.settings.ConfigEdit;
+import org.pdtoolkit.cluster.store.MaintenanceRecords;
 import org.pdtoolkit.cluster.store.StoreRecords;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.placement.keys.KeyPath;
@@ -45,6 +47,7 @@ final class RecordDiff {
                                         || path.startsWith(KeyPath.STORE_WEIGHTS))) {
             compare(stores(before), stores(after), effects);
         }
+        compare(maintenance(before), maintenance(after), effects);
         compare(schedulers(before), schedulers(after), effects);
         compare(rules(before, paths), rules(after, paths), effects);
         return effects;
@@ -91,6 +94,19 @@ final class RecordDiff {
             }
             stores.put("store " + Long.toUnsignedString(store.id()), fields);
         }
+        return stores;
+    }
+
+    private static Map<String, Object> maintenance(Records records) {
+        Map<String, Object> stores = new LinkedHashMap<>();
+        MaintenanceRecords.decodeAll(records.under(KeyPath.STORE_MAINTENANCE))
+                .forEach(
+                        (id, one) ->
+                                stores.put(
+                                        "maintenance of store " + Long.toUnsignedString(id),
+                                        "until "
+                                                + Instant.ofEpochSecond(
+                                                        one.expiresMillis() / 1_000)));
         return stores;
     }
 

@@ -56,9 +56,11 @@ final class GcRecords {
     }
 
     Bytes gcSafePoint(GcScope scope) {
-        return scope.shared()
-                ? kv.key(KeyPath.GC_SAFE_POINT)
-                : kv.key(KeyPath.gcSafePointPath(scope.keyspaceId()));
+        return kv.key(gcSafePointPath(scope));
+    }
+
+    static String gcSafePointPath(GcScope scope) {
+        return scope.shared() ? KeyPath.GC_SAFE_POINT : KeyPath.gcSafePointPath(scope.keyspaceId());
     }
 
     private Bytes barriers(GcScope scope) {
@@ -95,11 +97,25 @@ final class GcRecords {
                 selection.sessions() ? oldestSession(scope, store) : Optional.empty());
     }
 
+    /** Returns the hold on the scope's GC safe point, if one is in force. */
+    Optional<GcHold> hold(GcScope scope, StoreSnapshot store) {
+        return GcHold.inForce(scope, path -> store.get(kv.key(path)));
+    }
+
+    /** Returns the writes that end the hold of all scopes. */
+    List<Op> release(StoreSnapshot store) {
+        KeyValue recovered = store.get(kv.key(KeyPath.RECOVERED));
+        return recovered == null
+                ? List.of()
+                : List.of(Op.Put.of(kv.key(KeyPath.GC_HOLD_RELEASED), recovered.value()));
+    }
+
     private long readGcSafePoint(GcScope scope, StoreSnapshot store) {
         KeyValue pair = store.get(gcSafePoint(scope));
-        if (pair == null) {
-            return 0;
-        }
+        return pair == null ? 0 : decodeGcSafePoint(scope, pair);
+    }
+
+    static long decodeGcSafePoint(GcScope scope, KeyValue pair) {
         try {
             return scope.shared()
                     ? number(pair, HEXADECIMAL)

@@ -2,6 +2,7 @@ package org.pdtoolkit.cluster.gc;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -53,6 +54,10 @@ final class GcStore {
             return records.state(scope, selection, store);
         }
 
+        Optional<GcHold> hold(GcScope scope) {
+            return records.hold(scope, store);
+        }
+
         long txnSafePoint(GcScope scope) {
             return records.readTxnSafePoint(scope, store);
         }
@@ -100,6 +105,13 @@ final class GcStore {
                     return write(revision, records.writes(scope, before, change.next()))
                             .thenApply(written -> change.result());
                 };
+        return changes.submit(() -> read(apply).thenCompose(written -> written));
+    }
+
+    /** Ends the {@link GcHold} of all scopes. */
+    CompletableFuture<Void> releaseHold() {
+        Function<View, CompletableFuture<Void>> apply =
+                view -> write(view.store().get(records.revision()), records.release(view.store()));
         return changes.submit(() -> read(apply).thenCompose(written -> written));
     }
 

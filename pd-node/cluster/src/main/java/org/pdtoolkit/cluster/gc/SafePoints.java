@@ -38,8 +38,17 @@ public final class SafePoints {
      * The GC state of a keyspace or of the shared {@link GcScope} of unified GC.
      *
      * @param ownGc whether the keyspace uses keyspace-level GC
+     * @param hold present if the state's GC safe point must not reach a store
      */
-    public record KeyspaceGcState(long keyspaceId, boolean ownGc, GcState state) {}
+    public record KeyspaceGcState(
+            long keyspaceId, boolean ownGc, GcState state, Optional<GcHold> hold) {
+        /** Throws an {@link ApiException} if the GC safe point is held. */
+        public void requireNotHeld() {
+            if (hold.isPresent()) {
+                throw hold.get().refusal();
+            }
+        }
+    }
 
     /**
      * Creates an instance without a read executor: reads run on whichever thread completes the KV
@@ -131,19 +140,38 @@ public final class SafePoints {
 
     /**
      * Advances the GC safe point for a legacy client. A target below the current value is ignored
-     * instead of rejected.
+     * instead of rejected. Clients read the safe point in that way, so such a request fails during
+     * a {@link GcHold}.
      */
     public CompletableFuture<GcRules.Advance> raiseGcSafePoint(long keyspaceId, long target) {
-        return change(
-                advanceableScope(keyspaceId),
+        GcScope scope = advanceableScope(keyspaceId);
+        return store.change(
+                scope,
                 BarrierSelection.NONE,
-                s -> GcRules.raiseGcSafePoint(s, target));
+                (s, view) -> {
+                    if (Long.compareUnsigned(target, s.gcSafePoint()) <= 0) {
+                        state(view, scope, false).requireNotHeld();
+                    }
+                    return mapRuleException(() -> GcRules.raiseGcSafePoint(s, target));
+                });
     }
 
-    /** Returns the GC safe point. Rejects a keyspace that uses unified GC. */
+    /**
+     * Returns the GC safe point. Rejects a keyspace that uses unified GC, and fails during a {@link
+     * GcHold}.
+     */
     public CompletableFuture<Long> gcSafePoint(long keyspaceId) {
         GcScope scope = advanceableScope(keyspaceId);
-        return store.read(view -> view.state(scope, BarrierSelection.NONE).gcSafePoint());
+        return store.read(
+                view -> {
+                    KeyspaceGcState current = state(view, scope, false);
+                    current.requireNotHeld();
+                    return current.state().gcSafePoint();
+                });
+    }
+
+    CompletableFuture<Void> releaseHold() {
+        return store.releaseHold();
     }
 
     public CompletableFuture<Barrier> setBarrier(
@@ -273,7 +301,10 @@ public final class SafePoints {
     private static KeyspaceGcState scoped(
             GcStore.View view, GcScope scope, BarrierSelection selection) {
         return new KeyspaceGcState(
-                scope.keyspaceId(), !scope.shared(), view.state(scope, selection));
+                scope.keyspaceId(),
+                !scope.shared(),
+                view.state(scope, selection),
+                view.hold(scope));
     }
 
     /**
@@ -291,7 +322,8 @@ public final class SafePoints {
                         states.add(
                                 KeyspaceDirectory.managesOwnGc(keyspace)
                                         ? scoped(view, scope(keyspace), own)
-                                        : new KeyspaceGcState(keyspace.getId(), false, empty));
+                                        : new KeyspaceGcState(
+                                                keyspace.getId(), false, empty, Optional.empty()));
                     }
                     return states;
                 });

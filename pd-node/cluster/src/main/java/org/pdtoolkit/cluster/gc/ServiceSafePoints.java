@@ -39,8 +39,9 @@ public final class ServiceSafePoints {
      *
      * @param services all barriers including expired ones, followed by the GC worker's safe point
      * @param minTs the smallest timestamp of the unexpired services
+     * @param held whether {@code gcSafePoint} is withheld from the stores; see {@link GcHold}
      */
-    public record Listing(List<Barrier> services, long minTs, long gcSafePoint) {}
+    public record Listing(List<Barrier> services, long minTs, long gcSafePoint, boolean held) {}
 
     public ServiceSafePoints(SafePoints safePoints) {
         this.safePoints = safePoints;
@@ -50,10 +51,10 @@ public final class ServiceSafePoints {
     public CompletableFuture<Listing> list() {
         return safePoints
                 .state(GcScope.NO_KEYSPACE, true)
-                .thenApply(scoped -> listing(scoped.state()));
+                .thenApply(scoped -> listing(scoped.state(), scoped.hold().isPresent()));
     }
 
-    private Listing listing(GcState state) {
+    private Listing listing(GcState state, boolean held) {
         List<Barrier> services = new ArrayList<>(state.barriers().values());
         services.removeIf(barrier -> barrier.id().equals(GcRules.GC_WORKER));
         services.add(new Barrier(GcRules.GC_WORKER, state.txnSafePoint(), Barrier.NEVER));
@@ -64,7 +65,7 @@ public final class ServiceSafePoints {
                 minTs = service.ts();
             }
         }
-        return new Listing(services, minTs, state.gcSafePoint());
+        return new Listing(services, minTs, state.gcSafePoint(), held);
     }
 
     /**

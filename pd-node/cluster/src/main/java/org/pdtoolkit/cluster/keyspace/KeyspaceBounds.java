@@ -75,6 +75,23 @@ final class KeyspaceBounds {
         return beginsAt(regions, span.start()) && beginsAt(regions, span.end());
     }
 
+    /**
+     * Returns whether a known region ends within the id's key range or at its end, in either mode.
+     * The start does not count, because it is also the end of the previous id's range.
+     */
+    static boolean showsUse(RegionReader regions, long id) {
+        for (Kind kind : Kind.values()) {
+            KeySpan span = of(id, kind);
+            Region first = regions.at(span.start());
+            if (first != null
+                    && !first.endKey().isEmpty()
+                    && first.endKey().compareTo(span.end()) <= 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private static boolean beginsAt(RegionReader regions, Bytes key) {
         Region region = regions.at(key);
         return region != null && region.startKey().equals(key);

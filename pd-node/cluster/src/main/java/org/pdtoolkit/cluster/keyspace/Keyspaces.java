@@ -89,7 +89,7 @@ public final class Keyspaces {
      */
     private Change<Created> creation(OptionalLong wanted, String name, Map<String, String> config) {
         Records records = cluster.records();
-        long id = wanted.orElseGet(() -> KeyspaceRecords.nextId(records));
+        long id = wanted.orElseGet(() -> nextId(records));
         String path = KeyPath.keyspaceMetaPath(id);
         Optional<Bytes> record = Optional.ofNullable(records.get(path));
         Optional<KeyspaceMeta> existing =
@@ -118,6 +118,21 @@ public final class Keyspaces {
                         records,
                         writes);
         return writes.returning(new Created(keyspace, waits));
+    }
+
+    /**
+     * Returns the next unused id. After a recovery, skips the ids whose key range has been split:
+     * the stores may hold the data of a keyspace that another recovered cluster created.
+     */
+    private long nextId(Records records) {
+        long id = KeyspaceRecords.nextId(records);
+        while (records.get(KeyPath.RECOVERED) != null
+                && id <= KeyspaceDirectory.ID_MAX
+                && (records.get(KeyPath.keyspaceMetaPath(id)) != null
+                        || KeyspaceBounds.showsUse(cluster.regions(), id))) {
+            id++;
+        }
+        return id;
     }
 
     private CompletableFuture<KeyspaceMeta> enabledWhenSplit(KeyspaceMeta keyspace) {

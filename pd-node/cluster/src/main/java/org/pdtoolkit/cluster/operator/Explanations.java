@@ -67,6 +67,7 @@ public final class Explanations {
             findings.add(RepairDiagnosis.noQuorum(lost));
         }
         findings.addAll(repair.halts());
+        findings.addAll(new MaintenanceDiagnosis(state).ofRegion(region));
         Operator running = state.operators().get(id);
         if (running != null) {
             findings.add(Finding.remark("operators", "running: " + summary(running), 0));
@@ -137,6 +138,10 @@ public final class Explanations {
                         store.removing()
                                 ? new DrainDiagnosis(state, store).findings()
                                 : new RepairDiagnosis(state).halts());
+        if (!store.removing()) {
+            findings.addAll(new RepairDiagnosis(state).disabledSchedulers());
+        }
+        findings.addAll(new MaintenanceDiagnosis(state).ofStore(store));
         findings.addAll(evictions(state, store));
         for (StoreFilter.Role role : ROLES) {
             Reason reason = StoreFilter.check(state.cluster(), store, role, Priority.MEDIUM);

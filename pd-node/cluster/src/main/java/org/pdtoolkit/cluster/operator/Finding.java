@@ -46,7 +46,8 @@ public record Finding(
         NO_OPERATOR,
         STORE_REPORTS_REGIONS,
         UNVERIFIED,
-        EVICTION;
+        EVICTION,
+        MAINTENANCE;
 
         /** Returns the name in the HTTP API, such as {@code no-quorum}. */
         public String text() {

@@ -9,6 +9,7 @@ import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.option.RegionSizes;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
+import org.pdtoolkit.schedule.rule.GoTime;
 import org.pdtoolkit.schedule.scheduler.Scheduler;
 import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreLimits;
@@ -56,6 +57,10 @@ final class ReasonText {
             case STORE_REMOVED -> "the store has been removed (Tombstone)";
             case STORE_REMOVING -> "the store is being removed (Offline)";
             case STORE_DOWN -> "no store heartbeat within " + setting(Setting.MAX_STORE_DOWN_TIME);
+            case STORE_MAINTENANCE ->
+                    storeId == 0
+                            ? "a store of the region or its neighbor is in maintenance"
+                            : "the store is in maintenance";
             case STORE_DISCONNECTED ->
                     "no store heartbeat within " + Store.DISCONNECTED_MILLIS / 1_000 + " seconds";
             case STORE_BUSY -> "the store reports is_busy in its heartbeat";
@@ -110,7 +115,14 @@ final class ReasonText {
         String name = setting.path().substring(setting.path().lastIndexOf('.') + 1);
         Object value = state.cluster().settings().get(setting);
         boolean duration = setting.kind() == Setting.Kind.DURATION;
-        return name + " (" + (duration ? GoDuration.formatMillis((Long) value) : value) + ")";
+        Object shown = duration ? GoDuration.formatMillis((Long) value) : value;
+        return name + " (" + shown + expiry(setting) + ")";
+    }
+
+    /** Returns the words that follow a temporary value, or an empty string. */
+    String expiry(Setting setting) {
+        long until = state.cluster().settings().temporaryUntil(setting);
+        return until == 0 ? "" : ", temporarily until " + GoTime.json(until / 1_000 * 1_000);
     }
 
     /** Formats store ids, such as {@code store 4} or {@code stores 4, 5}. */

@@ -180,6 +180,7 @@ public final class RegionSplits {
                 state -> {
                     List<Long> all = new ArrayList<>(parts);
                     all.add(region.getId());
+                    state.onSplitApproved(region.getId(), region.getRegionEpoch().getVersion());
                     state.patrol().check().split(all);
                     all.forEach(state.patrol()::checkSoon);
                     if (reason == SplitReason.LOAD) {

@@ -10,6 +10,7 @@ import org.pdtoolkit.cluster.operator.Finding.Cause;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.checker.Checker;
 import org.pdtoolkit.schedule.checker.MissingPeer;
+import org.pdtoolkit.schedule.checker.RepairHold;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.Failures;
 import org.pdtoolkit.schedule.cluster.Reason;
@@ -70,19 +71,38 @@ final class RepairDiagnosis {
     /** Returns the settings and pauses that stop only the repair of regions. */
     List<Finding> disabledRepair() {
         List<Finding> found = new ArrayList<>();
-        if (cluster.settings().count(Setting.REPLICA_SCHEDULE_LIMIT) == 0) {
-            found.add(
-                    Finding.of(SOURCE, Cause.SCHEDULE_LIMIT, "replica-schedule-limit is 0")
-                            .blocks("pdctl config set replica-schedule-limit 64"));
-        }
+        found.addAll(zeroLimit(SOURCE, Setting.REPLICA_SCHEDULE_LIMIT, true));
         Checker checker = ruled() ? Checker.RULE : Checker.REPLICA;
         if (state.patrol().check().isPaused(checker)) {
             String name = checker.text();
             found.add(
                     Finding.of(SOURCE, Cause.CHECKER_PAUSED, "the " + name + " checker is paused")
-                            .blocks("resume it: POST {\"delay\":0} to /pd/api/v1/checker/" + name));
+                            .blocks("pdctl maintenance resume-checker " + name));
         }
         return found;
+    }
+
+    /** Returns the limits that stop the schedulers, including the eviction of leaders. */
+    List<Finding> disabledSchedulers() {
+        List<Finding> found = new ArrayList<>();
+        found.addAll(zeroLimit("settings", Setting.LEADER_SCHEDULE_LIMIT, false));
+        found.addAll(zeroLimit("settings", Setting.REGION_SCHEDULE_LIMIT, false));
+        return found;
+    }
+
+    List<Finding> zeroLimit(String source, Setting limit, boolean blocking) {
+        if (cluster.settings().count(limit) != 0) {
+            return List.of();
+        }
+        String name = limit.path().substring(limit.path().indexOf('.') + 1);
+        String expiry = texts.expiry(limit);
+        String step =
+                expiry.isEmpty()
+                        ? "pdctl config set " + name + " " + limit.defaultValue()
+                        : "pdctl config delete temporary " + name;
+        return List.of(
+                Finding.of(source, Cause.SCHEDULE_LIMIT, name + " is 0" + expiry)
+                        .withStep(step, blocking));
     }
 
     /** Returns a finding if the replica checker is set to leave peers on Offline stores. */
@@ -149,6 +169,7 @@ final class RepairDiagnosis {
             if (store != null
                     && store.up()
                     && store.silent(cluster.now())
+                    && !RepairHold.holds(cluster, region, peer)
                     && !StoreFilter.down(cluster, store)) {
                 String name = ReasonText.stores(List.of(store.id()));
                 String text =

@@ -3,6 +3,7 @@ package org.pdtoolkit.cluster.operator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdScheduling;
@@ -159,8 +160,9 @@ public final class SchedulerRequests {
                 });
     }
 
-    public CompletableFuture<Boolean> isCheckerPaused(String name) {
-        return cluster.query(state -> state.patrol().check().isPaused(checker(name)));
+    /** Returns the monotonic time at which a checker's pause ends; empty if it is not paused. */
+    public CompletableFuture<OptionalLong> checkerPausedUntil(String name) {
+        return cluster.query(state -> state.patrol().check().pausedUntil(checker(name)));
     }
 
     /** Pauses a checker, or resumes it if {@code seconds} is 0. */

@@ -157,6 +157,9 @@ final class TargetDiagnosis {
             case STORE_DOWN, STORE_DISCONNECTED ->
                     finding(Cause.TARGET_DOWN, "%s", why)
                             .withStep(step("start " + stores), anySilent(ids));
+            case STORE_MAINTENANCE ->
+                    finding(Cause.MAINTENANCE, "%s", why)
+                            .withStep("wait until the maintenance has ended", false);
             case STORE_NOT_MATCH_RULE ->
                     finding(
                                     Cause.RESERVED_STORE,

@@ -7,7 +7,8 @@ import org.pdtoolkit.cluster.record.StoredJson;
 import org.pdtoolkit.schedule.hot.Loads;
 
 /**
- * The JSON codec of {@link HotRegionEntry}. The history files and the HTTP API use the same format.
+ * The JSON codec of {@link HotRegionEntry}. The HTTP API and {@link LegacyHotRegionFiles} use the
+ * same format.
  */
 public final class HotRegionJson {
     private HotRegionJson() {}

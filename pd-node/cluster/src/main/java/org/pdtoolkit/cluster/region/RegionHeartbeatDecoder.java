@@ -1,5 +1,6 @@
 package org.pdtoolkit.cluster.region;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.ExtensionRegistryLite;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -36,8 +37,12 @@ public final class RegionHeartbeatDecoder {
     private static final int NUMBER = WireFormat.WIRETYPE_VARINT;
     private static final int BYTES = WireFormat.WIRETYPE_LENGTH_DELIMITED;
 
+    /** The {@code caller_component} with which pdctl sends regions on behalf of the stores. */
+    private static final ByteString MIGRATION = ByteString.copyFromUtf8("pdctl-migrate");
+
     private byte[] message = {};
     private long clusterId;
+    private boolean carried;
     private final RegionCodec region = new RegionCodec();
     private final PeerCodec leader = new PeerCodec();
     private final List<PeerStats> downPeers = new ArrayList<>(0);
@@ -92,6 +97,7 @@ public final class RegionHeartbeatDecoder {
 
     private void clear() {
         clusterId = 0;
+        carried = false;
         leader.clear();
         downPeers.clear();
         pendingPeers.clear();
@@ -153,6 +159,8 @@ public final class RegionHeartbeatDecoder {
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             if (tag == (RequestHeader.CLUSTER_ID_FIELD_NUMBER << 3 | NUMBER)) {
                 clusterId = in.readUInt64();
+            } else if (tag == (RequestHeader.CALLER_COMPONENT_FIELD_NUMBER << 3 | BYTES)) {
+                carried = MIGRATION.equals(in.readBytes());
             } else {
                 in.skipField(tag);
             }
@@ -202,6 +210,14 @@ public final class RegionHeartbeatDecoder {
         return clusterId;
     }
 
+    /**
+     * Returns whether a migration carried this region over from the previous cluster. No store sent
+     * it, so the region does not count as {@linkplain Region#reported() reported}.
+     */
+    public boolean carried() {
+        return carried;
+    }
+
     public long regionId() {
         return region.id();
     }
@@ -241,7 +257,7 @@ public final class RegionHeartbeatDecoder {
                         .term(term)
                         .flow(flow())
                         .details(details(known))
-                        .reported(true);
+                        .reported(!carried);
         for (PeerStats down : downPeers) {
             reported.down(RegionMessages.peer(down.getPeer()), down.getDownSeconds());
         }

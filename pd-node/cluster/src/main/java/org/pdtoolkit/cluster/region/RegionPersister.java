@@ -226,7 +226,8 @@ public final class RegionPersister {
 
     private void checkHeap(long count) {
         long heapMib = Runtime.getRuntime().maxMemory() >> 20;
-        if (!heapWarned && heapMibFor(count) > heapMib) {
+        // The serial collector's maximum excludes a survivor space, which is part of -Xmx.
+        if (!heapWarned && heapMibFor(count) > heapMib + heapMib / 16) {
             heapWarned = true;
             LOG.warn(
                     "heap is too small: {} regions need {} MiB, but the maximum is {}"

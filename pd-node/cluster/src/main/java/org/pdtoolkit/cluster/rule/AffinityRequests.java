@@ -328,6 +328,7 @@ public final class AffinityRequests {
             case STORE_REMOVED -> "removed";
             case STORE_REMOVING -> "removing";
             case STORE_DOWN -> "down";
+            case STORE_MAINTENANCE -> "in-maintenance";
             case STORE_DISCONNECTED -> "disconnected";
             case STORE_LOW_SPACE -> "low-space";
             case STORE_BUSY -> "busy";

@@ -112,11 +112,15 @@ public final class ConfigItems {
                         });
     }
 
+    /** Returns the segments of a setting's full name; empty for an unknown bare name. */
+    public List<String> resolve(String name) {
+        return name.contains(".")
+                ? Arrays.asList(name.split("\\.", -1))
+                : find(name, names.whole(ConfigDocument.EMPTY));
+    }
+
     private List<String> path(String name) {
-        List<String> path =
-                name.contains(".")
-                        ? Arrays.asList(name.split("\\.", -1))
-                        : find(name, names.whole(ConfigDocument.EMPTY));
+        List<String> path = resolve(name);
         if (path.isEmpty()) {
             throw new ApiException(ConfigErrors.ITEM_UNKNOWN, name);
         }

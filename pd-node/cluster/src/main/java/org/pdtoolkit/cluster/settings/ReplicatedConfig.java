@@ -266,6 +266,20 @@ public final class ReplicatedConfig {
         return cluster.change(state -> temporary.set(cluster.records(), values, seconds));
     }
 
+    /** Returns the temporary values that are in effect, sorted by dotted setting name. */
+    public CompletableFuture<Map<String, TemporarySettings.Entry>> readTemporary() {
+        Records records = cluster.records();
+        if (!records.paths().isEmpty()) {
+            return CompletableFuture.completedFuture(
+                    temporary.inEffect(records.get(KeyPath.CONFIG_TTL)));
+        }
+        return kv.read(Op.Range.of(kv.key(KeyPath.CONFIG_TTL)))
+                .thenApply(
+                        found ->
+                                temporary.inEffect(
+                                        found.first() == null ? null : found.first().value()));
+    }
+
     /** Returns whether the setting has a temporary value, which blocks a permanent change. */
     boolean isTemporary(String path) {
         return temporary.isActive(cluster.records(), path);

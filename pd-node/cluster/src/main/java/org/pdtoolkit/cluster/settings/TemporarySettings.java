@@ -103,8 +103,10 @@ public final class TemporarySettings implements RecordReader {
     @Override
     public void read(Set<String> changed, Records records, Scheduling into) {
         Settings settings = ConfigDocument.of(records).settings();
-        for (Map.Entry<Setting, Object> one : unexpired(records).entrySet()) {
-            settings = settings.with(one.getKey(), one.getValue());
+        for (Map.Entry<String, Entry> one : inEffect(records.get(PATH)).entrySet()) {
+            Setting setting = Setting.of(one.getKey()).orElseThrow();
+            Object value = value(setting, one.getValue().value()).orElseThrow();
+            settings = settings.withTemporary(setting, value, one.getValue().until());
         }
         into.cluster().settings(settings);
         problem(records.get(PATH))
@@ -142,18 +144,15 @@ public final class TemporarySettings implements RecordReader {
                         .isPresent();
     }
 
-    private Map<Setting, Object> unexpired(Records records) {
-        Map<Setting, Object> living = new TreeMap<>();
-        stored(records)
-                .forEach(
-                        (path, entry) -> {
-                            Setting setting = Setting.of(path).orElse(null);
-                            if (setting != null && entry.until() > unixMillis.getAsLong()) {
-                                value(setting, entry.value())
-                                        .ifPresent(value -> living.put(setting, value));
-                            }
-                        });
-        return living;
+    /** Returns the entries of a stored record that are in effect, by dotted setting name. */
+    Map<String, Entry> inEffect(Bytes record) {
+        Map<String, Entry> entries = decode(record);
+        entries.entrySet()
+                .removeIf(
+                        entry ->
+                                entry.getValue().until() <= unixMillis.getAsLong()
+                                        || !isValid(entry.getKey(), entry.getValue().toJson()));
+        return entries;
     }
 
     /** Returns whether the setting at this dotted path has an unexpired temporary value. */

@@ -13,6 +13,7 @@ import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.recovery.UnregisteredStores;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.StoreRegions;
@@ -117,6 +118,10 @@ public final class ClusterTimestamps {
 
     /** Persists the min resolved TS if it has increased. Call about once a second. */
     public CompletableFuture<Void> save() {
+        if (resolved.isEmpty()) {
+            // The minimum cannot increase before a store has reported its resolved TS.
+            return CompletableFuture.completedFuture(null);
+        }
         return cluster.change(
                 state -> {
                     long smallest = NONE;
@@ -128,10 +133,20 @@ public final class ClusterTimestamps {
                     }
                     boolean grown =
                             Long.compareUnsigned(smallest, stored(KeyPath.MIN_RESOLVED_TS)) > 0;
-                    return smallest == NONE || !grown || !isInitialized(state)
+                    return smallest == NONE
+                                    || !grown
+                                    || !isInitialized(state)
+                                    || mayMissStores(state)
                             ? Change.none(null)
                             : written(KeyPath.MIN_RESOLVED_TS, smallest);
                 });
+    }
+
+    /** Returns whether a store without a record may lead regions. PD refuses its resolved TS. */
+    private static boolean mayMissStores(Scheduling state) {
+        UnregisteredStores unregistered = state.recovery().unregistered();
+        return !unregistered.settled()
+                || unregistered.list().stream().anyMatch(UnregisteredStores.Entry::connected);
     }
 
     /**

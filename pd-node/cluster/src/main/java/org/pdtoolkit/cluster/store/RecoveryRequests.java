@@ -55,8 +55,10 @@ public final class RecoveryRequests {
         translateRefusal(() -> state.recovery().check(request));
         Change.Writes writes = new Change.Writes();
         for (long id : request.lostStores()) {
+            // An unregistered store gets a record too, so that it cannot register later.
+            Store known = stores.stored(id);
             Store gone =
-                    stores.stored(id).toBuilder()
+                    (known == null ? Store.newBuilder().setId(id) : known.toBuilder())
                             .setState(StoreState.Tombstone)
                             .setNodeState(NodeState.Removed)
                             .build();
@@ -89,7 +91,7 @@ public final class RecoveryRequests {
         try {
             request.run();
         } catch (RecoveryRefused e) {
-            String store = Long.toUnsignedString(e.storeId());
+            String store = e.stores();
             throw switch (e.problem()) {
                 case RUNNING -> new ApiException(RequestErrors.RECOVERY_RUNNING);
                 case NOT_RUNNING -> new ApiException(RequestErrors.RECOVERY_NOT_RUNNING);
@@ -97,6 +99,8 @@ public final class RecoveryRequests {
                 case STORE_UNKNOWN -> new ApiException(RequestErrors.RECOVERY_STORE_UNKNOWN, store);
                 case STORE_CONNECTED ->
                         new ApiException(RequestErrors.RECOVERY_STORE_CONNECTED, store);
+                case STORES_UNREGISTERED ->
+                        new ApiException(RequestErrors.RECOVERY_STORES_UNREGISTERED, store);
             };
         }
     }

@@ -22,8 +22,8 @@ import org.pdtoolkit.wire.metapb.StoreState;
 
 /**
  * Persists the changes that scheduling makes on its own: store state transitions, scheduler
- * configurations, expired label rules and affinity groups. A store transition whose write fails is
- * detected again on a later call.
+ * configurations, expired label rules and maintenance, and affinity groups. A store transition
+ * whose write fails is detected again on a later call.
  *
  * <p>Thread-safe; no method blocks.
  */
@@ -75,7 +75,6 @@ public final class SchedulingPersister {
                 }
                 case FORGET -> StoreRecords.delete(writes, store.getId());
             }
-            LOG.info("store {} {}", Long.toUnsignedString(one.storeId()), describe(one));
         }
         if (config != before) {
             writes.put(KeyPath.CONFIG, config.encode());
@@ -118,16 +117,6 @@ public final class SchedulingPersister {
                 });
     }
 
-    private static String describe(StoreLifecycle.Due due) {
-        return switch (due.step()) {
-            case SERVE -> "changes from Preparing to Serving";
-            case BURY -> "holds no more peers and becomes Tombstone";
-            case FORGET ->
-                    "has been Tombstone for longer than the retention period; deleting"
-                            + " its metadata";
-        };
-    }
-
     private static Store moved(Store store, StoreState state, NodeState nodeState) {
         return store.toBuilder().setState(state).setNodeState(nodeState).build();
     }
@@ -137,14 +126,15 @@ public final class SchedulingPersister {
     }
 
     /**
-     * Persists changes to label rules, schedulers and affinity groups. Call often: a change that is
-     * not yet persisted is lost if this member loses the PD leadership.
+     * Persists changes to label rules, maintenance, schedulers and affinity groups. Call often: a
+     * change that is not yet persisted is lost if this member loses the PD leadership.
      */
     public CompletableFuture<Void> persistChanges() {
         return cluster.change(
                 state -> {
                     Change.Writes writes = new Change.Writes();
                     LabelRecords.removeExpired(state.cluster(), writes);
+                    MaintenanceRecords.removeObsolete(state.cluster(), cluster.records(), writes);
                     SchedulerRecords.writes(state.schedulers().takeChanges(), writes);
                     return AffinityRecords.write(state.cluster().affinity().unstored(), writes)
                             .returning(null);

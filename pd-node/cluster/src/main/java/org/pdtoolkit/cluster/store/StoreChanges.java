@@ -162,7 +162,8 @@ public final class StoreChanges {
         for (org.pdtoolkit.schedule.store.Store store : state.cluster().stores().all()) {
             if (store.id() != id && store.up() && !store.info().tiflash()) {
                 others++;
-                leading += store.leaderInPaused() || store.evicted() ? 0 : 1;
+                leading +=
+                        store.leaderInPaused() || store.evicted() || store.inMaintenance() ? 0 : 1;
             }
         }
         long wanted = state.cluster().settings().count(Setting.MAX_REPLICAS);

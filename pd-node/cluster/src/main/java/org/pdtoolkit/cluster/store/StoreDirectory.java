@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.PdScheduling;
@@ -86,6 +87,17 @@ public final class StoreDirectory {
     /** Records a heartbeat. */
     public void onHeartbeat(StoreStats stats, long unixNanos) {
         reports.put(stats.getStoreId(), new Heartbeat(stats, unixNanos));
+    }
+
+    /** Records a store or region heartbeat that is refused because the store has no record. */
+    public void onUnregisteredHeartbeat(long id) {
+        // The query fails only if this member is no longer the leader.
+        CompletableFuture<Void> unused =
+                cluster.query(
+                        state -> {
+                            state.recovery().unregistered().onHeartbeat(id);
+                            return null;
+                        });
     }
 
     /** Discards all heartbeats. Called when this member loses the leadership. */

@@ -12,6 +12,7 @@ import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.StoreProgress;
 import org.pdtoolkit.schedule.cluster.StoreScores;
 import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.recovery.UnregisteredStores;
 import org.pdtoolkit.schedule.region.StoreRegions;
 import org.pdtoolkit.schedule.region.StoreRegions.Part;
 import org.pdtoolkit.wire.ApiException;
@@ -62,6 +63,11 @@ public final class StoreQueries {
                         stores.all().stream()
                                 .map(store -> status(state.cluster(), store))
                                 .toList());
+    }
+
+    /** Returns the stores that exist but have no record, sorted by id. */
+    public CompletableFuture<List<UnregisteredStores.Entry>> unregistered() {
+        return cluster.query(state -> state.recovery().unregistered().list());
     }
 
     private StoreStatus status(Cluster state, Store meta) {

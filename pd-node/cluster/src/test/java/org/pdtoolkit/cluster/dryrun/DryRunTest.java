@@ -2,44 +2,42 @@ package org.pdtoolkit.cluster.dryrun;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.assembly.ClusterReaders;
 import org.pdtoolkit.cluster.operator.SchedulerOptions;
-import org.pdtoolkit.cluster.operator.SchedulerRecords;
 import org.pdtoolkit.cluster.operator.SchedulerRequests;
-import org.pdtoolkit.cluster.record.ConfigRecords;
 import org.pdtoolkit.cluster.rule.RuleJson;
-import org.pdtoolkit.cluster.rule.RuleRecords;
 import org.pdtoolkit.cluster.rule.RuleRequests;
 import org.pdtoolkit.cluster.settings.ReplicatedConfig;
 import org.pdtoolkit.cluster.settings.TemporarySettings;
 import org.pdtoolkit.cluster.store.StoreChanges;
 import org.pdtoolkit.cluster.store.StoreDirectory;
-import org.pdtoolkit.cluster.store.StoreRecords;
 import org.pdtoolkit.cluster.store.StoreRegistration;
 import org.pdtoolkit.cluster.support.ScriptedScheduling;
+import org.pdtoolkit.schedule.recovery.UnsafeRecovery.Request;
 import org.pdtoolkit.schedule.region.Epoch;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
+import org.pdtoolkit.schedule.store.StoreStats;
 import org.pdtoolkit.wire.metapb.Store;
 import org.pdtoolkit.wire.metapb.StoreLabel;
 
 /** Checks which regions a dry run predicts to move, and that it stores nothing. */
 class DryRunTest {
-    private final ScriptedScheduling cluster =
-            new ScriptedScheduling(
-                    new ConfigRecords(),
-                    new StoreRecords(),
-                    new RuleRecords(),
-                    new SchedulerRecords());
+    private final ScriptedScheduling cluster = new ScriptedScheduling(new ClusterReaders(() -> 0));
     private final StoreDirectory stores = new StoreDirectory(cluster);
     private final DryRun run = new DryRun(cluster, null, null);
     private int writesBefore;
@@ -58,6 +56,7 @@ class DryRunTest {
                             .addLabels(zone)
                             .build();
             new StoreRegistration(cluster, stores).register(store).join();
+            cluster.scheduling.storeHeartbeat(id, StoreStats.ofSpace(1L << 40, 1L << 39, 0));
         }
         addRegion(10, "", "b", 1, 2, 3);
         addRegion(20, "b", "d", 2, 3, 4);
@@ -80,7 +79,7 @@ class DryRunTest {
     private void assertForecast(String expected) {
         assertEquals(
                 expected,
-                run.preview().regions().stream()
+                run.preview().outcome().regions().stream()
                         .map(one -> one.action() + " " + one.examples())
                         .collect(Collectors.joining(", ")));
         assertEquals(writesBefore, cluster.written);
@@ -91,6 +90,36 @@ class DryRunTest {
         new StoreChanges(run, stores).remove(4, false).join();
 
         assertForecast("MOVE_PEER [20, 30]");
+    }
+
+    @Test
+    void aLaterRequestSeesTheEarlierOnes() {
+        StoreChanges changes = new StoreChanges(run, new StoreDirectory(run));
+        changes.remove(4, false).join();
+        run.assumeApplied(false);
+        assertThrows(CompletionException.class, () -> changes.remove(1, false).join());
+        new ReplicatedConfig(run, run, new TemporarySettings(() -> 0), () -> 0)
+                .merge("replication", Map.of("max-replicas", 2L))
+                .join();
+        run.assumeApplied(false);
+        changes.remove(1, false).join();
+
+        assertEquals(
+                List.of("store 1"), run.preview().changes().stream().map(Effect::name).toList());
+        assertForecast("MOVE_PEER [30], REMOVE_PEER [10, 20, 30]");
+        assertTrue(cluster.scheduling.cluster().stores().get(4).up());
+    }
+
+    @Test
+    void anUnsafeRecoveryIsCheckedButNotStarted() {
+        Request request = new Request(Set.of(2L, 3L), false, 1_000, 0, false);
+        assertThrows(CompletionException.class, () -> run.startRecovery(request).join());
+        cluster.scheduling.cluster().now(60_000);
+
+        run.startRecovery(request).join();
+
+        assertForecast("RECOVER [10, 20]");
+        assertFalse(cluster.scheduling.recovery().running());
     }
 
     @Test
@@ -118,7 +147,8 @@ class DryRunTest {
                         1L);
         new RuleRequests(run, () -> 0).set(List.of(RuleJson.parseRule(rule))).join();
 
-        assertForecast("ADD_PEER [30], SPLIT [20]");
+        // The rule of group g comes first, so it takes a voter, which is demoted and replaced.
+        assertForecast("ADD_PEER [20, 30], CHANGE_ROLE [20, 30], SPLIT [20]");
     }
 
     @Test

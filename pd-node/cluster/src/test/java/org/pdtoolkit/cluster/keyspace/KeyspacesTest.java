@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -31,6 +32,7 @@ import org.pdtoolkit.cluster.support.ScriptedScheduling;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.Recovery;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.region.Epoch;
 import org.pdtoolkit.schedule.region.KeySpan;
@@ -303,6 +305,32 @@ class KeyspacesTest {
         splitAtFirstKeyspace();
         assertEquals(KeyspaceState.ENABLED, created.get(30, TimeUnit.SECONDS).getState());
         assertTrue(keyspaces.isSplit(directory.named("shop").orElseThrow()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "false, 7800000200000000fb, 1",
+        "true,  7800000100000000fb, 1",
+        "true,  7800000100000000fb 7800000200000000fb, 2",
+        "true,  7800000174800000ff 7200000300000000fb, 3",
+        "true,  7800000200000000fb 7800000300000000fb 7800000900000000fb, 3"
+    })
+    void afterARecoveryIdsWithRegionsOfTheirOwnAreSkipped(
+            boolean recovered, String boundaries, long expected) {
+        if (recovered) {
+            cluster.with(
+                    KeyPath.RECOVERED,
+                    new Recovery(Recovery.Cause.RESTORE, 1, NOW, 0, 0, 1, 1).encode());
+        }
+        String start = "";
+        int regionId = 1;
+        for (String end : new TreeSet<>(List.of(boundaries.split(" ", -1)))) {
+            cluster.submitHeartbeat(region(regionId++, start, end));
+            start = end;
+        }
+        cluster.submitHeartbeat(region(regionId, start, ""));
+
+        assertEquals(expected, create("shop").getId());
     }
 
     private void splitAtFirstKeyspace() {

@@ -229,12 +229,24 @@ class ExplanationsTest {
         assertStuck(3, Cause.SCHEDULE_LIMIT, "is 0", "set replica-schedule-limit 64");
         set(Setting.REPLICA_SCHEDULE_LIMIT, 64L);
         state.patrol().check().pause(Checker.RULE, MINUTE);
-        assertStuck(3, Cause.CHECKER_PAUSED, "rule checker", "/checker/rule");
+        assertStuck(3, Cause.CHECKER_PAUSED, "rule checker", "resume-checker rule");
         set(Setting.ENABLE_PLACEMENT_RULES, false);
         set(Setting.ENABLE_REPLACE_OFFLINE_REPLICA, false);
         assertStuck(3, Cause.REPAIR_DISABLED, "is false", "enable-replace-offline-replica true");
         set(Setting.ENABLE_REPLACE_OFFLINE_REPLICA, true);
         assertMoves(3);
+    }
+
+    @Test
+    void aTemporaryLimitIsNamedWithItsExpiryAndTheCommandThatEndsIt() {
+        cluster.settings(
+                cluster.settings()
+                        .withTemporary(Setting.REPLICA_SCHEDULE_LIMIT, 0L, 1_000)
+                        .withTemporary(Setting.LEADER_SCHEDULE_LIMIT, 0L, 1_000));
+        String expiry = "-schedule-limit is 0, temporarily until 1970-01-01T00:00:01Z";
+        assertTrue(explanations.ofStore(1).join().toString().contains("leader" + expiry));
+        offline(3);
+        assertStuck(3, Cause.SCHEDULE_LIMIT, expiry, "delete temporary replica-schedule-limit");
     }
 
     @Test

@@ -10,6 +10,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
 import java.util.Arrays;
+import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.bytes.Bytes;
@@ -235,5 +236,15 @@ class RegionHeartbeatDecoderTest {
             }
         }
         assertEquals(true, refused > 100, refused + " were refused");
+    }
+
+    @Test
+    void onlyARegionFromAMigrationIsNotReported() throws InvalidProtocolBufferException {
+        for (String component : List.of("pdctl-migrate", "", "raftstore")) {
+            RegionHeartbeatRequest.Builder heartbeat = any().toBuilder();
+            heartbeat.getHeaderBuilder().setCallerComponent(component);
+            report.read(heartbeat.build().toByteArray());
+            assertEquals(!component.equals("pdctl-migrate"), report.region(null).reported());
+        }
     }
 }

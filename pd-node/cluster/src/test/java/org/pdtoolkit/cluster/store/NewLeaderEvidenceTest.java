@@ -310,6 +310,11 @@ class NewLeaderEvidenceTest {
         report(99, 100, 1, 2, 4);
         timestamps.save().join();
         assertEquals(900, timestamps.minResolved().join());
+
+        stores.onUnregisteredHeartbeat(77);
+        timestamps.resolved(1, 950);
+        timestamps.save().join();
+        assertEquals(900, timestamps.minResolved().join(), "store 77 may lead regions");
     }
 
     @Test

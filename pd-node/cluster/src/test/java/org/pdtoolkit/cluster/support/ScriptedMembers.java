@@ -1,12 +1,15 @@
 package org.pdtoolkit.cluster.support;
 
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongPredicate;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.kv.group.JoinRequest;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.kv.group.MemberChanges;
+import org.pdtoolkit.kv.group.PeerStatus;
 
 /**
  * A {@link MemberChanges} stub that supports only member removal, which it delegates to a callback
@@ -36,6 +39,21 @@ public final class ScriptedMembers implements MemberChanges {
 
     @Override
     public CompletableFuture<Changed> add(List<String> peerUrls, boolean learner) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletableFuture<Changed> join(JoinRequest request) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public List<PeerStatus> peers() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void redirect(Map<Long, List<String>> peerUrls) {
         throw new UnsupportedOperationException();
     }
 

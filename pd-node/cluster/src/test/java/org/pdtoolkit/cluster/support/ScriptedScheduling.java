@@ -1,20 +1,20 @@
 package org.pdtoolkit.cluster.support;
 
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.assembly.ClusterReaders;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.placement.RecordReader;
 import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.cluster.RecordReaders;
 import org.pdtoolkit.schedule.RegionChange;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Cluster;
@@ -27,7 +27,7 @@ import org.pdtoolkit.schedule.region.RegionReader;
  */
 public final class ScriptedScheduling implements PdScheduling {
     private final AtomicLong ids = new AtomicLong(1_000);
-    private final List<RecordReader> readers;
+    private final RecordReaders readers;
     private Records records = Records.NONE;
 
     public final Scheduling scheduling =
@@ -46,7 +46,12 @@ public final class ScriptedScheduling implements PdScheduling {
     public volatile RuntimeException failure;
 
     public ScriptedScheduling(RecordReader... readers) {
-        this.readers = List.of(readers);
+        this.readers = new RecordReaders(List.of(readers), scheduling);
+    }
+
+    /** Creates a cluster with all the readers that the server has. */
+    public ScriptedScheduling(ClusterReaders readers) {
+        this.readers = new RecordReaders(readers.all(), scheduling);
     }
 
     /** Adds a stored key and value without validation, as if they had been persisted earlier. */
@@ -74,7 +79,7 @@ public final class ScriptedScheduling implements PdScheduling {
 
     @Override
     public void validate(Map<String, Optional<Bytes>> writes) {
-        writes.forEach((path, value) -> value.ifPresent(it -> validate(path, it)));
+        readers.validate(writes);
     }
 
     private <T> T write(Change<T> change) {
@@ -82,39 +87,11 @@ public final class ScriptedScheduling implements PdScheduling {
         return store(change);
     }
 
-    /**
-     * Returns whether the reader subscribes to this path. As in production, a reader's path matches
-     * as a prefix only if it ends in a slash.
-     */
-    private static boolean reads(RecordReader reader, String path) {
-        return reader.paths().stream()
-                .anyMatch(own -> own.endsWith("/") ? path.startsWith(own) : path.equals(own));
-    }
-
-    private void validate(String path, Bytes value) {
-        for (RecordReader reader : readers) {
-            if (reads(reader, path)) {
-                reader.validate(path, value);
-            }
-        }
-    }
-
     private <T> T store(Change<T> change) {
-        change.writes().keySet().forEach(scheduling.cluster().failures()::corrected);
         written += change.writes().isEmpty() ? 0 : 1;
         change.writes().values().forEach(value -> writtenBytes += value.map(Bytes::size).orElse(0));
         records = records.with(change.writes());
-        for (RecordReader reader : readers) {
-            Map<String, Boolean> its = new HashMap<>();
-            for (String path : change.writes().keySet()) {
-                if (reads(reader, path)) {
-                    its.put(path, true);
-                }
-            }
-            if (!its.isEmpty()) {
-                reader.read(new TreeSet<>(its.keySet()), records, scheduling);
-            }
-        }
+        readers.apply(change.writes().keySet(), records);
         return change.result().apply(scheduling);
     }
 

@@ -1,0 +1,237 @@
+package org.pdtoolkit.cluster.events;
+
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.apache.logging.log4j.Level;
+import org.pdtoolkit.cluster.history.EventKind;
+import org.pdtoolkit.cluster.history.HistoryEvent;
+import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.store.Maintenance;
+import org.pdtoolkit.schedule.store.NodeState;
+import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreInfo;
+import org.pdtoolkit.units.GoDuration;
+
+/**
+ * Records the changes of stores, by comparing each store with its state at the previous check. The
+ * first check of a term records nothing, and a store's silence counts from that check at the
+ * earliest.
+ */
+final class StoreEvents {
+    /** A longer interval between two checks means that this process was stalled. */
+    private static final long STALL_MILLIS = 5_000;
+
+    /** The time that stores get to send a heartbeat after a stall; TiKV sends one every 10 s. */
+    private static final long STALL_GRACE_MILLIS = 12_000;
+
+    private static final String UP = "Up";
+    private static final String DISCONNECTED = "Disconnected";
+    private static final String DOWN = "Down";
+
+    /** A store at the previous check. */
+    private static final class Seen {
+        StoreInfo info;
+        Maintenance maintenance;
+        String liveness = UP;
+        long firstSeenAt;
+        long silentSince;
+
+        /** Whether no quorum can count on the store. */
+        boolean lost;
+    }
+
+    private final Cluster cluster;
+    private final EventSink sink;
+    private final Consumer<List<Long>> lostStoresListener;
+    private final Map<Long, Seen> seen = new LinkedHashMap<>();
+    private boolean started;
+    private long checkedAt;
+    private long graceUntil = Long.MIN_VALUE;
+
+    /**
+     * Creates the recorder.
+     *
+     * @param lostStoresListener receives the silent and Tombstone stores whenever they change
+     */
+    StoreEvents(Cluster cluster, EventSink sink, Consumer<List<Long>> lostStoresListener) {
+        this.cluster = cluster;
+        this.sink = sink;
+        this.lostStoresListener = lostStoresListener;
+    }
+
+    void check() {
+        long now = cluster.now();
+        if (started && now - checkedAt > STALL_MILLIS) {
+            graceUntil = now + STALL_GRACE_MILLIS;
+        }
+        checkedAt = now;
+        long downMillis = cluster.settings().millis(Setting.MAX_STORE_DOWN_TIME);
+        boolean lostChanged = false;
+        for (Store store : cluster.stores().all()) {
+            Seen last = seen.get(store.id());
+            if (last == null) {
+                last = add(store);
+            }
+            checkMetadata(store.info(), last);
+            checkMaintenance(store.maintenance(), last);
+            if (!store.removed()) {
+                checkLiveness(store, last, downMillis);
+            }
+            boolean lost = store.removed() || (!last.liveness.equals(UP) && store.silent(now));
+            lostChanged |= lost != last.lost;
+            last.lost = lost;
+        }
+        if (seen.size() > cluster.stores().all().size()) {
+            dropRemoved();
+        }
+        started = true;
+        if (lostChanged) {
+            lostStoresListener.accept(
+                    seen.values().stream()
+                            .filter(store -> store.lost)
+                            .map(store -> store.info.id())
+                            .toList());
+        }
+    }
+
+    private Seen add(Store store) {
+        Seen first = new Seen();
+        first.info = store.info();
+        first.maintenance = started ? null : store.maintenance();
+        first.firstSeenAt = cluster.now();
+        seen.put(store.id(), first);
+        if (started) {
+            record(Level.INFO, first, "joined", "joined" + describe(first.info), Map.of());
+        }
+        return first;
+    }
+
+    private static String describe(StoreInfo info) {
+        String version = info.version().isEmpty() ? "" : " with version " + info.version();
+        return " at " + info.address() + version;
+    }
+
+    private void dropRemoved() {
+        for (Iterator<Seen> all = seen.values().iterator(); all.hasNext(); ) {
+            Seen last = all.next();
+            if (cluster.stores().get(last.info.id()) == null) {
+                all.remove();
+                record(Level.INFO, last, "removed", "was removed", Map.of());
+            }
+        }
+    }
+
+    private void checkMetadata(StoreInfo info, Seen last) {
+        StoreInfo before = last.info;
+        last.info = info;
+        if (info.startSeconds() != before.startSeconds()) {
+            record(Level.INFO, last, "restarted", "restarted" + describe(info), Map.of());
+        }
+        if (info.state() != before.state()) {
+            String state = name(info.state());
+            String previous = name(before.state());
+            boolean leaving = info.state().compareTo(NodeState.REMOVING) >= 0;
+            recordState(leaving, last, state, previous, " (was " + previous + ")");
+        }
+    }
+
+    private static String name(NodeState state) {
+        return switch (state) {
+            case PREPARING -> "Preparing";
+            case SERVING -> "Serving";
+            case REMOVING -> "Offline";
+            case REMOVED -> "Tombstone";
+        };
+    }
+
+    private void checkMaintenance(Maintenance current, Seen last) {
+        Maintenance before = last.maintenance;
+        last.maintenance = current;
+        if (current != null && !current.equals(before)) {
+            Instant until = Instant.ofEpochSecond(current.expiresMillis() / 1_000);
+            record(
+                    Level.INFO,
+                    last,
+                    before == null ? "maintenance-began" : "maintenance-renewed",
+                    "is in maintenance until " + until + ", begun by " + current.who(),
+                    Map.of());
+        } else if (current == null && before != null) {
+            boolean expired = before.expiresMillis() <= cluster.unixMillis();
+            record(
+                    expired ? Level.WARN : Level.INFO,
+                    last,
+                    expired ? "maintenance-expired" : "maintenance-ended",
+                    expired
+                            ? "left maintenance because it expired; the store may receive leaders"
+                                    + " again, and its peers are replaced if it stays down"
+                            : "left maintenance",
+                    Map.of());
+        }
+    }
+
+    private void checkLiveness(Store store, Seen last, long downMillis) {
+        long now = cluster.now();
+        long silent = Math.min(store.silentMillis(now), now - last.firstSeenAt);
+        String liveness =
+                silent > downMillis ? DOWN : silent > Store.DISCONNECTED_MILLIS ? DISCONNECTED : UP;
+        String previous = last.liveness;
+        if (liveness.equals(previous) || (now < graceUntil && !liveness.equals(UP))) {
+            return;
+        }
+        last.liveness = liveness;
+        if (liveness.equals(UP)) {
+            String gap = GoDuration.formatWholeSeconds(now - last.silentSince);
+            recordState(false, last, UP, previous, " again after " + gap + " without a heartbeat");
+            return;
+        }
+        last.silentSince = now - silent;
+        String start = store.inherited() ? "this PD leader was elected" : "the store joined";
+        String detail =
+                ": no heartbeat for "
+                        + GoDuration.formatWholeSeconds(silent)
+                        + (store.hasHeartbeatInTerm() ? "" : ", since " + start);
+        recordState(true, last, liveness, previous, detail);
+    }
+
+    private void recordState(
+            boolean warning, Seen store, String state, String previous, String detail) {
+        record(
+                warning ? Level.WARN : Level.INFO,
+                store,
+                "state",
+                "is " + state + detail,
+                Map.of("state", state, "previous", previous));
+    }
+
+    private void record(
+            Level level, Seen store, String change, String phrase, Map<String, String> more) {
+        List<Long> ids = List.of(store.info.id());
+        String name = EventParts.named("store", ids);
+        String subject = more.getOrDefault("state", change) + " events of " + name;
+        if (!sink.admit(Budget.STORE_CHANGES, subject, 1)) {
+            sink.summarize(EventKind.STORE, subject, ids, 1);
+            return;
+        }
+        Map<String, String> fields = new HashMap<>(more);
+        fields.put("change", change);
+        fields.put("address", store.info.address());
+        sink.record(
+                level,
+                "store state",
+                new HistoryEvent(
+                        sink.unixMillis(),
+                        EventKind.STORE,
+                        name + " " + phrase,
+                        List.of(),
+                        ids,
+                        List.of(),
+                        fields,
+                        0));
+    }
+}

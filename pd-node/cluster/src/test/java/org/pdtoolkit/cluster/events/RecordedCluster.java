@@ -1,0 +1,123 @@
+package org.pdtoolkit.cluster.events;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.history.EventKind;
+import org.pdtoolkit.cluster.history.HistoryEvent;
+import org.pdtoolkit.cluster.history.MemoryHistory;
+import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.region.Epoch;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.PeerRole;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreInfo;
+import org.pdtoolkit.schedule.store.StoreStats;
+
+/** A new PD leader with stores 1 to 5 and an event recorder, in virtual time. */
+final class RecordedCluster {
+    private static final StoreStats STATS = StoreStats.ofSpace(100L << 30, 90L << 30, 10L << 30);
+
+    final Cluster cluster =
+            new Cluster(new AtomicLong(1L << 40)::incrementAndGet, new SplittableRandom(1));
+    final Scheduling scheduling = new Scheduling(cluster);
+    final MemoryHistory history = new MemoryHistory(cluster::unixMillis);
+    final List<String> log = new ArrayList<>();
+    final EventRecorder recorder;
+
+    /** The stores that send no heartbeats. */
+    final Set<Long> stopped = new HashSet<>();
+
+    Records records = Records.of(Map.of());
+
+    RecordedCluster() {
+        this(Runnable::run);
+    }
+
+    RecordedCluster(Executor logThread) {
+        EventLog lines = new EventLog(logThread, (level, line) -> log.add(level + " " + line));
+        recorder =
+                new EventRecorder(scheduling, () -> records, history, lines, cluster::unixMillis);
+        for (long id = 1; id <= 5; id++) {
+            addStore(id).inherit(cluster.now());
+        }
+        recorder.tick(cluster.now());
+    }
+
+    Store addStore(long id) {
+        Store store = new Store(StoreInfo.of(id, "tikv" + id, Map.of()));
+        cluster.stores().put(store);
+        return store;
+    }
+
+    /** Advances the time. Each second, the running stores send a heartbeat. */
+    void run(long seconds) {
+        for (long second = 0; second < seconds; second++) {
+            recorder.tick(cluster.now() + 1_000);
+            for (Store store : cluster.stores().all()) {
+                if (!stopped.contains(store.id())) {
+                    scheduling.storeHeartbeat(store.id(), STATS);
+                }
+            }
+            recorder.tick(cluster.now());
+        }
+    }
+
+    void heartbeat(Region... regions) {
+        for (Region region : regions) {
+            recorder.onHeartbeat(scheduling.regionHeartbeat(region.toBuilder().build()));
+        }
+    }
+
+    /** Caches a region as if it had been loaded from disk. */
+    void restore(Region region) {
+        cluster.regions().put(region.toBuilder().reported(false).build());
+    }
+
+    /** Creates a region on stores 1, 2 and 3. */
+    static Region region(long id, String start, String end, long version) {
+        return on(
+                Region.builder(id)
+                        .span(new KeySpan(Bytes.utf8(start), Bytes.utf8(end)))
+                        .epoch(new Epoch(version, 2))
+                        .reported(true)
+                        .build(),
+                1,
+                2,
+                3);
+    }
+
+    /** Creates one of many adjacent regions. */
+    static Region numbered(int id) {
+        return region(id, "k" + (1_000_000 + id), "k" + (1_000_001 + id), 2);
+    }
+
+    /** Returns the region with voters on these stores and its leader on the first. */
+    static Region on(Region region, long... stores) {
+        List<Peer> peers =
+                Arrays.stream(stores)
+                        .mapToObj(store -> new Peer(store, store, PeerRole.VOTER, false))
+                        .toList();
+        return region.toBuilder().peers(peers).leader(peers.get(0)).build();
+    }
+
+    List<HistoryEvent> events(EventKind... kinds) {
+        List<EventKind> wanted = List.of(kinds);
+        return history.events().stream().filter(event -> wanted.contains(event.kind())).toList();
+    }
+
+    List<String> texts(EventKind... kinds) {
+        return events(kinds).stream().map(HistoryEvent::text).toList();
+    }
+}
