@@ -4,6 +4,8 @@ import io.grpc.ServerInterceptor;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.cluster.access.AuditStore;
@@ -20,11 +22,13 @@ import org.pdtoolkit.pdapi.access.Authorizer;
 import org.pdtoolkit.pdapi.access.CallAudit;
 import org.pdtoolkit.pdapi.access.RateLimitInterceptor;
 import org.pdtoolkit.pdapi.access.RateLimiter;
+import org.pdtoolkit.pdapi.access.RequestRoles;
 import org.pdtoolkit.pdapi.access.RoleFilter;
 import org.pdtoolkit.pdapi.access.RoleInterceptor;
 import org.pdtoolkit.pdapi.http.OpenApiEndpoints;
 import org.pdtoolkit.pdapi.http.access.AuditEndpoints;
 import org.pdtoolkit.pdapi.http.access.ServiceMiddlewareEndpoints;
+import org.pdtoolkit.pdapi.http.member.ReloadEndpoints.RejectedException;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 
 /** Wires up roles, rate limits, the audit log and the OpenAPI description. */
@@ -42,6 +46,10 @@ final class AccessWiring implements Wiring {
     private final Audit audit;
     private final CallAudit callAudit;
     private final Authorizer authorizer;
+    private final RequestRoles requestRoles;
+
+    /** The grants that {@link #authorizer} enforces. */
+    private volatile Map<String, List<String>> inForce;
 
     AccessWiring(NodeContext node, PlacementWiring placement, TokenService tokens) {
         this.node = node;
@@ -62,16 +70,17 @@ final class AccessWiring implements Wiring {
                         audit,
                         () -> guard.settings().audit(),
                         SystemClock.INSTANCE::monotonicNanos);
-        authorizer =
-                new Authorizer(
-                        new RolePolicy(RoleKeys.grants(node.config())),
-                        tokens,
-                        node.runtime().auth()::local);
+        inForce = RoleKeys.grants(node.config());
+        authorizer = new Authorizer(new RolePolicy(inForce), tokens, node.runtime().auth()::local);
+        requestRoles =
+                new RequestRoles(
+                        () -> placement.leadership().members(),
+                        lease -> node.runtime().machine().leases().keys(lease));
     }
 
     @Override
     public List<ServerInterceptor> guards() {
-        return List.of(new RoleInterceptor(authorizer, callAudit));
+        return List.of(new RoleInterceptor(authorizer, requestRoles, callAudit));
     }
 
     @Override
@@ -82,7 +91,7 @@ final class AccessWiring implements Wiring {
     @Override
     public List<HttpEndpoints> endpoints() {
         return List.of(
-                new RoleFilter(authorizer, callAudit),
+                new RoleFilter(authorizer, requestRoles, callAudit),
                 new AuditEndpoints(store),
                 new OpenApiEndpoints(),
                 new ServiceMiddlewareEndpoints(
@@ -94,24 +103,38 @@ final class AccessWiring implements Wiring {
                 .anyMatch(method -> name.equals(method.getBareMethodName()));
     }
 
-    /** Applies changed roles, unless they would lock callers out of the running member. */
+    /** Rejects changed roles that would lock callers out of the running member. */
+    @Override
+    public List<String> checkReload(NodeConfig config) {
+        Map<String, List<String>> grants = RoleKeys.grants(config);
+        List<String> changed =
+                Stream.concat(inForce.keySet().stream(), grants.keySet().stream())
+                        .distinct()
+                        .filter(role -> !Objects.equals(inForce.get(role), grants.get(role)))
+                        .map(role -> "role-" + role)
+                        .toList();
+        RolePolicy policy = new RolePolicy(grants);
+        if (changed.isEmpty() || !policy.enabled()) {
+            return changed;
+        }
+        NodeConfig running = node.config();
+        if (!config.security().equals(running.security())
+                || !config.clientUrls().equals(running.clientUrls())) {
+            throw new RejectedException(
+                    "the roles changed together with TLS settings or client-urls, which need a"
+                            + " restart; restart the member instead");
+        }
+        if (!policy.hasAdmin(node.runtime().auth().local().users())) {
+            throw new RejectedException("no etcd user in role-admin exists; create one first");
+        }
+        return changed;
+    }
+
     @Override
     public void reload(NodeConfig config) {
-        Map<String, List<String>> grants = RoleKeys.grants(config);
-        RolePolicy policy = new RolePolicy(grants);
-        NodeConfig running = node.config();
-        if (policy.enabled()
-                && !(config.security().equals(running.security())
-                        && config.clientUrls().equals(running.clientUrls()))) {
-            LOG.error(
-                    "roles not reloaded: they were checked against TLS settings or"
-                            + " client-urls that need a restart");
-        } else if (policy.enabled() && !policy.hasAdmin(node.runtime().auth().local().users())) {
-            LOG.error("roles not reloaded: no etcd user in role-admin exists; create one first");
-        } else {
-            authorizer.setPolicy(policy);
-            LOG.info("roles reloaded: {}", policy.enabled() ? grants : "off");
-        }
+        inForce = RoleKeys.grants(config);
+        authorizer.setPolicy(new RolePolicy(inForce));
+        LOG.info("roles reloaded: {}", inForce.isEmpty() ? "off" : inForce);
     }
 
     @Override

@@ -58,7 +58,10 @@ record ClientListeners(List<ClientPort> ports, LocalServices local, Optional<PdS
                                                         () ->
                                                                 ServerInterceptors.intercept(
                                                                         service, before))));
-        List<ServerInterceptor> guards = wiring.collect(Wiring::guards);
+        // The last interceptor runs first, so roles are checked before a call is forwarded.
+        List<ServerInterceptor> guards = new ArrayList<>();
+        pd.ifPresent(joined -> guards.add(joined.proxyForwarding()));
+        guards.addAll(wiring.collect(Wiring::guards));
         services.replaceAll(service -> () -> ServerInterceptors.intercept(service, guards));
         RpcMetrics calls = new RpcMetrics(services, node.metrics());
         LocalServices local = LocalServices.open(services, List.of(calls));
@@ -170,6 +173,7 @@ record ClientListeners(List<ClientPort> ports, LocalServices local, Optional<PdS
                 leader.leadership(),
                 leader.memberClient(),
                 node.config().name(),
+                node.runtime().consensus().memberId(),
                 node.threads().timer());
     }
 

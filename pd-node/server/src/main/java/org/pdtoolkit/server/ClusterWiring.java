@@ -9,29 +9,22 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
+import org.pdtoolkit.cluster.assembly.AssemblyListener;
+import org.pdtoolkit.cluster.assembly.ClusterAssembly;
+import org.pdtoolkit.cluster.assembly.ClusterExecutors;
+import org.pdtoolkit.cluster.events.EventLog;
+import org.pdtoolkit.cluster.history.History;
 import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
-import org.pdtoolkit.cluster.keyspace.KeyspaceRecords;
-import org.pdtoolkit.cluster.operator.SchedulerRecords;
-import org.pdtoolkit.cluster.record.ClusterMetaRecords;
 import org.pdtoolkit.cluster.record.ConfigDocument;
-import org.pdtoolkit.cluster.record.ConfigRecords;
 import org.pdtoolkit.cluster.record.InvalidRecords;
 import org.pdtoolkit.cluster.record.UnreadableKeys;
 import org.pdtoolkit.cluster.region.RegionHistory;
 import org.pdtoolkit.cluster.region.RegionPersister;
-import org.pdtoolkit.cluster.region.RegionRecords;
 import org.pdtoolkit.cluster.replication.ReplicationMode;
-import org.pdtoolkit.cluster.replication.ReplicationRecords;
-import org.pdtoolkit.cluster.rule.AffinityRecords;
-import org.pdtoolkit.cluster.rule.LabelRecords;
-import org.pdtoolkit.cluster.rule.RuleRecords;
 import org.pdtoolkit.cluster.settings.TemporarySettings;
 import org.pdtoolkit.cluster.store.ClusterTimestamps;
-import org.pdtoolkit.cluster.store.StoreConfigRecords;
 import org.pdtoolkit.cluster.store.StoreDirectory;
-import org.pdtoolkit.cluster.store.StoreRecords;
 import org.pdtoolkit.cluster.warmup.WarmUp;
-import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.net.port.NodeInfo;
@@ -47,9 +40,7 @@ import org.pdtoolkit.pdapi.http.member.ReadyEndpoints;
 import org.pdtoolkit.pdapi.metrics.ClusterMetrics;
 import org.pdtoolkit.pdapi.metrics.HeartbeatMetrics;
 import org.pdtoolkit.pdapi.metrics.ReplicationMetrics;
-import org.pdtoolkit.placement.ClusterListener;
 import org.pdtoolkit.placement.PdScheduling;
-import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.RecordReader;
 import org.pdtoolkit.placement.cluster.RunningCluster;
 import org.pdtoolkit.placement.driver.PlacementDriver;
@@ -65,12 +56,10 @@ import org.pdtoolkit.server.observe.FailureReporter;
 import org.pdtoolkit.wire.metapb.Store;
 
 /**
- * Wires up the running cluster and the state that the other {@link Wiring} classes share: persisted
- * metadata, the region cache, stores and heartbeat streams.
+ * Runs the {@link ClusterAssembly} on the node's threads, and holds the state that the other {@link
+ * Wiring} classes share: persisted metadata, the region cache, stores and heartbeat streams.
  */
 final class ClusterWiring implements Wiring {
-    private static final int TICK_MILLIS = 10;
-    private static final int MODE_TICK_MILLIS = 500;
     private static final int READ_THREADS = 2;
     private static final int READS_QUEUED_MAX = 256;
     private static final Duration UNREADABLE_KEYS_INTERVAL = Duration.ofSeconds(2);
@@ -83,11 +72,10 @@ final class ClusterWiring implements Wiring {
     private final NodeContext node;
     private final PlacementDriver placement;
     private final RegionPersister disk;
+    private final ClusterAssembly assembly;
     private final RunningCluster cluster;
     private final StoreDirectory stores;
     private final HeartbeatStreams streams;
-    private final ClusterTimestamps timestamps;
-    private final ReplicationMode replication;
 
     private final RegionHistory history = new RegionHistory();
 
@@ -98,13 +86,11 @@ final class ClusterWiring implements Wiring {
     private final UnreadableKeys unreadable = new UnreadableKeys();
     private final BackgroundPool readPool =
             new BackgroundPool("http-read", READ_THREADS, READS_QUEUED_MAX);
+    private final BackgroundPool logPool = new BackgroundPool("event-log", 1, EventLog.QUEUED_MAX);
 
     /** Background pool that scans all regions to compute metrics. */
     private final BackgroundPool surveys =
             new BackgroundPool("region-survey", 1, SURVEYS_WAITING_MAX);
-
-    private final TemporarySettings temporary =
-            new TemporarySettings(SystemClock.INSTANCE::wallMillis);
 
     /** Whether the JVM warm-up has started. Accessed only by the timer thread. */
     private boolean warm;
@@ -117,28 +103,24 @@ final class ClusterWiring implements Wiring {
 
     private volatile boolean stopped;
 
-    ClusterWiring(NodeContext node, PlacementDriver placement, ReplicatedKv store) {
+    ClusterWiring(NodeContext node, PlacementDriver placement, ReplicatedKv store, History events) {
         this.node = node;
         this.placement = placement;
-        ReplicationRecords modes = new ReplicationRecords();
         disk = new RegionPersister(node.runtime().regionStore());
-        cluster =
-                new RunningCluster(
-                        node.threads().regions()::execute,
+        assembly =
+                new ClusterAssembly(
+                        placement,
                         store,
+                        disk,
+                        events,
                         SystemClock.INSTANCE,
-                        placement,
-                        placement,
-                        disk.loaded(),
                         new SplittableRandom(new SecureRandom().nextLong()),
-                        readers(modes),
+                        new NodeExecutors(),
+                        ClusterAssembly.Intervals.DEFAULT,
                         new Listener());
-        stores = new StoreDirectory(cluster);
+        cluster = assembly.cluster();
+        stores = assembly.stores();
         streams = new HeartbeatStreams(placement, stores);
-        timestamps = new ClusterTimestamps(cluster);
-
-        replication =
-                new ReplicationMode(cluster, placement, modes, SystemClock.INSTANCE::wallMillis);
 
         followers =
                 new SyncCalls(
@@ -155,6 +137,7 @@ final class ClusterWiring implements Wiring {
         heartbeats = new HeartbeatMetrics(node.metrics(), this::address);
         streams.listener(heartbeats::sent);
 
+        ReplicationMode replication = assembly.replication();
         ReplicationMetrics.register(node.metrics(), replication::progress, replication::ticks);
         for (String type : List.of("sync_index", "last_index")) {
             node.metrics()
@@ -164,7 +147,6 @@ final class ClusterWiring implements Wiring {
                             Map.of("type", type),
                             history::next);
         }
-        placement.setClusterService(cluster);
         registerMetrics();
     }
 
@@ -196,29 +178,9 @@ final class ClusterWiring implements Wiring {
         return store == null ? "" : store.getAddress();
     }
 
-    /**
-     * Returns the readers of all persisted cluster metadata, in load order. Placement rules and
-     * label rules depend on the settings, so they come after them.
-     */
-    private List<RecordReader> readers(ReplicationRecords modes) {
-        return List.of(
-                new ClusterMetaRecords(),
-                new ConfigRecords(),
-                new StoreConfigRecords(),
-                temporary,
-                new StoreRecords(),
-                new RegionRecords(),
-                new RuleRecords(),
-                new LabelRecords(SystemClock.INSTANCE::wallMillis),
-                new AffinityRecords(),
-                new SchedulerRecords(),
-                new KeyspaceRecords(SystemClock.INSTANCE::wallMillis),
-                modes);
-    }
-
     /** Returns the settings that have a TTL. */
     TemporarySettings temporarySettings() {
-        return temporary;
+        return assembly.temporarySettings();
     }
 
     PdScheduling scheduling() {
@@ -246,7 +208,7 @@ final class ClusterWiring implements Wiring {
     }
 
     ReplicationMode replication() {
-        return replication;
+        return assembly.replication();
     }
 
     HeartbeatMetrics heartbeatMetrics() {
@@ -282,7 +244,7 @@ final class ClusterWiring implements Wiring {
     }
 
     ClusterTimestamps timestamps() {
-        return timestamps;
+        return assembly.timestamps();
     }
 
     @Override
@@ -307,6 +269,7 @@ final class ClusterWiring implements Wiring {
     @Override
     public void start() {
         disk.start(cluster::restore);
+        assembly.start();
 
         whileRunning(ClusterMetrics.READ_MILLIS, metrics::read);
         node.threads().every(UNREADABLE_KEYS_INTERVAL, () -> cluster.query(this::reportUnreadable));
@@ -340,26 +303,7 @@ final class ClusterWiring implements Wiring {
 
     /** Repeats a task while this member leads a bootstrapped cluster. */
     void whileRunning(long millis, Supplier<? extends CompletionStage<?>> task) {
-        every(
-                millis,
-                () -> {
-                    if (placement.bootstrapped()) {
-                        task.get().whenComplete((result, failure) -> recordIfUnexpected(failure));
-                    }
-                });
-    }
-
-    /**
-     * Records the failure of a periodic task as an internal error. Ignores a lost leadership or a
-     * failed write, because the next run repeats the work.
-     */
-    private static void recordIfUnexpected(Throwable failure) {
-        Throwable cause = failure == null ? null : KvException.unwrapped(failure);
-        if (cause != null
-                && !(cause instanceof PlacementException)
-                && !(cause instanceof RejectedExecutionException)) {
-            FailureLog.record("upkeep", cause);
-        }
+        assembly.whileRunning(millis, task);
     }
 
     @Override
@@ -372,38 +316,42 @@ final class ClusterWiring implements Wiring {
     public void close() {
         readPool.close();
         surveys.close();
+        assembly.flushEvents();
+        logPool.shutdown();
     }
 
-    private final class Listener implements ClusterListener {
-        /**
-         * Callbacks that cancel the periodic ticks, which run only on the leader of a bootstrapped
-         * cluster.
-         */
-        private List<Runnable> stopTicks = List.of();
+    private final class NodeExecutors implements ClusterExecutors {
+        @Override
+        public void executeOnRegionsThread(Runnable task) {
+            node.threads().regions().execute(task);
+        }
 
+        @Override
+        public Runnable repeatOnRegionsThread(int millis, Runnable task) {
+            return node.threads().regions().every(millis, task);
+        }
+
+        @Override
+        public void repeatOnTimer(long millis, Runnable task) {
+            every(millis, task);
+        }
+
+        @Override
+        public void executeOnLogThread(Runnable task) {
+            logPool.executor().execute(task);
+        }
+    }
+
+    private final class Listener implements AssemblyListener {
         @Override
         public void onStart(Scheduling scheduling) {
             scheduling.cluster().failures().listener(failures);
             metrics.onSchedulingStarted(scheduling);
-            OwnerThread regions = node.threads().regions();
-            stopTicks =
-                    List.of(
-                            regions.every(TICK_MILLIS, cluster::tick),
-                            regions.every(MODE_TICK_MILLIS, replication::tick));
         }
 
         @Override
         public void onHeartbeat(RegionChange change) {
             heartbeats.onRegionHeartbeat(change);
-            if (change.refused()) {
-                streams.sendError(change.region(), change.newer());
-            } else {
-                disk.onChange(change);
-            }
-            if (change.routingChanged()) {
-                history.add(change.region());
-                followers.onRegionsChanged();
-            }
         }
 
         @Override
@@ -412,13 +360,14 @@ final class ClusterWiring implements Wiring {
         }
 
         @Override
-        public void onRegionSynced(RegionChange change) {
-            disk.onChange(change);
+        public void onStaleHeartbeat(Region stale, Region newer) {
+            streams.sendError(stale, newer);
         }
 
         @Override
-        public void onRegionRemoved(Region region) {
-            disk.delete(region);
+        public void onRoutingChanged(Region region) {
+            history.add(region);
+            followers.onRegionsChanged();
         }
 
         @Override
@@ -428,12 +377,16 @@ final class ClusterWiring implements Wiring {
 
         @Override
         public void onStop() {
-            stopTicks.forEach(Runnable::run);
             failures.reset();
-            stores.clearHeartbeats();
-            timestamps.clear();
             followers.stop();
             metrics.onSchedulingStopped();
+        }
+
+        @Override
+        public void onTaskFailure(Throwable cause) {
+            if (!(cause instanceof RejectedExecutionException)) {
+                FailureLog.record("upkeep", cause);
+            }
         }
     }
 }

@@ -6,7 +6,9 @@ import org.pdtoolkit.cluster.dryrun.DryRun;
 import org.pdtoolkit.cluster.dryrun.Effect;
 import org.pdtoolkit.cluster.operator.SchedulerRequests;
 import org.pdtoolkit.cluster.rule.RuleRequests;
+import org.pdtoolkit.cluster.store.MaintenanceRequests;
 import org.pdtoolkit.cluster.store.StoreChanges;
+import org.pdtoolkit.cluster.store.StoreDirectory;
 import org.pdtoolkit.cluster.store.StoreQueries;
 import org.pdtoolkit.net.rest.GoTimes;
 import org.pdtoolkit.net.rest.HttpEndpoints;
@@ -16,6 +18,7 @@ import org.pdtoolkit.pdapi.http.operator.SchedulerEndpoints;
 import org.pdtoolkit.pdapi.http.rule.RuleEndpoints;
 import org.pdtoolkit.pdapi.http.store.LimitEndpoints;
 import org.pdtoolkit.pdapi.http.store.StoreEndpoints;
+import org.pdtoolkit.pdapi.http.store.StoreMaintenanceEndpoints;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.server.observe.Logging;
 
@@ -50,7 +53,7 @@ final class DryRunWiring implements Wiring {
     private List<HttpEndpoints> endpoints(DryRun run) {
         PdCluster bootstrap = placement.cluster();
         SystemClock clock = SystemClock.INSTANCE;
-        StoreChanges stores = new StoreChanges(run, cluster.stores());
+        StoreChanges stores = new StoreChanges(run, new StoreDirectory(run));
         SchedulerRequests schedulers = new SchedulerRequests(run);
         List<HttpEndpoints> all =
                 new ArrayList<>(
@@ -66,6 +69,9 @@ final class DryRunWiring implements Wiring {
                         new StoreQueries(run, cluster.stores(), clock::wallNanos),
                         stores));
         all.add(new LimitEndpoints(bootstrap, stores));
+        all.add(
+                new StoreMaintenanceEndpoints(
+                        bootstrap, new MaintenanceRequests(run, cluster.readPool().executor())));
         all.add(
                 new RuleEndpoints(
                         bootstrap,

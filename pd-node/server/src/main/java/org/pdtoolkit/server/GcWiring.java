@@ -1,6 +1,7 @@
 package org.pdtoolkit.server;
 
 import java.util.List;
+import org.pdtoolkit.cluster.gc.GcHolds;
 import org.pdtoolkit.cluster.gc.SafePoints;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.work.BackgroundPool;
@@ -8,6 +9,8 @@ import org.pdtoolkit.pdapi.grpc.PdCalls;
 import org.pdtoolkit.pdapi.grpc.gc.GcCalls;
 import org.pdtoolkit.pdapi.grpc.gc.LegacyGcCalls;
 import org.pdtoolkit.pdapi.http.gc.GcEndpoints;
+import org.pdtoolkit.pdapi.http.gc.GcHoldEndpoints;
+import org.pdtoolkit.pdapi.metrics.GcMetrics;
 
 /** Wires up GC safe points and barriers. */
 final class GcWiring implements Wiring {
@@ -22,7 +25,7 @@ final class GcWiring implements Wiring {
     private final BackgroundPool readPool = new BackgroundPool("gc", 2, READS_QUEUED_MAX);
     private final SafePoints safePoints;
 
-    GcWiring(PlacementWiring placement, ClusterWiring cluster) {
+    GcWiring(NodeContext node, PlacementWiring placement, ClusterWiring cluster) {
         this.placement = placement;
         this.cluster = cluster;
         safePoints =
@@ -32,6 +35,7 @@ final class GcWiring implements Wiring {
                         SystemClock.INSTANCE::wallMillis,
                         readPool.executor(),
                         cluster.unreadableKeys());
+        GcMetrics.register(node.metrics(), safePoints, placement.leadership()::serving);
     }
 
     @Override
@@ -41,7 +45,10 @@ final class GcWiring implements Wiring {
 
     @Override
     public List<HttpEndpoints> endpoints() {
-        return List.of(new GcEndpoints(placement.cluster(), safePoints));
+        return List.of(
+                new GcEndpoints(placement.cluster(), safePoints),
+                new GcHoldEndpoints(
+                        placement.cluster(), new GcHolds(safePoints, cluster.scheduling())));
     }
 
     @Override

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.config.DiscoverySettings;
@@ -13,16 +14,12 @@ import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.member.MemberRemovedException;
 import org.pdtoolkit.member.start.EtcdLayout;
-import org.pdtoolkit.member.start.NodeStartException;
-import org.pdtoolkit.net.port.PortException;
-import org.pdtoolkit.net.tls.TlsFileException;
 import org.pdtoolkit.server.observe.LogFileException;
 import org.pdtoolkit.server.observe.Logging;
 import org.pdtoolkit.server.proxy.ProxyNode;
 import org.pdtoolkit.server.settings.FileSettings;
 import org.pdtoolkit.server.start.discovery.ClusterFullException;
 import org.pdtoolkit.server.systemd.ServiceManager;
-import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.tools.certs.CertsCommand;
 import org.pdtoolkit.tools.simulator.StoresCommand;
 import org.pdtoolkit.tools.snapshot.SnapshotCommand;
@@ -34,7 +31,8 @@ import org.pdtoolkit.tools.storage.StorageCommand;
  * <p>If the first argument is {@code storage}, {@code snapshot}, {@code certs} or {@code stores},
  * runs that tool, which has its own exit codes. Otherwise runs a node, with these exit codes: 0
  * after a signal, or after {@code --help} and similar flags; 1 failed to start, or fatal error; 2
- * invalid configuration; 10 unsupported feature; 11 this member was removed from its cluster.
+ * invalid configuration, and under systemd any failed start that a restart cannot fix; 10
+ * unsupported feature; 11 this member was removed from its cluster.
  */
 public final class Main {
     private static final int EXIT_FAILED = 1;
@@ -45,6 +43,20 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] args) {
+        try {
+            dispatch(args);
+        } catch (Throwable e) {
+            // Halt, because a shutdown hook would exit with 0 and other threads may be running.
+            try {
+                e.printStackTrace();
+                System.err.println("pd-node: " + StartFailure.of(e).message());
+            } finally {
+                Runtime.getRuntime().halt(EXIT_FAILED);
+            }
+        }
+    }
+
+    private static void dispatch(String[] args) {
         if (args.length > 0 && args[0].equals("storage")) {
             String[] rest = Arrays.copyOfRange(args, 1, args.length);
             System.exit(StorageCommand.run(rest, System.in, System.out, System.err));
@@ -93,7 +105,7 @@ public final class Main {
         try {
             Logging.start(start.config());
         } catch (LogFileException e) {
-            refuse(e.getMessage());
+            refuse(StartFailure.of(e));
             return;
         }
         Logger log = LogManager.getLogger(Main.class);
@@ -104,27 +116,22 @@ public final class Main {
                 .addShutdownHook(
                         new Thread(
                                 () -> stop(log, manager, Optional.ofNullable(node.get())), "stop"));
-        manager.onReload(new ConfigReloader(args, System.getenv(), start.config(), node::get));
+        ConfigReloader reloader =
+                new ConfigReloader(args, System.getenv(), start.config(), node::get);
+        manager.onReload(reloader);
         try {
-            AutoCloseable started = start(start.config(), manager);
+            AutoCloseable started = start(start.config(), manager, reloader);
             node.set(started);
             if (started instanceof ServiceManager.Service member) {
                 manager.started(member);
             } else {
                 manager.started("proxy");
             }
-        } catch (NodeStartException | PortException | StorageException | TlsFileException e) {
-            log.debug("start failed", e);
-            refuse(e.getMessage());
-            return;
-        } catch (MemberRemovedException e) {
-            System.err.println("pd-node: not started: " + e.getMessage());
-            end(EXIT_REMOVED);
-            return;
-        } catch (RuntimeException e) {
-            log.error("start failed", e);
-            refuse("internal error, please report it with the log: " + e);
-            return;
+        } catch (Throwable e) {
+            StartFailure failure = StartFailure.of(e);
+            boolean unexpected = failure.kind() == StartFailure.Kind.INTERNAL || e instanceof Error;
+            log.log(unexpected ? Level.ERROR : Level.DEBUG, "start failed", e);
+            refuse(failure);
         }
     }
 
@@ -145,7 +152,8 @@ public final class Main {
      * Starts the node as a member or as a proxy. If the data directory has been used before, the
      * node keeps its earlier role, regardless of the configuration.
      */
-    private static AutoCloseable start(NodeConfig config, ServiceManager manager) {
+    private static AutoCloseable start(
+            NodeConfig config, ServiceManager manager, ConfigReloader reloader) {
         EtcdLayout.refuseForeign(config.dataDir());
         boolean wanted = config.proxy().mode() != NodeConfig.ProxyMode.OFF;
         ProxyNode.Usage usage = ProxyNode.usage(config.dataDir());
@@ -163,14 +171,19 @@ public final class Main {
                             config.dataDir(),
                             proxy ? "proxy" : "member");
         }
-        if (usage == ProxyNode.Usage.NONE && needsOthers(config)) {
-            manager.waiting("waiting for the other members");
-        }
+        Runnable waiting = () -> manager.waiting("waiting for the other members");
         if (proxy) {
-            return ProxyLauncher.start(config);
+            return waitsForOthers(config)
+                    ? ProxyLauncher.startWaiting(config, waiting)
+                    : ProxyLauncher.start(config);
+        }
+        if (usage == ProxyNode.Usage.NONE && waitsForOthers(config)) {
+            StartChecks.memberPorts(config);
+            StartChecks.storage(config);
+            waiting.run();
         }
         try {
-            return PdNode.start(config, Main::fatal);
+            return PdNode.start(config, context -> NodeWiring.of(context, reloader), Main::fatal);
         } catch (ClusterFullException full) {
             boolean fallsBack =
                     usage == ProxyNode.Usage.NONE
@@ -191,11 +204,14 @@ public final class Main {
         }
     }
 
-    /** Returns whether the first start has to wait for other members. */
-    private static boolean needsOthers(NodeConfig config) {
-        return config.discovery().isPresent()
-                || config.join().isPresent()
-                || config.initialClusterState().equals("existing");
+    /**
+     * Returns whether the first start waits, without a time limit, for members that may be started
+     * later. A join does not: it needs a running cluster, and fails without one.
+     */
+    private static boolean waitsForOthers(NodeConfig config) {
+        return config.discovery()
+                .filter(settings -> !(settings instanceof DiscoverySettings.Srv))
+                .isPresent();
     }
 
     private static void close(AutoCloseable node) {
@@ -206,9 +222,19 @@ public final class Main {
         }
     }
 
-    private static void refuse(String reason) {
-        System.err.println("pd-node: not started: " + reason);
-        end(EXIT_FAILED);
+    /**
+     * Reports a failed start and exits. The unit restarts a member after {@link #EXIT_FAILED},
+     * which also follows a fatal error, so a permanent failure needs another code there.
+     */
+    private static void refuse(StartFailure failure) {
+        System.err.println("pd-node: not started: " + failure.message());
+        boolean supervised = ServiceManager.of(System.getenv()).supervised();
+        end(
+                switch (failure.kind()) {
+                    case REMOVED -> EXIT_REMOVED;
+                    case PERMANENT -> supervised ? LoadResult.EXIT_USAGE : EXIT_FAILED;
+                    case RETRIABLE, INTERNAL -> EXIT_FAILED;
+                });
     }
 
     /** Logs a fatal error and exits immediately, without cleanup, as in a crash. */
@@ -228,7 +254,10 @@ public final class Main {
     }
 
     private static void end(int code) {
-        Logging.stop();
-        Runtime.getRuntime().halt(code);
+        try {
+            Logging.stop();
+        } finally {
+            Runtime.getRuntime().halt(code);
+        }
     }
 }

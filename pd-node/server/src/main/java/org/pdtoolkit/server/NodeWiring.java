@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.pdtoolkit.pdapi.http.member.ReloadEndpoints;
 
 /**
  * The {@link Wiring} of every feature area of the node, in start order.
@@ -18,31 +19,46 @@ record NodeWiring(List<Wiring> all, Optional<PlacementWiring> placement) {
         all = List.copyOf(all);
     }
 
-    /** Builds the wiring. A new feature area needs a {@link Wiring} class and an entry here. */
+    /** Builds the wiring of a node that has no command line, and so cannot reload. */
     static NodeWiring of(NodeContext node) {
+        return of(
+                node,
+                dryRun -> {
+                    throw new ReloadEndpoints.RejectedException(
+                            "this node was not started from a command line");
+                });
+    }
+
+    /** Builds the wiring. A new feature area needs a {@link Wiring} class and an entry here. */
+    static NodeWiring of(NodeContext node, ReloadEndpoints.Reloader reloader) {
         EtcdWiring etcd = new EtcdWiring(node);
         if (node.config().etcdOnly()) {
             return new NodeWiring(List.of(etcd), Optional.empty());
         }
         PlacementWiring placement = new PlacementWiring(node);
-        ClusterWiring cluster = new ClusterWiring(node, placement.driver(), placement.store());
+        HistoryWiring history = new HistoryWiring(node);
+        ClusterWiring cluster =
+                new ClusterWiring(node, placement.driver(), placement.store(), history.history());
         List<Wiring> all =
                 List.of(
                         etcd,
+                        history,
                         placement,
                         cluster,
                         new SettingsWiring(node, placement, cluster),
                         new StoreWiring(node, placement, cluster),
-                        new RegionWiring(node, placement, cluster),
+                        new RegionWiring(node, placement, cluster, history),
+                        new HeatWiring(node, cluster, history),
                         new RuleWiring(placement, cluster),
                         new OperatorWiring(node, placement, cluster),
                         new DryRunWiring(node, placement, cluster),
                         new ReplicationWiring(node, placement, cluster),
                         new AccessWiring(node, placement, etcd.tokens()),
+                        new ReloadWiring(reloader),
                         new MaintenanceWiring(placement, cluster, etcd.checks()),
                         new KeyspaceWiring(node, placement, cluster),
                         new DiagnosticsWiring(node),
-                        new GcWiring(placement, cluster),
+                        new GcWiring(node, placement, cluster),
                         new ResourceGroupWiring(node, placement, cluster),
                         new MetaStorageWiring(placement, etcd.guardedKv()));
         return new NodeWiring(all, Optional.of(placement));

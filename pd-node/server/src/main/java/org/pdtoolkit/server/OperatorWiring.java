@@ -56,7 +56,7 @@ final class OperatorWiring implements Wiring {
                         bootstrap, new OperatorControl(scheduling, times::text), times),
                 new SchedulerEndpoints(bootstrap, schedulers, times),
                 new SchedulerConfigEndpoints(schedulers),
-                new CheckerEndpoints(bootstrap, schedulers),
+                new CheckerEndpoints(bootstrap, schedulers, times),
                 new ExplainEndpoints(bootstrap, new Explanations(scheduling)));
     }
 }

@@ -2,9 +2,6 @@ package org.pdtoolkit.server;
 
 import java.io.IOException;
 import java.net.BindException;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
-import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -16,6 +13,7 @@ import org.pdtoolkit.config.AutoCompaction;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.config.TlsSettings;
 import org.pdtoolkit.kv.group.Consensus;
+import org.pdtoolkit.kv.group.PeerStatus;
 import org.pdtoolkit.member.NodeRuntime;
 import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.member.group.ReconfigurationRules;
@@ -91,7 +89,7 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
                 Runtime.version(),
                 config.announcedVersion());
         Optional<TlsFiles> tls = NodeAddresses.tls(config);
-        probe(config);
+        StartChecks.memberPorts(config);
         NodeOptions options = options(config);
         SSLSocketFactory peerTls = options.peerTls() == null ? null : options.peerTls().sockets();
         ConfiguredColdStart coldStarts = new ConfiguredColdStart(config, tls, peerTls);
@@ -193,29 +191,9 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
                 wanted.mode() == AutoCompaction.Mode.PERIODIC, wanted.retention());
     }
 
-    /** Fails if an address cannot be bound, before anything is written to the data directory. */
-    private static void probe(NodeConfig config) {
-        for (List<URI> urls :
-                List.of(config.clientUrls(), config.clientHttpUrls(), config.peerUrls())) {
-            for (InetSocketAddress address : NodeAddresses.addresses(urls)) {
-                try (ServerSocket socket = new ServerSocket()) {
-                    socket.setReuseAddress(true);
-                    socket.bind(address);
-                } catch (IOException e) {
-                    throw new NodeStartException(
-                            "cannot listen on "
-                                    + address.getHostString()
-                                    + ":"
-                                    + address.getPort()
-                                    + ": "
-                                    + e.getMessage()
-                                    + ". The port is in use, or the address is not on this"
-                                    + " machine. Stop the other process or change --client-urls"
-                                    + " and --peer-urls",
-                            e);
-                }
-            }
-        }
+    /** Validates a reload; see {@link Wiring#checkReload}. */
+    List<String> checkReload(NodeConfig config) {
+        return wiring.collect(part -> part.checkReload(config));
     }
 
     /** Applies the settings that can change at run time. */
@@ -230,9 +208,10 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
             return "leader";
         }
         long leader = group.leaderId();
+        long linked = runtime.members().peers().stream().filter(PeerStatus::isLinked).count();
         return leader == 0 || leader == group.memberId()
                 ? "waiting for a leader: %d of %d members are connected"
-                        .formatted(1 + runtime.peersUp(), Math.max(1, group.members().size()))
+                        .formatted(Math.max(1, linked), Math.max(1, group.members().size()))
                 : "follower of " + runtime.memberName(leader);
     }
 

@@ -15,8 +15,8 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.member.NodeRuntime;
+import org.pdtoolkit.member.peer.ForeignPeer;
 import org.pdtoolkit.member.peer.PeerTraffic;
-import org.pdtoolkit.member.start.ForcedCluster;
 import org.pdtoolkit.net.grpc.MemberChannels;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.pdapi.grpc.LeaderChange;
@@ -28,16 +28,16 @@ import org.pdtoolkit.pdapi.grpc.tso.AllocatorClient;
 import org.pdtoolkit.pdapi.grpc.tso.TsoCalls;
 import org.pdtoolkit.pdapi.grpc.tso.TsoCounters;
 import org.pdtoolkit.pdapi.http.ElectionEndpoints;
+import org.pdtoolkit.pdapi.http.IdentityEndpoints;
 import org.pdtoolkit.pdapi.http.MemberClient;
 import org.pdtoolkit.pdapi.http.member.AllocatorEndpoints;
 import org.pdtoolkit.pdapi.http.member.MemberEndpoints;
+import org.pdtoolkit.pdapi.http.member.PeerEndpoints;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdKv;
 import org.pdtoolkit.placement.PdLeadership;
-import org.pdtoolkit.placement.PdRestore;
 import org.pdtoolkit.placement.PlacementConfig;
 import org.pdtoolkit.placement.PlacementEvent;
-import org.pdtoolkit.placement.driver.AllocationMargins;
 import org.pdtoolkit.placement.driver.PlacementDriver;
 import org.pdtoolkit.server.observe.MeasuredKv;
 import org.pdtoolkit.server.observe.NodeMetrics;
@@ -73,7 +73,6 @@ final class PlacementWiring implements Wiring {
     private final TsoCounters counters = new TsoCounters();
     private final PlacementMetrics metrics;
     private final MemberClient memberClient;
-    private volatile boolean driverStarted;
 
     PlacementWiring(NodeContext node) {
         this.node = node;
@@ -90,7 +89,6 @@ final class PlacementWiring implements Wiring {
                 new LeaderChange(
                         driver, node.threads().timer(), this::isDisconnected, electionTimeout());
         memberClient = new MemberClient(node.tls());
-        node.runtime().incarnation(driver::clusterId);
         counters.register(node.metrics());
         NodeMetrics.registerPd(node.metrics(), driver, node.config().announcedVersion());
         metrics = new PlacementMetrics(node.metrics(), driver, driver);
@@ -190,67 +188,38 @@ final class PlacementWiring implements Wiring {
         return List.of(
                 new MemberEndpoints(driver, driver, driver, node.runtime().members(), memberClient),
                 new ElectionEndpoints(driver),
+                new IdentityEndpoints(node.runtime().consensus(), this::identity),
+                new PeerEndpoints(node.runtime().consensus(), node.runtime().members()),
                 new AllocatorEndpoints(driver));
+    }
+
+    private IdentityEndpoints.Identity identity() {
+        NodeRuntime runtime = node.runtime();
+        return new IdentityEndpoints.Identity(
+                node.config().name(),
+                runtime.raftClusterId(),
+                driver.clusterId() == 0 ? runtime.storedPdClusterId() : driver.clusterId(),
+                NodeAddresses.strings(node.config().advertisePeerUrls()),
+                NodeAddresses.strings(node.config().advertiseClientUrls()),
+                runtime.foreignPeers().stream().map(PlacementWiring::refused).toList());
+    }
+
+    private static IdentityEndpoints.RefusedPeer refused(ForeignPeer peer) {
+        return new IdentityEndpoints.RefusedPeer(
+                peer.id(), peer.urls(), peer.stamp().lineage().history(), peer.reason().describe());
     }
 
     /** Starts campaigning for the PD leadership. */
     @Override
     public void start() {
-        if (ForcedCluster.needsMargins(node.config().dataDir())) {
-            addMargins();
-        } else {
-            startDriver();
-        }
+        driver.start();
         node.threads().cluster().every(tickMillis(), this::tick);
         node.runtime().onElection(() -> node.threads().cluster().execute(this::tick));
         seed.logDifferences(() -> driver.clusterId() != 0, node.threads().timer());
     }
 
-    private void startDriver() {
-        driver.start();
-        driverStarted = true;
-    }
-
-    /**
-     * Raises the id and timestamp limits after force-new-cluster, and only then starts the driver.
-     */
-    private void addMargins() {
-        AllocationMargins.add(kv)
-                .whenCompleteAsync(
-                        (added, failure) -> {
-                            if (failure == null && added) {
-                                LOG.warn(
-                                        "force-new-cluster: raised the id limit by {}, the keyspace"
-                                                + " id limit by at most {} and the timestamp limit"
-                                                + " by {} s",
-                                        PdRestore.ID_MARGIN,
-                                        PdRestore.KEYSPACE_ID_MARGIN,
-                                        AllocationMargins.TIMESTAMP_SECONDS);
-                                ForcedCluster.marginsAdded(node.config().dataDir());
-                                startDriver();
-                            } else {
-                                LOG.debug(
-                                        "cannot raise the id and timestamp limits yet, retrying",
-                                        failure);
-                                node.threads()
-                                        .timer()
-                                        .schedule(
-                                                this::addMargins,
-                                                TICK_MILLIS,
-                                                TimeUnit.MILLISECONDS);
-                            }
-                        },
-                        node.threads().timer());
-    }
-
-    private void tickDriver() {
-        if (driverStarted) {
-            driver.tick();
-        }
-    }
-
     private void tick() {
-        tickDriver();
+        driver.tick();
         change.poll();
     }
 

@@ -17,7 +17,22 @@ final class ProxyLauncher {
      *     directory is unusable
      */
     static ProxyNode start(NodeConfig config) {
-        return start(config, () -> new Discovery(config).peerUrls());
+        return startWaiting(config, () -> {});
+    }
+
+    /**
+     * Like {@link #start(NodeConfig)}, but runs {@code beforeWaiting} before a first start waits
+     * for the members, and only if the port and the data directory are usable.
+     */
+    static ProxyNode startWaiting(NodeConfig config, Runnable beforeWaiting) {
+        return start(
+                config,
+                () -> {
+                    StartChecks.ports(config.clientUrls());
+                    StartChecks.dataDirectory(config);
+                    beforeWaiting.run();
+                    return new Discovery(config).peerUrls();
+                });
     }
 
     /** Starts a proxy that, on its first start, finds the members at {@code initialPeerUrls}. */

@@ -27,6 +27,7 @@ import org.pdtoolkit.pdapi.http.region.RegionCheckEndpoints;
 import org.pdtoolkit.pdapi.http.region.RegionEndpoints;
 import org.pdtoolkit.pdapi.http.region.RegionSchedulingEndpoints;
 import org.pdtoolkit.pdapi.http.region.RegionStatsEndpoints;
+import org.pdtoolkit.pdapi.http.store.OutageEndpoints;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.placement.cluster.RunningCluster;
@@ -40,6 +41,7 @@ final class RegionWiring implements Wiring {
     private final NodeContext node;
     private final PlacementWiring placement;
     private final ClusterWiring cluster;
+    private final HistoryWiring history;
     private final RegionQueryMetrics queries = new RegionQueryMetrics();
     private final RegionSyncClient follower;
     private final HotRegionStorage hotHistory;
@@ -47,10 +49,15 @@ final class RegionWiring implements Wiring {
     /** Whether this member's replica of the store has shown that the cluster is bootstrapped. */
     private volatile boolean bootstrapped;
 
-    RegionWiring(NodeContext node, PlacementWiring placement, ClusterWiring cluster) {
+    RegionWiring(
+            NodeContext node,
+            PlacementWiring placement,
+            ClusterWiring cluster,
+            HistoryWiring history) {
         this.node = node;
         this.placement = placement;
         this.cluster = cluster;
+        this.history = history;
         follower =
                 new RegionSyncClient(
                         placement.driver(),
@@ -63,9 +70,11 @@ final class RegionWiring implements Wiring {
         hotHistory =
                 new HotRegionStorage(
                         cluster.scheduling(),
-                        node.config().dataDir().resolve("hot-regions"),
-                        SystemClock.INSTANCE::wallMillis,
-                        cluster.readPool().executor());
+                        placement.kv(),
+                        history.history(),
+                        node.config().dataDir(),
+                        SystemClock.INSTANCE,
+                        history.queries().executor());
         queries.register(node.metrics());
     }
 
@@ -97,13 +106,15 @@ final class RegionWiring implements Wiring {
         GoTimes times = new GoTimes(clock::wallMillis, clock::monotonicMillis);
         return List.of(
                 new HotEndpoints(bootstrap, statistics, times),
-                new HotHistoryEndpoints(bootstrap, hotHistory),
+                new HotHistoryEndpoints(
+                        bootstrap, hotHistory, history.queries(), clock::wallMillis),
                 new RegionEndpoints(
                         this::knowsAllRegions,
                         scheduling,
                         new KeyspaceDirectory(scheduling::records),
                         readPool),
                 new RegionCheckEndpoints(bootstrap, statistics, readPool),
+                new OutageEndpoints(bootstrap, scheduling, readPool),
                 new RegionStatsEndpoints(bootstrap, scheduling, statistics, readPool),
                 new RegionSchedulingEndpoints(
                         bootstrap,

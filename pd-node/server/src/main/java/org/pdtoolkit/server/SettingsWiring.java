@@ -1,6 +1,5 @@
 package org.pdtoolkit.server;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -21,8 +20,6 @@ import org.pdtoolkit.server.settings.NodeConfigView;
 
 /** Wires up the cluster-wide settings and the log level. */
 final class SettingsWiring implements Wiring {
-    private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(5);
-
     private final NodeContext node;
     private final PlacementWiring placement;
     private final ClusterWiring cluster;
@@ -72,15 +69,5 @@ final class SettingsWiring implements Wiring {
             return start.config();
         }
         throw new IllegalStateException("the default configuration is invalid");
-    }
-
-    @Override
-    public void start() {
-        // Periodically remove settings whose TTL has expired. Failures are ignored, because the
-        // next run removes the same settings.
-        node.threads()
-                .every(
-                        EXPIRY_INTERVAL,
-                        () -> cluster.temporarySettings().removeExpired(cluster.scheduling()));
     }
 }

@@ -1,8 +1,8 @@
 package org.pdtoolkit.server;
 
 import java.util.List;
+import org.pdtoolkit.cluster.store.MaintenanceRequests;
 import org.pdtoolkit.cluster.store.RecoveryRequests;
-import org.pdtoolkit.cluster.store.SchedulingPersister;
 import org.pdtoolkit.cluster.store.StoreChanges;
 import org.pdtoolkit.cluster.store.StoreDirectory;
 import org.pdtoolkit.cluster.store.StoreHeartbeats;
@@ -18,6 +18,7 @@ import org.pdtoolkit.pdapi.http.store.MinResolvedTsEndpoints;
 import org.pdtoolkit.pdapi.http.store.ProgressEndpoints;
 import org.pdtoolkit.pdapi.http.store.RecoveryEndpoints;
 import org.pdtoolkit.pdapi.http.store.StoreEndpoints;
+import org.pdtoolkit.pdapi.http.store.StoreMaintenanceEndpoints;
 import org.pdtoolkit.pdapi.storeconfig.StoreConfigSync;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdScheduling;
@@ -27,8 +28,7 @@ import org.pdtoolkit.placement.driver.PlacementDriver;
  * Wires up store registration, heartbeats, limits, state changes, resolved TS and unsafe recovery.
  */
 final class StoreWiring implements Wiring {
-    private static final int RESOLVED_TS_MILLIS = 1_000;
-    private static final int UPKEEP_MILLIS = 1_000;
+    private static final int CONFIG_SYNC_MILLIS = 1_000;
 
     private final NodeContext node;
     private final PlacementWiring placement;
@@ -68,6 +68,9 @@ final class StoreWiring implements Wiring {
         return List.of(
                 new StoreEndpoints(bootstrap, queries, changes),
                 new LimitEndpoints(bootstrap, changes),
+                new StoreMaintenanceEndpoints(
+                        bootstrap,
+                        new MaintenanceRequests(scheduling, cluster.readPool().executor())),
                 new ProgressEndpoints(bootstrap, queries),
                 new RecoveryEndpoints(
                         bootstrap,
@@ -79,16 +82,11 @@ final class StoreWiring implements Wiring {
 
     @Override
     public void start() {
-        cluster.whileRunning(RESOLVED_TS_MILLIS, cluster.timestamps()::save);
-        SchedulingPersister upkeep =
-                new SchedulingPersister(cluster.scheduling(), cluster.stores());
-        cluster.whileRunning(UPKEEP_MILLIS, upkeep::stores);
-        cluster.whileRunning(UPKEEP_MILLIS, upkeep::persistChanges);
         if (node.config().syncStoreConfig()) {
             // Ignore failures of the store config sync: it logs them itself, and an unreachable
             // store is not an internal error.
             cluster.whileRunning(
-                    UPKEEP_MILLIS, () -> configSync.tick().exceptionally(logged -> null));
+                    CONFIG_SYNC_MILLIS, () -> configSync.tick().exceptionally(logged -> null));
         }
     }
 

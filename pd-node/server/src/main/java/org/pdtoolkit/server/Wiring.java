@@ -16,7 +16,8 @@ import org.pdtoolkit.pdapi.grpc.PdCalls;
  * #stop} and {@link #close}, both in reverse start order. If the node fails to start, {@link
  * #close} is called without {@link #start} and {@link #stop}.
  *
- * <p>All methods except {@link #reload} are called by the thread that starts or stops the node.
+ * <p>All methods except {@link #checkReload} and {@link #reload} are called by the thread that
+ * starts or stops the node.
  */
 interface Wiring extends AutoCloseable {
     /**
@@ -52,7 +53,17 @@ interface Wiring extends AutoCloseable {
     /** Starts background work. The ports are open and the Raft member is running. */
     default void start() {}
 
-    /** Applies the settings that can change at run time. Called on SIGHUP. */
+    /**
+     * Returns the names of the options that {@link #reload} would change.
+     *
+     * @throws org.pdtoolkit.pdapi.http.member.ReloadEndpoints.RejectedException if the new values
+     *     must not be applied
+     */
+    default List<String> checkReload(NodeConfig config) {
+        return List.of();
+    }
+
+    /** Applies the settings that can change at run time, after {@link #checkReload}. */
     default void reload(NodeConfig config) {}
 
     /** Resigns any leadership while the Raft member is still running. Blocks for a bounded time. */

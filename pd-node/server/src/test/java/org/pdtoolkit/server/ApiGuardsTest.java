@@ -20,8 +20,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.net.support.RawCall;
 import org.pdtoolkit.net.support.RawHttp;
-import org.pdtoolkit.pdapi.access.ApiRoute;
-import org.pdtoolkit.pdapi.access.RoleTable;
 import org.pdtoolkit.server.ApiClient.Response;
 import org.pdtoolkit.server.GuardRows.Row;
 
@@ -32,10 +30,6 @@ import org.pdtoolkit.server.GuardRows.Row;
 @Timeout(300)
 class ApiGuardsTest {
     private static final int HUGE_BYTES = 1 << 30;
-    private static final Pattern REGISTERED =
-            Pattern.compile(
-                    "grpc_server_started_total"
-                            + "\\{grpc_method=\"(\\w+)\",grpc_service=\"([\\w.]+)\"");
     private static final Pattern DENIED = Pattern.compile("user name is empty|permission denied");
 
     @TempDir private Path directory;
@@ -71,21 +65,8 @@ class ApiGuardsTest {
     @Test
     void everyEndpointHasARowAndRefusesAnOversizedRequest() throws Exception {
         try (GuardedNode node = new GuardedNode(directory)) {
-            Set<String> served = new TreeSet<>();
-            REGISTERED
-                    .matcher(RawHttp.get(node.address(), "/metrics").body())
-                    .results()
-                    .forEach(rpc -> served.add(rpc.group(2) + "/" + rpc.group(1)));
-            // Take the HTTP routes from their declarations. PdNodeTest checks that the router
-            // serves exactly these routes.
-            ApiRoute.all()
-                    .forEach(
-                            route ->
-                                    served.add(
-                                            key(
-                                                    route.method().replace("*", "GET")
-                                                            + " "
-                                                            + route.path())));
+            Set<String> served = new TreeSet<>(node.rpcs());
+            node.routes().forEach(route -> served.add(key(route.replace("*", "GET"))));
             Set<String> listed = new TreeSet<>();
             rows.forEach(row -> listed.add(key(row.endpoint())));
             assertEquals(
@@ -96,16 +77,6 @@ class ApiGuardsTest {
                     List.of(),
                     listed.stream().filter(name -> !served.contains(name)).toList(),
                     "rows without an endpoint");
-            Set<String> withRole = new TreeSet<>();
-            RoleTable.endpoints().forEach(name -> withRole.add(name.replace("*", "GET")));
-            assertEquals(
-                    List.of(),
-                    served.stream().filter(name -> !withRole.contains(name)).toList(),
-                    "add a row to roles.txt");
-            assertEquals(
-                    List.of(),
-                    withRole.stream().filter(name -> !served.contains(name)).toList(),
-                    "rows of roles.txt without an endpoint");
             for (Row listedRow : rows) {
                 for (Row row : GuardRows.withGateway(listedRow, node.client())) {
                     checkSizeLimit(row, node);

@@ -1,10 +1,10 @@
 package org.pdtoolkit.server;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.net.support.RawHttp;
-import org.pdtoolkit.server.ApiClient.Response;
+import org.pdtoolkit.server.observe.Logging;
 import org.pdtoolkit.wire.Version;
 
 /** Sends the requests behind TiDB's {@code cluster_*} tables to a real node. */
@@ -43,12 +43,26 @@ class ClusterTablesTest {
                 assertTrue(all.contains(expected), expected);
             }
 
-            assertEquals(
-                    new Response(
-                            false,
-                            "FAILED_PRECONDITION this member logs to standard error; set log-file"
-                                    + " to make its log searchable"),
-                    node.call("diagnosticspb.Diagnostics/search_log", ""));
+            Logging.RECENT.add(
+                    "ts=2026-01-02T03:04:05.000Z level=info only in memory\n"
+                            .getBytes(StandardCharsets.UTF_8));
+            String log =
+                    node.require("diagnosticspb.Diagnostics/search_log", "patterns: 'only in'")
+                            .text();
+            assertTrue(log.contains("only in memory"), log);
+        }
+    }
+
+    @Test
+    void dumpsItsThreadsAndShowsItsOptionsWithoutSecrets() throws IOException {
+        try (GuardedNode node = new GuardedNode(directory, "--initial-cluster-token=SECRET")) {
+            String threads = get(node, "debug/threads");
+            assertTrue(threads.contains("\"consensus\" #"), threads);
+            assertTrue(threads.contains("ClusterTablesTest.dumpsItsThreads"), threads);
+            String options = get(node, "debug/options");
+            assertTrue(options.contains("\"initial-cluster-token\": \"***\""), options);
+            assertTrue(options.contains("\"discovery-fallback\": \""), options);
+            assertFalse(options.contains("SECRET"), options);
         }
     }
 

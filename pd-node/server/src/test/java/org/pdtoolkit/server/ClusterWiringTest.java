@@ -11,6 +11,8 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,10 +25,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.config.ConfigLoader;
 import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.member.peer.Loopback;
+import org.pdtoolkit.net.support.RawHttp;
 import org.pdtoolkit.wire.metapb.Peer;
 import org.pdtoolkit.wire.metapb.Region;
 import org.pdtoolkit.wire.metapb.RegionEpoch;
@@ -151,6 +156,10 @@ class ClusterWiringTest {
 
     /** Bootstraps the cluster with a store that has split its first region. */
     private RequestHeader bootstrap() {
+        return bootstrap("");
+    }
+
+    private RequestHeader bootstrap(String reporter) {
         RequestHeader header = header();
         Store store = Store.newBuilder().setId(1).setAddress("one").setVersion("8.5.0").build();
         await(
@@ -167,7 +176,7 @@ class ClusterWiringTest {
                 pd -> {
                     pd.putStore(
                             PutStoreRequest.newBuilder().setHeader(header).setStore(store).build());
-                    report(pd, header);
+                    report(pd, header.toBuilder().setCallerComponent(reporter).build());
                     GetRegionResponse answer = at(pd, header, "z");
                     return answer != null && answer.getRegion().equals(SECOND) ? answer : null;
                 });
@@ -220,7 +229,7 @@ class ClusterWiringTest {
     }
 
     @Test
-    void aRestartedNodeAnswersBeforeTheStoresHaveReported() {
+    void aRestartedNodeAnswersBeforeTheStoresHaveReported() throws IOException {
         start(1);
         RequestHeader header = bootstrap();
         nodes.remove(0).close();
@@ -229,12 +238,23 @@ class ClusterWiringTest {
         GetRegionResponse answer = await(pd -> at(pd, header, "z"));
         assertEquals(SECOND, answer.getRegion());
         assertEquals(FIRST, await(pd -> at(pd, header, "a")).getRegion());
+        // Regions from disk are good enough for routing, but not for a promise.
+        URI url = configs.get(0).clientUrls().get(0);
+        String verdict =
+                RawHttp.get(
+                                new InetSocketAddress(url.getHost(), url.getPort()),
+                                "/pd/api/v1/stores/ok-to-stop?store_id=1")
+                        .body();
+        assertTrue(verdict.matches("(?s).*\"ok\": false.*2 regions (cannot|already).*"), verdict);
     }
 
-    @Test
-    void followersAnswerWhoeverAllowsItAndTheNextLeaderKnowsAllRegionsAndTheirLeaders() {
+    /** The regions come from their store, or from a migration. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "pdctl-migrate"})
+    void followersAnswerWhoeverAllowsItAndTheNextLeaderKnowsAllRegionsAndTheirLeaders(
+            String reporter) {
         start(3);
-        RequestHeader header = bootstrap();
+        RequestHeader header = bootstrap(reporter);
         Metadata allowed = new Metadata();
         allowed.put(
                 Metadata.Key.of("pd-allow-follower-handle", Metadata.ASCII_STRING_MARSHALLER), "");

@@ -7,14 +7,12 @@ import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.stub.ClientCalls;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.pdtoolkit.placement.PdRestore;
-import org.pdtoolkit.placement.driver.AllocationMargins;
+import org.pdtoolkit.placement.RecoveryPlan;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.PutRequest;
@@ -33,12 +31,14 @@ import org.pdtoolkit.wire.pdpb.TsoRequest;
 @Timeout(120)
 class ForcedMarginsTest {
     private static final String FORCE = "--force-new-cluster";
-    private static final long MARGIN_MILLIS =
-            TimeUnit.SECONDS.toMillis(AllocationMargins.TIMESTAMP_SECONDS);
+    private static final long MARGIN_MILLIS = RecoveryPlan.LEAD_MILLIS;
+    private static final long IDS = 1_000_000_000;
+
+    private static final ByteString KEY = ByteString.copyFromUtf8("key");
 
     @TempDir private Path data;
 
-    private record Issued(long id, long keyspaceId, long millis) {}
+    private record Issued(long id, long keyspaceId, long millis, long revision) {}
 
     /**
      * @param interrupted whether the forced start ends before PD runs, and the next start lacks the
@@ -53,13 +53,18 @@ class ForcedMarginsTest {
             new SingleNode(data, "file", FORCE, "--etcd-only").close();
         }
         Issued forced = startAndAllocate(flags);
-        assertTrue(forced.id() > before.id() + PdRestore.ID_MARGIN, forced + " after " + before);
+        assertTrue(forced.id() > before.id() + IDS, forced + " after " + before);
         assertTrue(forced.millis() > before.millis() + MARGIN_MILLIS, forced + " after " + before);
-        assertEquals(before.keyspaceId() + PdRestore.KEYSPACE_ID_MARGIN, forced.keyspaceId());
+        assertTrue(
+                forced.keyspaceId() >= before.keyspaceId() + RecoveryPlan.KEYSPACE_IDS,
+                forced + " after " + before);
+
+        assertTrue(forced.revision() > before.revision() + IDS, forced + " after " + before);
 
         Issued later = startAndAllocate(flags);
+        assertTrue(later.revision() < forced.revision() + 1_000, later + " after " + forced);
         assertTrue(
-                later.id() > forced.id() && later.id() < forced.id() + PdRestore.ID_MARGIN,
+                later.id() > forced.id() && later.id() < forced.id() + IDS,
                 later + " after " + forced);
         assertTrue(later.millis() > forced.millis(), later + " after " + forced);
         assertEquals(forced.keyspaceId(), later.keyspaceId());
@@ -92,6 +97,11 @@ class ForcedMarginsTest {
             RequestHeader header = RequestHeader.newBuilder().setClusterId(cluster).build();
             AllocIDRequest id = AllocIDRequest.newBuilder().setHeader(header).build();
             TsoRequest tso = TsoRequest.newBuilder().setHeader(header).setCount(1).build();
+            RangeRequest any = RangeRequest.newBuilder().setKey(KEY).build();
+            long revision =
+                    node.call(to -> KVGrpc.newBlockingStub(to).range(any))
+                            .getHeader()
+                            .getRevision();
             return new Issued(
                     node.call(to -> PDGrpc.newBlockingStub(to).allocID(id)).getId(),
                     lastKeyspaceId(node, cluster),
@@ -104,7 +114,8 @@ class ForcedMarginsTest {
                                                             tso)
                                                     .next())
                             .getTimestamp()
-                            .getPhysical());
+                            .getPhysical(),
+                    revision);
         }
     }
 }

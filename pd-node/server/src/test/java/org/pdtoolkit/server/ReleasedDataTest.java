@@ -3,8 +3,8 @@ package org.pdtoolkit.server;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.pdtoolkit.server.ReleasedCluster.at;
 import static org.pdtoolkit.server.ReleasedCluster.base64;
 import static org.pdtoolkit.server.ReleasedCluster.json;
@@ -12,6 +12,7 @@ import static org.pdtoolkit.server.ReleasedCluster.list;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,32 +42,14 @@ import org.pdtoolkit.tools.storage.Tool;
 /** Tests compatibility with the data directories, snapshots and exports of earlier releases. */
 @Timeout(180)
 class ReleasedDataTest {
-    /**
-     * The directory with test data from earlier releases; it is not part of the repository. Each
-     * release has a subdirectory with an archive and a key list for each backend.
-     */
-    private static final Path RELEASES = Path.of("shared", "released");
+    /** The samples that each release wrote, described in the README.md of that directory. */
+    private static final Path RELEASES = Path.of("src/test/testdata/released");
 
     @TempDir private Path folder;
 
-    private static Optional<Path> releases() {
-        Path here = Path.of("").toAbsolutePath();
-        while (here != null && !Files.isDirectory(here.resolve(RELEASES))) {
-            here = here.getParent();
-        }
-        return Optional.ofNullable(here).map(root -> root.resolve(RELEASES));
-    }
-
-    /**
-     * Returns the files with one of the suffixes. If there is no release, returns one placeholder
-     * so that the test is skipped.
-     */
+    /** Returns the files with one of the suffixes. */
     private static List<Path> files(String... endings) throws IOException {
-        Optional<Path> releases = releases();
-        if (releases.isEmpty()) {
-            return List.of(Path.of("none"));
-        }
-        try (Stream<Path> files = Files.walk(releases.get())) {
+        try (Stream<Path> files = Files.walk(RELEASES)) {
             return files.filter(file -> Stream.of(endings).anyMatch(file.toString()::endsWith))
                     .sorted()
                     .toList();
@@ -90,16 +72,11 @@ class ReleasedDataTest {
         return files("export.bin");
     }
 
-    private static void assumePresent(Path file) {
-        assumeTrue(Files.exists(file), "shared folder not found: " + RELEASES);
-    }
-
     private static String backendOf(Path archive) {
         return archive.getFileName().toString().replaceAll("[.].*", "");
     }
 
     private Path unpack(Path archive) throws Exception {
-        assumePresent(archive);
         Process tar =
                 new ProcessBuilder("tar", "xzf", archive.toString(), "-C", folder.toString())
                         .inheritIO()
@@ -110,7 +87,6 @@ class ReleasedDataTest {
 
     @Test
     void everyReleasedFileIsCovered() throws IOException {
-        assumePresent(files("").get(0));
         List<Path> others = new ArrayList<>(files(""));
         others.removeIf(Files::isDirectory);
         others.removeAll(
@@ -155,17 +131,22 @@ class ReleasedDataTest {
 
     @ParameterizedTest
     @MethodSource("clusters")
-    @Tag("slow")
     void aNodeServesTheClusterOfADataDirectory(Path archive) throws Exception {
         Path data = unpack(archive);
+        String history = historyOf(data);
+        assertTrue(history.contains("(upgrade, "), history);
         new ReleasedCluster(archive, backendOf(archive)).assertServed(data, backendOf(archive));
+        assertEquals(history, historyOf(data));
+    }
+
+    private static String historyOf(Path data) {
+        String table = new String(Tool.runOk("inspect", data).data(), StandardCharsets.UTF_8);
+        return table.lines().filter(line -> line.startsWith("history ")).findFirst().orElseThrow();
     }
 
     @ParameterizedTest
     @MethodSource("exports")
-    @Tag("slow")
     void anExportIsImportedIntoTheOtherBackendAndServed(Path export) throws IOException {
-        assumePresent(export);
         Path data = folder.resolve("data");
         Tool.runOk("import", export, "--data-dir", data, "--to", "h2");
         assertArrayEquals(
@@ -176,9 +157,7 @@ class ReleasedDataTest {
 
     @ParameterizedTest
     @MethodSource("snapshots")
-    @Tag("slow")
     void aSnapshotIsRestoredAndServedAboveTheMargins(Path snapshot) throws IOException {
-        assumePresent(snapshot);
         assertEquals(0, Tool.snapshot("status", snapshot).code());
         Path data = folder.resolve("data");
         String url = "http://127.0.0.1:27001";
@@ -194,18 +173,25 @@ class ReleasedDataTest {
                         "--timestamp-margin=" + years);
         assertEquals(0, restored.code(), restored.err());
         assertEquals(keysIn(snapshot.resolveSibling("file-expected.json")), keys("file", data));
+        assertTrue(historyOf(data).endsWith("not begun (restore)"), historyOf(data));
         ReleasedCluster cluster = new ReleasedCluster(snapshot, "file");
         try (SingleNode node = new SingleNode(data, "file")) {
             cluster.assertRecords(node);
             cluster.assertAllocatesAbove(node, 1_000_000_000, years);
+            Object identity = node.get("/pd/api/v1/admin/identity");
+            assertEquals("restore", at(identity, "history", "origin"));
+            assertNotEquals("0", at(identity, "history", "id"));
+            assertEquals(
+                    at(node.get("/pd/api/v1/cluster"), "id").toString(),
+                    at(identity, "cluster_id"));
+            assertEquals(List.of(url), list(identity, "stored_peer_urls"));
+            assertEquals(List.of(), list(identity, "refused_peers"));
         }
     }
 
     @ParameterizedTest
     @MethodSource("exports")
-    @Tag("slow")
     void forceNewClusterSkipsIdsThatALostLeaderMayHaveAllocated(Path export) throws IOException {
-        assumePresent(export);
         Path data = folder.resolve("data");
         Tool.runOk("import", export, "--data-dir", data, "--to", "file");
         try (SingleNode node = new SingleNode(data, "file", "--force-new-cluster")) {
@@ -214,6 +200,7 @@ class ReleasedDataTest {
         Path converted = folder.resolve("converted");
         Tool.runOk("convert", data, "--to", "h2", "--output", converted);
         assertTrue(Files.exists(converted.resolve(ForcedCluster.MARKER)));
+        assertTrue(historyOf(converted).contains("(forced from "), historyOf(converted));
     }
 
     /** Returns the revision, version and value of each key under "/" that is not PD's own. */

@@ -30,6 +30,7 @@ import org.pdtoolkit.config.TlsSettings;
 import org.pdtoolkit.member.peer.Loopback;
 import org.pdtoolkit.member.start.RepairState;
 import org.pdtoolkit.net.grpc.MemberChannels;
+import org.pdtoolkit.net.support.TransientErrors;
 import org.pdtoolkit.tools.storage.Tool;
 import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
@@ -76,7 +77,7 @@ final class RepairCluster implements AutoCloseable {
                                     name, data(name), url(scheme), peers.get(name), initial, more));
         }
         NAMES.forEach(this::start);
-        await(() -> members().stream().noneMatch(member -> member.getName().isEmpty()));
+        await(() -> members().stream().noneMatch(member -> member.getClientURLsCount() == 0));
     }
 
     private static String url(String scheme) {
@@ -110,7 +111,7 @@ final class RepairCluster implements AutoCloseable {
         return Tool.run(words.toArray());
     }
 
-    /** Calls a node, and retries until the call succeeds or the test times out. */
+    /** Calls a node, and retries after {@link TransientErrors} until the test times out. */
     <T> T call(String name, Function<Channel, T> call) {
         NodeConfig config = config(name);
         while (true) {
@@ -120,6 +121,9 @@ final class RepairCluster implements AutoCloseable {
                                 channels.to(config.clientUrls().get(0).toString()),
                                 MetadataUtils.newAttachHeadersInterceptor(headers)));
             } catch (StatusRuntimeException e) {
+                if (!TransientErrors.matches(e.toString())) {
+                    throw e;
+                }
                 pause(e);
             }
         }

@@ -4,10 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.pdtoolkit.server.GuardedNode.await;
 
+import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -15,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.pdtoolkit.config.ConfigLoader;
 import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.config.NodeConfig;
@@ -38,7 +42,8 @@ final class RoleCluster implements AutoCloseable {
     private final Path directory;
     private final boolean tls;
     private final Map<String, Integer> ports = new HashMap<>();
-    private final Map<String, PdNode> members = new HashMap<>();
+    private final Map<String, PdNode> members = new ConcurrentHashMap<>();
+    private final Map<String, ConfigReloader> reloaders = new HashMap<>();
     private final Map<String, ApiClient> clients = new HashMap<>();
     private ProxyNode proxy;
     private String clusterId = "0";
@@ -104,7 +109,16 @@ final class RoleCluster implements AutoCloseable {
     }
 
     void startMember(String name, List<String> flags) {
-        members.put(name, PdNode.start(config(name, flags), failure -> {}));
+        write(name, "");
+        List<String> all = new ArrayList<>(flags);
+        all.add("--config=" + directory.resolve(name + ".toml"));
+        NodeConfig config = config(name, all);
+        ConfigReloader reloader =
+                new ConfigReloader(args(name, all), Map.of(), config, () -> members.get(name));
+        reloaders.put(name, reloader);
+        members.put(
+                name,
+                PdNode.start(config, context -> NodeWiring.of(context, reloader), failure -> {}));
     }
 
     List<String> members() {
@@ -117,10 +131,40 @@ final class RoleCluster implements AutoCloseable {
 
     /** Replaces the roles of a member, as SIGHUP does. */
     void reload(String member, List<String> grants) {
-        members.get(member).reload(config(member, grants));
+        write(member, toml(grants));
+        reloaders.get(member).run();
+    }
+
+    /** Converts flags that grant roles to the table of a configuration file. */
+    static String toml(List<String> grants) {
+        StringBuilder text = new StringBuilder("[security.roles]\n");
+        for (String flag : grants) {
+            String[] parts = flag.substring("--role-".length()).split("=", 2);
+            text.append("%s = [\"%s\"]\n".formatted(parts[0], parts[1].replace(",", "\", \"")));
+        }
+        return text.toString();
+    }
+
+    /** Replaces the configuration file of a member, without reloading it. */
+    void write(String member, String toml) {
+        try {
+            Files.writeString(directory.resolve(member + ".toml"), toml);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns the certificate, key and CA file of a node or client. */
+    TlsFiles files(String name) {
+        return files(directory, name);
     }
 
     private NodeConfig config(String name, List<String> more) {
+        LoadResult loaded = ConfigLoader.load(args(name, more), Map.of());
+        return assertInstanceOf(LoadResult.Start.class, loaded, loaded.toString()).config();
+    }
+
+    private String[] args(String name, List<String> more) {
         List<String> flags = new ArrayList<>(more);
         flags.add("--name=" + name);
         flags.add("--data-dir=" + directory.resolve(name));
@@ -132,12 +176,12 @@ final class RoleCluster implements AutoCloseable {
         flags.add("--leader-priority-check-interval=1h");
         flags.add("--bcrypt-cost=4");
         flags.add("--warm-up=false");
+        flags.add("--log-file=" + logFile(name));
         if (tls) {
             flags.addAll(tlsFlags(directory, name));
             flags.add("--client-cert-auth");
         }
-        LoadResult loaded = ConfigLoader.load(flags.toArray(String[]::new), Map.of());
-        return assertInstanceOf(LoadResult.Start.class, loaded, loaded.toString()).config();
+        return flags.toArray(String[]::new);
     }
 
     static List<String> tlsFlags(Path directory, String name) {
@@ -154,6 +198,11 @@ final class RoleCluster implements AutoCloseable {
                 folder.resolve(name + ".pem"),
                 folder.resolve(name + "-key.pem"),
                 Optional.of(folder.resolve("ca.pem")));
+    }
+
+    /** Returns the file that a node searches. The nodes of this process do not write to it. */
+    Path logFile(String node) {
+        return directory.resolve(node + ".log");
     }
 
     String url(String node) {

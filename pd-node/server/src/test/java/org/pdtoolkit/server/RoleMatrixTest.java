@@ -18,15 +18,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.cluster.access.Role;
-import org.pdtoolkit.pdapi.access.RoleTable;
-import org.pdtoolkit.pdapi.access.RoleTable.Rule;
+import org.pdtoolkit.pdapi.access.EndpointTable;
+import org.pdtoolkit.pdapi.access.EndpointTable.Rule;
 import org.pdtoolkit.server.ApiClient.Response;
 import org.pdtoolkit.server.GuardRows.Row;
 
 /**
  * Sends the request of every row of {@code api-guards.txt}, and of its paths in the JSON gateway,
  * as every role: to the leader, through a follower and through a proxy. {@link ApiGuardsTest}
- * checks that every endpoint has a row there and in {@code roles.txt}.
+ * checks that every endpoint has a row there.
  */
 @Timeout(900)
 class RoleMatrixTest {
@@ -51,9 +51,9 @@ class RoleMatrixTest {
     /** Checks the table against rules that must hold whatever endpoints are added. */
     @Test
     void noRowLetsACallerRaiseItsOwnRole() {
-        for (String endpoint : RoleTable.endpoints()) {
+        for (String endpoint : EndpointTable.endpoints()) {
             Rule rule = rule(endpoint);
-            boolean probe = endpoint.matches("GET .*(health|ping|ready|livez).*|GET /version");
+            boolean probe = endpoint.matches("(GET|\\*) (.*(health|ping|ready|livez).*|/version)");
             assertEquals(
                     probe || endpoint.matches("grpc.health.*|.*/Authenticate"),
                     rule.isPublic(),
@@ -65,7 +65,10 @@ class RoleMatrixTest {
             if (endpoint.matches(
                     ".*Auth/(User|Role|AuthEn|AuthDis).*|.*/Snapshot|.*/Member(Rem|Upd|Pro).*"
                             + "|DELETE .*/members/.*|POST .*(service-middleware|unsafe).*")) {
-                assertEquals(Set.of(Role.ADMIN), rule.roles(), endpoint);
+                assertEquals(
+                        Set.of(rule.ownMember() ? Role.MEMBER : Role.ADMIN),
+                        rule.roles(),
+                        endpoint);
                 assertTrue(
                         rule.audited() || endpoint.matches(".* .*|.*(Get|List)"),
                         endpoint + " is audited");
@@ -195,7 +198,7 @@ class RoleMatrixTest {
     private static Rule rule(String endpoint) {
         String[] words = endpoint.replaceAll("\\?.*", "").split(" ");
         return words.length == 1
-                ? RoleTable.ofRpc(endpoint)
-                : RoleTable.ofRoute(words[0], words[1]);
+                ? EndpointTable.ofRpc(endpoint)
+                : EndpointTable.ofRoute(words[0], words[1]);
     }
 }

@@ -8,11 +8,16 @@ import static org.pdtoolkit.server.RoleCluster.PASSWORD;
 import static org.pdtoolkit.server.RoleCluster.basic;
 
 import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -25,8 +30,14 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.access.Role;
+import org.pdtoolkit.net.tls.CommonName;
+import org.pdtoolkit.net.tls.TlsContexts;
+import org.pdtoolkit.net.tls.TlsFiles;
+import org.pdtoolkit.pdapi.access.EndpointTable;
 import org.pdtoolkit.server.ApiClient.Response;
 import org.pdtoolkit.server.GuardRows.Row;
+import org.pdtoolkit.server.observe.Logging;
 import org.pdtoolkit.wire.JsonTree;
 
 /** Tests how real members with mutual TLS identify callers, and what they audit. */
@@ -37,6 +48,7 @@ class RolesTest {
     private static final String STORES = "GET /pd/api/v1/stores";
     private static final String DELETE_STORE = "DELETE /pd/api/v1/store/99";
     private static final String ALLOC_ID = "pdpb.PD/AllocID";
+    private static final String RELOAD = "POST /pd/api/v1/admin/reload";
     private static final String AUTH = "etcdserverpb.Auth/";
     private static final String KV = "etcdserverpb.KV/";
     private static final String KEEP_ALIVE = "etcdserverpb.Lease/LeaseKeepAlive";
@@ -224,6 +236,45 @@ class RolesTest {
     }
 
     @Test
+    void aRouteThatTakesAnyMethodHasItsRoleForEachOfThem() {
+        cluster.withCertificate(leader, "reader").require("POST /metrics", "");
+        assertDenied("403", cluster.withCertificate(leader, "stranger").call("POST /metrics", ""));
+        assertDenied("405", cluster.withCertificate(leader, "stranger").call("POST /livez", ""));
+    }
+
+    /** etcd's services are left out, because they do not know the PD leader. */
+    @Test
+    void aFollowerServesExactlyTheLocalCallsAndForwardsTheOthersForAProxy() throws IOException {
+        ApiClient client = cluster.withCertificate(follower, "admin");
+        // The certificate of the proxy, and the headers that it sends.
+        ApiClient proxy = cluster.withCertificate(follower, "proxy");
+        Map<String, String> proxied = viaLeader("pd-forwarded-chain", "admin@127.0.0.1");
+        Pattern refusal = Pattern.compile("not leader|NOT_BOOTSTRAPPED");
+        // The example of MetaStorage/Watch waits for this key.
+        cluster.eventually(KV + "Put", "key: '/app/secret'");
+        List<String> wrong = new ArrayList<>();
+        for (Row row : new GuardRows().rows) {
+            // The client closes its side of SyncRegions before any member would respond.
+            if (!row.endpoint().matches("(pdpb|keyspacepb|resource_manager|meta_storagepb).*")
+                    || row.endpoint().endsWith("/SyncRegions")) {
+                continue;
+            }
+            EndpointTable.Rule rule = EndpointTable.ofRpc(row.endpoint());
+            String direct = client.call(row.target(), row.request()).text();
+            if (refusal.matcher(direct).find() == rule.local()) {
+                wrong.add(row.endpoint() + " on the follower: " + direct);
+            }
+            if (rule.effect() == EndpointTable.Effect.READ) {
+                String forwarded = proxy.call(row.target(), row.request(), proxied).text();
+                if (refusal.matcher(forwarded).find() || forwarded.startsWith("DEADLINE")) {
+                    wrong.add(row.endpoint() + " for a proxy: " + forwarded);
+                }
+            }
+        }
+        assertTrue(wrong.isEmpty(), () -> String.join("\n", wrong));
+    }
+
+    @Test
     void aProxyWithoutItsRoleLendsNoOtherRoleToItsClients() {
         List<String> grants =
                 List.of("--role-admin=cert:admin,cert:proxy", "--role-member=cert:pd1,cert:pd2");
@@ -259,7 +310,7 @@ class RolesTest {
             for (Row row :
                     GuardRows.withGateway(new Row("", "", call.get(0), call.get(1)), store)) {
                 assertDenied(
-                        "on PD's keys under /pd/ needs role admin",
+                        "on PD's keys under /pd/ or resource_group/ needs role admin",
                         store.call(row.target(), row.request()));
             }
         }
@@ -268,6 +319,75 @@ class RolesTest {
         store.require(
                 KV + "Txn", "compare { key: '/pd/x' } success { request_range { key: '/pd/x' } }");
         store.require(KV + "Range", "key: '/pd/cluster_id'").field("value");
+    }
+
+    @Test
+    void aRoleGetsTheSameResultForOneActionOnEveryApi() throws IOException {
+        assertEquals("", String.join("\n", new RoleTwins(cluster).mismatches()));
+    }
+
+    /** Cancelling the forwarded call closes it on another thread, which races with the denial. */
+    @Test
+    void aRequestDeniedWhileItIsForwardedReturnsTheDenial() {
+        Map<String, String> forwarded = Map.of("pd-forwarded-host", cluster.url(leader));
+        for (String node : List.of(follower, "proxy")) {
+            ApiClient store = cluster.withCertificate(node, "store");
+            for (int i = 0; i < 100; i++) {
+                assertDenied(
+                        "needs role admin",
+                        store.call("meta_storagepb.MetaStorage/Delete", "key: '/pd/x'", forwarded));
+            }
+        }
+    }
+
+    @Test
+    void aBodyOfTheWrongTypeIsABadRequestAlsoIfItIsAudited() {
+        Response response =
+                cluster.withCertificate(follower, "admin")
+                        .call("POST /pd/api/v1/admin/peers", "{\"1\":[]}");
+        assertTrue(response.text().matches("(?s)400 .*cannot unmarshal array.*"), response.text());
+    }
+
+    @Test
+    void onlyAnOperatorFindsAuditRecordsInTheLogFile() throws IOException {
+        String start = "[2026/01/02 03:04:05.000 +00:00] [INFO] [Any.java:1] ";
+        Files.write(
+                cluster.logFile(leader),
+                List.of(start + "[\"audit: {SECRET}\"]", start + "[\"elected\"]"));
+        for (String role : List.of("store", "operator")) {
+            String found =
+                    cluster.withCertificate(leader, role)
+                            .require("diagnosticspb.Diagnostics/search_log", "")
+                            .text();
+            assertTrue(found.contains("elected"), found);
+            assertEquals(role.equals("operator"), found.contains("SECRET"), found);
+        }
+    }
+
+    /** Source: {@code components/pd_client}, {@code resource_control} and {@code backup-stream}. */
+    @Test
+    void theStoreRoleCoversEveryCallOfTikv() {
+        String calls =
+                "AllocID AskBatchSplit AskSplit Bootstrap GetAllStores GetClusterConfig"
+                        + " GetGCSafePoint GetMembers GetOperator GetRegion GetRegionByID GetStore"
+                        + " IsBootstrapped IsSnapshotRecovering PutStore RegionHeartbeat"
+                        + " ReportBatchSplit ReportBuckets ReportMinResolvedTS ScanRegions"
+                        + " ScatterRegion StoreHeartbeat Tso UpdateServiceGCSafePoint";
+        Stream.concat(
+                        Stream.of(calls.split(" ")).map(call -> "pdpb.PD/" + call),
+                        Stream.of("resource_manager.ResourceManager/AcquireTokenBuckets"))
+                .forEach(
+                        rpc ->
+                                assertTrue(
+                                        Role.STORE.satisfies(EndpointTable.ofRpc(rpc).roles()),
+                                        rpc));
+        ApiClient store = cluster.withCertificate(leader, "store");
+        String meta = "meta_storagepb.MetaStorage/";
+        store.require(meta + "Get", "key: 'resource_group/settings' range_end: 'resource_group/t'");
+        store.require(meta + "Get", "key: 'resource_group/controller'");
+        store.require(meta + "Put", "key: '/tidb/br-stream/x'");
+        store.require(meta + "Watch", "key: '/tidb/' range_end: '/tidb0' start_revision: 1");
+        store.require(meta + "Delete", "key: '/tidb/br-stream/x'");
     }
 
     @Test
@@ -347,6 +467,123 @@ class RolesTest {
         cluster.withCertificate(leader, "admin").require(AUTH + "UserList", "");
     }
 
+    /** Returns a configuration file in which the stranger is a reader. */
+    private static String strangerReads() {
+        List<String> grants = new ArrayList<>(cluster.grants());
+        grants.replaceAll(flag -> flag.contains("-reader") ? flag + ",cert:stranger" : flag);
+        return RoleCluster.toml(grants);
+    }
+
+    private static List<?> list(Response response, String field) {
+        Bytes json = Bytes.utf8(response.text().substring("200 ".length()));
+        List<?> items = (List<?>) ((Map<?, ?>) JsonTree.parse(json)).get(field);
+        // The log level belongs to the test's JVM, which has its own logging configuration.
+        return items.stream().filter(item -> !item.equals("log-level")).toList();
+    }
+
+    @Test
+    void anAdminReloadsOneMemberAndLearnsWhatChanged() {
+        ApiClient admin = cluster.withCertificate(follower, "admin");
+        ApiClient stranger = cluster.withCertificate(follower, "stranger");
+        String status = "GET /pd/api/v1/status";
+        String preview = RELOAD.replace("POST", "GET");
+        cluster.write(follower, "snapshot-count = 12345\n" + strangerReads());
+        cluster.write(leader, strangerReads());
+        for (String request : List.of(RELOAD, preview)) {
+            assertDenied(
+                    "needs role admin",
+                    cluster.withCertificate(follower, "operator").call(request, ""));
+        }
+
+        assertEquals(List.of("role-reader"), list(admin.require(preview, ""), "applied"));
+        assertDenied("has no role", stranger.call(status, ""));
+
+        Response reloaded = admin.require(RELOAD, "");
+        assertEquals(List.of("role-reader"), list(reloaded, "applied"));
+        assertEquals(List.of("snapshot-count"), list(reloaded, "needs_restart"));
+        stranger.require(status, "");
+        assertDenied("has no role", cluster.withCertificate(leader, "stranger").call(status, ""));
+        assertEquals(List.of(), list(admin.require(RELOAD, ""), "applied"));
+        awaitRecord(
+                Map.of("target", "/pd/api/v1/admin/reload", "member", follower, "status", 200L));
+
+        cluster.write(follower, "");
+        assertTrue(admin.require(RELOAD, "").text().contains("no role is granted any more"));
+    }
+
+    @Test
+    void aRejectedReloadAppliesNothing() {
+        String level = Logging.level();
+        String log = "[log]\nlevel = \"fatal\"\n";
+        ApiClient admin = cluster.withCertificate(leader, "admin");
+        Map.of(
+                        "snapshot-count = \"many\"\n" + log + strangerReads(),
+                        "snapshot-count",
+                        log + "[replication]\nmax-replicas = -1\n" + strangerReads(),
+                        "max-replicas",
+                        log + strangerReads().replace("user:admin\", \"cert:admin", "user:typo"),
+                        "no etcd user in role-admin exists",
+                        "[security.roles",
+                        leader + ".toml")
+                .forEach(
+                        (file, reason) -> {
+                            cluster.write(leader, file);
+                            Response response = admin.call(RELOAD, "");
+                            assertDenied("409 \"configuration rejected: ", response);
+                            assertDenied(reason, response);
+                            assertEquals(level, Logging.level());
+                            assertDenied(
+                                    "has no role",
+                                    cluster.withCertificate(leader, "stranger").call(STORES, ""));
+                        });
+    }
+
+    @Test
+    void aReloadedCertificateIsPresentedAtOnce() throws IOException {
+        ApiClient admin = cluster.withCertificate(follower, "admin");
+        TlsFiles own = cluster.files(follower);
+        TlsFiles other = cluster.files("pd3");
+        byte[] certificate = Files.readAllBytes(own.certificate());
+        byte[] key = Files.readAllBytes(own.key());
+        try {
+            Files.write(own.certificate(), Files.readAllBytes(other.certificate()));
+            assertDenied("409 ", admin.call(RELOAD, ""));
+            assertEquals(follower, presentedName(follower));
+
+            Files.write(own.key(), Files.readAllBytes(other.key()));
+            assertEquals(List.of("certificates"), list(admin.require(RELOAD, ""), "applied"));
+            assertEquals("pd3", presentedName(follower));
+        } finally {
+            Files.write(own.certificate(), certificate);
+            Files.write(own.key(), key);
+        }
+    }
+
+    private static String presentedName(String member) throws IOException {
+        SSLSocketFactory sockets = TlsContexts.jdkClient(cluster.files("admin")).getSocketFactory();
+        URI url = URI.create(cluster.url(member));
+        try (SSLSocket socket = (SSLSocket) sockets.createSocket(url.getHost(), url.getPort())) {
+            socket.startHandshake();
+            return CommonName.ofPeer(socket.getSession());
+        }
+    }
+
+    @Test
+    void aProxyFindsTheMemberThatAReloadNames() {
+        ApiClient proxy = cluster.withCertificate("proxy", "admin");
+        for (String member : List.of(leader, follower)) {
+            String id =
+                    cluster.withCertificate(member, "admin")
+                            .require("etcdserverpb.Maintenance/Status", "")
+                            .field("member_id");
+            cluster.write(member, strangerReads());
+            Response response = proxy.call(RELOAD, "", Map.of("PD-Member-ID", id));
+            assertEquals(List.of("role-reader"), list(response, "applied"));
+            cluster.withCertificate(member, "stranger").require("GET /pd/api/v1/status", "");
+        }
+        assertDenied("421 ", proxy.call(RELOAD, "", Map.of("PD-Member-ID", "1")));
+    }
+
     @Test
     @Order(Integer.MAX_VALUE - 1)
     void aMemberJoinsAndSyncsRegions() {
@@ -382,5 +619,8 @@ class RolesTest {
             reader.require("etcdserverpb.Maintenance/Status", "");
             reader.require("POST /v3/cluster/member/list", "{}");
         }
+        cluster.write("pd1", strangerReads());
+        cluster.withPassword("pd1", "admin").require(RELOAD, "");
+        stranger.require("GET /metrics", "");
     }
 }

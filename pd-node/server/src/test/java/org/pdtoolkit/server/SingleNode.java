@@ -8,6 +8,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URL;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.config.ConfigLoader;
 import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.member.peer.Loopback;
+import org.pdtoolkit.net.support.TransientErrors;
 import org.pdtoolkit.wire.JsonTree;
 
 /** A complete node in this process, on an existing data directory of a one-member cluster. */
@@ -29,6 +31,7 @@ public final class SingleNode implements AutoCloseable {
     private final int port = Loopback.candidate().getPort();
     private final PdNode node;
     private final ManagedChannel channel;
+    private boolean elected;
 
     public SingleNode(Path dataDir, String backend, String... moreFlags) {
         List<String> flags = new ArrayList<>(List.of(moreFlags));
@@ -44,15 +47,13 @@ public final class SingleNode implements AutoCloseable {
         channel = NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
     }
 
-    /** Returns the JSON at a path as a {@link JsonTree}, once the node responds with 200. */
+    String url() {
+        return "http://127.0.0.1:" + port;
+    }
+
+    /** Returns the JSON at a path as a {@link JsonTree}. The node must respond with 200. */
     public Object get(String path) {
-        return untilLeading(
-                () -> {
-                    URL url = URI.create("http://127.0.0.1:" + port + path).toURL();
-                    try (InputStream body = url.openStream()) {
-                        return JsonTree.parse(Bytes.wrap(body.readAllBytes()));
-                    }
-                });
+        return untilLeading(() -> JsonTree.parse(request(path)));
     }
 
     /** Returns the result of a gRPC call, once the node serves it. */
@@ -60,21 +61,41 @@ public final class SingleNode implements AutoCloseable {
         return untilLeading(() -> call.apply(channel));
     }
 
-    /**
-     * Retries a request, because on a busy machine the leader can briefly refuse to serve at any
-     * time.
-     */
-    private static <T> T untilLeading(Request<T> request) {
-        while (true) {
-            try {
-                return request.call();
-            } catch (IOException | StatusRuntimeException e) {
-                if (Thread.currentThread().isInterrupted()) {
-                    throw new AssertionError("no response before the test's timeout", e);
-                }
-                LockSupport.parkNanos(POLL_NANOS);
+    private Bytes request(String path) throws IOException {
+        URL url = URI.create(url() + path).toURL();
+        HttpURLConnection connection = (HttpURLConnection) url.openConnection();
+        int status = connection.getResponseCode();
+        try (InputStream in =
+                status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
+            Bytes body = Bytes.wrap(in == null ? new byte[0] : in.readAllBytes());
+            if (status != 200) {
+                throw new IOException(path + ": " + status + " " + body.toUtf8());
             }
+            return body;
         }
+    }
+
+    /**
+     * Waits for the first election, and then retries a request after {@link TransientErrors},
+     * because on a busy machine the leader can briefly refuse to serve at any time.
+     */
+    private <T> T untilLeading(Request<T> request) {
+        Exception last = null;
+        while (!Thread.currentThread().isInterrupted()) {
+            try {
+                elected = elected || request("/pd/api/v1/leader").toUtf8().contains("\"pd1\"");
+                if (elected) {
+                    return request.call();
+                }
+            } catch (IOException | StatusRuntimeException e) {
+                if (!TransientErrors.matches(e.toString())) {
+                    throw new AssertionError("the request failed: " + e, e);
+                }
+                last = e;
+            }
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+        throw new AssertionError("no leader served before the test's timeout", last);
     }
 
     private interface Request<T> {

@@ -71,9 +71,11 @@ class StorageRepairTest {
                                 .getMessage();
                 assertTrue(refusal.contains(COMMAND), refusal);
                 Map<String, Bytes> damaged = files(data);
+                Path history = Files.createDirectories(data.resolve("history/1"));
 
                 Tool.Result repaired = cluster.repair("pd3");
                 assertOutcome(0, "repaired", repaired);
+                assertTrue(Files.exists(history), "the event history stays in place");
                 Path aside = Path.of(repaired.out().replaceAll("(?s).*may delete ", "").strip());
                 assertEquals(damaged, files(aside));
                 assertOutcome(0, "nothing was changed", cluster.repair("pd3"));
@@ -234,7 +236,12 @@ class StorageRepairTest {
             assertEquals(before, cluster.members());
 
             long oldId = cluster.member("pd3").getID();
-            assertOutcome(0, "repaired", cluster.repair("pd3", "--force"));
+            // A user is accepted although etcd's authentication is off.
+            Path password = Files.writeString(folder.resolve("password"), "secret\n");
+            assertOutcome(
+                    0,
+                    "repaired",
+                    cluster.repair("pd3", "--force", "--user=any", "--password-file", password));
             cluster.assertRejoins("pd3", oldId, false, "key");
         }
     }
@@ -313,13 +320,15 @@ class StorageRepairTest {
         }
     }
 
-    /** Returns the files of a data directory, without its lock file and set-aside data. */
+    /** Returns the files of a data directory, without LOCK, history and set-aside data. */
     private static Map<String, Bytes> files(Path data) throws IOException {
         Map<String, Bytes> files = new TreeMap<>();
         try (Stream<Path> all = Files.walk(data)) {
             for (Path file : all.filter(Files::isRegularFile).toList()) {
                 String name = data.relativize(file).toString();
-                if (!name.equals("LOCK") && !name.startsWith(RepairState.SET_ASIDE)) {
+                if (!name.equals("LOCK")
+                        && !name.startsWith("history/")
+                        && !name.startsWith(RepairState.SET_ASIDE)) {
                     files.put(name, Bytes.wrap(Files.readAllBytes(file)));
                 }
             }

@@ -1,10 +1,12 @@
 package org.pdtoolkit.net.grpc;
 
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.wire.ErrorRow;
 
 /** Completes unary gRPC calls. Stateless and thread-safe. */
 public final class UnaryResponses {
@@ -41,5 +43,15 @@ public final class UnaryResponses {
     public static <A> void reply(StreamObserver<A> client, A response) {
         client.onNext(response);
         client.onCompleted();
+    }
+
+    /**
+     * Sends a last response whose header reports an error. The call ends with the status OK, as
+     * PD's clients expect, and with the error's code and hint in the trailers.
+     */
+    public static <A> void replyWithError(StreamObserver<A> client, A response, ErrorRow row) {
+        client.onNext(response);
+        // Unlike onCompleted, onError accepts a status. gRPC closes the call with it unchanged.
+        client.onError(row.attachTo(Status.OK).asRuntimeException());
     }
 }

@@ -78,6 +78,11 @@ public record ForwardedChain(List<Hop> hops) {
         return new ForwardedChain(hops);
     }
 
+    /** Returns whether a gRPC call claims to come through a proxy or another member. */
+    public static boolean isForwarded(Metadata metadata) {
+        return metadata.containsKey(KEY);
+    }
+
     private static String address(SocketAddress client) {
         return client instanceof InetSocketAddress socket ? socket.getHostString() : "";
     }

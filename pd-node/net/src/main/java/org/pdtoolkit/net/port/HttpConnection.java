@@ -44,6 +44,7 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.net.tls.CommonName;
 import org.pdtoolkit.net.work.FailureLog;
+import org.pdtoolkit.wire.ErrorCatalogue;
 
 /**
  * An HTTP/1.1 connection. Passes complete requests to the {@link HttpHandler} one at a time and
@@ -269,7 +270,10 @@ final class HttpConnection extends ChannelDuplexHandler {
 
     private static HttpReply refusal(Throwable cause) {
         if (cause instanceof RequestRefusedException refused) {
-            return HttpReply.of(refused.httpStatus(), TEXT, refused.getMessage() + "\n");
+            HttpReply reply = HttpReply.of(refused.httpStatus(), TEXT, refused.getMessage() + "\n");
+            return refused.httpStatus() == ErrorCatalogue.BODY_TOO_LARGE.httpStatus()
+                    ? reply.withError(ErrorCatalogue.BODY_TOO_LARGE)
+                    : reply;
         }
         HttpResponseStatus status = HttpResponseStatus.BAD_REQUEST;
         if (cause instanceof TooLongHttpLineException) {

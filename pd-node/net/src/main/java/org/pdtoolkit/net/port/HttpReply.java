@@ -1,11 +1,14 @@
 package org.pdtoolkit.net.port;
 
+import io.grpc.Status;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Flow;
+import org.pdtoolkit.wire.ErrorDetails;
+import org.pdtoolkit.wire.ErrorRow;
 
 /**
  * An HTTP response. The port sets {@code Content-Length}, {@code Transfer-Encoding}, {@code Date}
@@ -55,5 +58,32 @@ public record HttpReply(
         List<HttpField> more = new ArrayList<>(fields);
         more.add(new HttpField(name, value));
         return new HttpReply(status, more, body, stream);
+    }
+
+    /** Returns a copy with the code and hint of a catalogue error in its headers. */
+    public HttpReply withError(ErrorRow row) {
+        return with(ErrorDetails.of(row));
+    }
+
+    /** Returns a copy with the code and hint of a gRPC status, if it is a catalogue error. */
+    public HttpReply withErrorOf(Status outcome) {
+        return ErrorDetails.find(outcome).map(this::with).orElse(this);
+    }
+
+    /** Returns a copy with the code and hint of another response, if it has them. */
+    public HttpReply withErrorOf(HttpReply other) {
+        HttpReply copy = this;
+        for (HttpField field : other.fields) {
+            if (field.name().equals(ErrorDetails.CODE_HEADER)
+                    || field.name().equals(ErrorDetails.HINT_HEADER)) {
+                copy = copy.with(field.name(), field.value());
+            }
+        }
+        return copy;
+    }
+
+    private HttpReply with(ErrorDetails details) {
+        return with(ErrorDetails.CODE_HEADER, details.code())
+                .with(ErrorDetails.HINT_HEADER, details.hint());
     }
 }

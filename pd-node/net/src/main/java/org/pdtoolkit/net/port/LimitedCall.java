@@ -13,6 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import org.pdtoolkit.net.port.LimitedMarshaller.Deferred;
 import org.pdtoolkit.net.work.FailureLog;
+import org.pdtoolkit.wire.ErrorDetails;
 
 /**
  * A gRPC call whose requests are subject to the {@link RequestBudget}.
@@ -104,6 +105,9 @@ final class LimitedCall<A> extends SimpleForwardingServerCall<Object, A> {
     public synchronized void close(Status status, Metadata trailers) {
         if (!refused) {
             closed = true;
+            if (status.getCause() instanceof ErrorDetails details) {
+                details.writeTo(trailers);
+            }
             super.close(status, trailers);
         }
     }

@@ -38,7 +38,8 @@ public record AccessRules(Set<String> origins, Set<String> hosts, boolean tls) {
             return Optional.empty();
         }
         ErrorCatalogue row = ErrorCatalogue.HOST_NOT_ALLOWED;
-        return Optional.of(HttpResponses.plain(row.httpStatus(), row.text(host) + "\n"));
+        return Optional.of(
+                HttpResponses.plain(row.httpStatus(), row.text(host) + "\n").withError(row));
     }
 
     /** Strips the port, and the brackets of an IPv6 address. */

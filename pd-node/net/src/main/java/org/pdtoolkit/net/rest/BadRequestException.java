@@ -4,6 +4,9 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.wire.ApiException;
+import org.pdtoolkit.wire.ErrorCatalogue;
+import org.pdtoolkit.wire.ErrorRow;
 
 /**
  * Thrown if a request's body, or an id in its path or query, cannot be parsed. The response has the
@@ -18,6 +21,7 @@ public final class BadRequestException extends RuntimeException {
                             + " (?:struct field (\\w+)\\.(\\S+)|value) .*");
 
     private final transient GoJson.Content data;
+    private final transient ErrorRow row;
 
     /**
      * Creates an exception for a parse error.
@@ -25,17 +29,28 @@ public final class BadRequestException extends RuntimeException {
      * @param offset position of the error in the body, counted from 1; 0 if unknown
      */
     public BadRequestException(String text, long offset) {
-        this(text, data(text, offset));
+        this(ErrorCatalogue.BAD_JSON, text, data(text, offset));
     }
 
-    private BadRequestException(String text, GoJson.Content data) {
+    /** Creates an exception that reports a catalogue error in the format of a parse error. */
+    public BadRequestException(ApiException refused) {
+        this(refused.row(), refused.getMessage(), data(refused.getMessage(), 0));
+    }
+
+    private BadRequestException(ErrorRow row, String text, GoJson.Content data) {
         super(text, null, false, false);
         this.data = data;
+        this.row = row;
     }
 
-    static BadRequestException number(String parser, String number, String text) {
+    public ErrorRow row() {
+        return row;
+    }
+
+    static BadRequestException number(String parser, String number, ApiException refused) {
         return new BadRequestException(
-                text,
+                refused.row(),
+                refused.getMessage(),
                 json -> {
                     json.writeStartObject();
                     json.writeStringField("Func", parser);
@@ -70,6 +85,6 @@ public final class BadRequestException extends RuntimeException {
 
     /** Returns the 400 response that most PD endpoints send for invalid input. */
     public HttpReply reply() {
-        return HttpResponses.codedError(400, "input", getMessage(), data);
+        return HttpResponses.codedError(400, "input", getMessage(), data).withError(row);
     }
 }

@@ -31,7 +31,7 @@ public final class GoNumbers {
         try {
             return parseId(text);
         } catch (ApiException e) {
-            throw new BadRequestException(e.getMessage(), 0);
+            throw new BadRequestException(e);
         }
     }
 
@@ -43,7 +43,7 @@ public final class GoNumbers {
         try {
             return parseId(text);
         } catch (ApiException e) {
-            throw BadRequestException.number("ParseUint", text, e.getMessage());
+            throw BadRequestException.number("ParseUint", text, e);
         }
     }
 

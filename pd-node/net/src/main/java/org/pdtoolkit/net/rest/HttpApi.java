@@ -62,7 +62,7 @@ public final class HttpApi implements HttpHandler {
     }
 
     /** Rewrites etcd's former gateway prefix {@code /v3beta/}, which old clients still use. */
-    private static HttpCall renamed(HttpCall call) {
+    public static HttpCall renamed(HttpCall call) {
         return call.target().startsWith(OLD_GATEWAY)
                 ? call.withTarget("/v3/" + call.target().substring(OLD_GATEWAY.length()))
                 : call;

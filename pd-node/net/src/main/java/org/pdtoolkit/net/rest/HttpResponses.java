@@ -65,7 +65,7 @@ public final class HttpResponses {
 
     /** Returns an endpoint's error response for a catalogue entry. */
     public static HttpReply error(ErrorRow row, Object... arguments) {
-        return message(row.httpStatus(), row.namedText(arguments));
+        return message(row.httpStatus(), row.namedText(arguments)).withError(row);
     }
 
     /**
@@ -73,9 +73,11 @@ public final class HttpResponses {
      * in the v2 API.
      */
     public static HttpReply middlewareError(boolean v2, ErrorCatalogue row) {
-        return v2
-                ? HttpReply.of(row.httpStatus(), JSON_V2, GoJson.compact(row.namedText()))
-                : plain(row.httpStatus(), row.namedText() + "\n");
+        HttpReply reply =
+                v2
+                        ? HttpReply.of(row.httpStatus(), JSON_V2, GoJson.compact(row.namedText()))
+                        : plain(row.httpStatus(), row.namedText() + "\n");
+        return reply.withError(row);
     }
 
     public static HttpReply plain(int status, String text) {

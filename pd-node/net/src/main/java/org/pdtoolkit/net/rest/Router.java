@@ -164,15 +164,13 @@ public final class Router {
         try {
             matches = matches(path);
         } catch (ApiException e) {
-            return CompletableFuture.completedFuture(HttpResponses.plain(400, "400 Bad Request"));
+            return CompletableFuture.completedFuture(
+                    HttpResponses.plain(400, "400 Bad Request").withError(e.row()));
         }
         for (Match found : matches) {
             Route route = found.route();
             if (takes(route, call)) {
-                return through.apply(
-                        call,
-                        route.template(),
-                        () -> route.endpoint().handle(call, found.variables()));
+                return through.apply(call, route.template(), () -> invoke(found, call));
             }
         }
         return CompletableFuture.completedFuture(
@@ -180,6 +178,14 @@ public final class Router {
                         ? HttpReply.empty(405)
                         : trailingSlashRedirect(call, path, decoded(path))
                                 .orElseGet(() -> HttpResponses.notFound(path)));
+    }
+
+    private static CompletionStage<HttpReply> invoke(Match found, HttpCall call) {
+        try {
+            return found.route().endpoint().handle(call, found.variables());
+        } catch (BadRequestException unparsable) {
+            return CompletableFuture.completedFuture(unparsable.reply());
+        }
     }
 
     private static boolean takes(Route route, HttpCall call) {

@@ -74,6 +74,10 @@ final class ReloadingSslContext {
     private final FileChangeDetector files;
     private final ReentrantLock reloadLock = new ReentrantLock();
     private List<byte[]> contents;
+
+    /** The contents at the start, or at the last {@link #reload}. */
+    private List<byte[]> lastReloaded;
+
     private String lastError = "";
     private volatile long lastCheckNanos;
     private volatile SSLContext context;
@@ -88,6 +92,7 @@ final class ReloadingSslContext {
         this.sources = sources;
         files = new FileChangeDetector(sources.files(), reader);
         contents = files.contents();
+        lastReloaded = contents;
         context = build(contents);
         lastCheckNanos = System.nanoTime();
     }
@@ -111,6 +116,38 @@ final class ReloadingSslContext {
                 });
         IN_USE.values().removeIf(context -> context.get() == null);
         return found[0];
+    }
+
+    /** Returns the shared instance for these files, if a port or a client uses one. */
+    static Optional<ReloadingSslContext> inUse(Sources sources) {
+        return Optional.ofNullable(IN_USE.get(sources)).map(WeakReference::get);
+    }
+
+    /**
+     * Loads the files now, even if they were just modified.
+     *
+     * @param dryRun whether to only compare the files
+     * @return whether the files differ from those at the start or at the previous reload. A
+     *     handshake may already have picked them up
+     * @throws TlsFileException if a file is invalid; the old context stays in use
+     */
+    boolean reload(boolean dryRun) {
+        reloadLock.lock();
+        try {
+            List<byte[]> now = sources.files().stream().map(PemFile::bytes).toList();
+            boolean changed = !Arrays.deepEquals(now.toArray(), lastReloaded.toArray());
+            if (!dryRun) {
+                if (!Arrays.deepEquals(now.toArray(), contents.toArray())) {
+                    context = build(now);
+                    contents = now;
+                    LOG.info("TLS certificates reloaded: files={}", sources.files());
+                }
+                lastReloaded = now;
+            }
+            return changed;
+        } finally {
+            reloadLock.unlock();
+        }
     }
 
     SSLContext current() {

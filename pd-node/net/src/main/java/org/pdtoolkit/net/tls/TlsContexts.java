@@ -13,6 +13,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -30,6 +31,29 @@ public final class TlsContexts {
     /** Validates the files without opening a port or a connection. */
     public static void check(TlsFiles files) {
         withFileNames(files, () -> new ReloadingSslContext(sources(files), PemFile::bytes));
+    }
+
+    /**
+     * Makes the contexts that use these files load them now, so that every later handshake sees the
+     * current files. Nothing is loaded if any of the files in use is invalid.
+     *
+     * @param dryRun whether to only validate and compare the files
+     * @return whether a file has changed since the start or the previous reload
+     */
+    public static boolean reload(List<TlsFiles> all, boolean dryRun) {
+        List<ReloadingSslContext> contexts = new ArrayList<>();
+        for (TlsFiles files : all) {
+            Optional<ReloadingSslContext> context = ReloadingSslContext.inUse(sources(files));
+            if (context.isPresent()) {
+                check(files);
+                contexts.add(context.get());
+            }
+        }
+        boolean changed = false;
+        for (ReloadingSslContext context : contexts) {
+            changed |= context.reload(dryRun);
+        }
+        return changed;
     }
 
     public static boolean canUse(TlsFiles files) {

@@ -4,39 +4,38 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Collections;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.pdtoolkit.net.rest.Router;
 
 /**
- * An HTTP route: one method on one path, as declared in {@code routes.txt}.
+ * An HTTP route: one method on one path, as declared in {@code endpoints.txt}.
  *
  * @param path the full path, with its {@code {name}} placeholders
- * @param details the route's attributes by keyword; the header of {@code routes.txt} lists the
+ * @param details the route's attributes by keyword; the header of {@code endpoints.txt} lists the
  *     keywords
  */
 public record ApiRoute(
-        String group, String method, String path, String summary, Map<String, String> details) {
+        String group,
+        String method,
+        String path,
+        EndpointTable.Rule rule,
+        String summary,
+        Map<String, String> details) {
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{([^}]*)}");
     private static final Map<String, String> ROOTS =
             Map.of("v1", "/pd/api/v1", "v2", "/pd/api/v2", "rm", "/resource-manager/api/v1");
-    private static final Map<String, ApiRoute> ALL = read();
 
     public static List<ApiRoute> all() {
-        return List.copyOf(ALL.values());
+        return EndpointTable.routes();
     }
 
     /** Returns the route with this method and path template. Placeholder names are ignored. */
     public static Optional<ApiRoute> of(String method, String path) {
-        return Optional.ofNullable(ALL.get(key(method, path)))
-                .or(() -> Optional.ofNullable(ALL.get(key(Router.ANY, path))));
+        return EndpointTable.route(method, path);
     }
 
     /**
@@ -51,15 +50,13 @@ public record ApiRoute(
         return !group.equals("not built");
     }
 
-    boolean writes() {
-        return implemented() && !method.equals("GET") && !method.equals(Router.ANY);
-    }
-
     List<String> placeholders() {
         return PLACEHOLDER.matcher(path).results().map(found -> found.group(1)).toList();
     }
 
-    /** Expands a path from {@code routes.txt} to a full path and substitutes its placeholders. */
+    /**
+     * Expands a path from {@code endpoints.txt} to a full path and substitutes its placeholders.
+     */
     static String expand(String path, UnaryOperator<String> values) {
         return PLACEHOLDER
                 .matcher(fullPath(path))
@@ -72,36 +69,6 @@ public record ApiRoute(
 
     static String key(String method, String path) {
         return method + " " + PLACEHOLDER.matcher(path).replaceAll("{}");
-    }
-
-    private static Map<String, ApiRoute> read() {
-        Map<String, ApiRoute> routes = new LinkedHashMap<>();
-        Map<String, String> details = Map.of();
-        String group = "";
-        for (String line : lines("routes.txt")) {
-            if (line.startsWith("[")) {
-                group = line.substring(1, line.length() - 1);
-            } else if (line.startsWith(" ")) {
-                String[] words = line.strip().split(" ", 2);
-                details.put(words[0], words[1]);
-            } else {
-                String[] words = line.split(" ", 3);
-                details = new HashMap<>();
-                for (String path : words[1].split(",")) {
-                    for (String method : words[0].split(",")) {
-                        routes.put(
-                                key(method, fullPath(path)),
-                                new ApiRoute(
-                                        group,
-                                        method,
-                                        fullPath(path),
-                                        words[2],
-                                        Collections.unmodifiableMap(details)));
-                    }
-                }
-            }
-        }
-        return routes;
     }
 
     /**

@@ -33,7 +33,7 @@ import org.pdtoolkit.wire.JsonTree;
  *
  * <p>To find the changes, this class reads the resource that a request modifies (its
  * <i>subject</i>) before and after the request. The route names the resource's GET endpoint under
- * {@code changes} in {@code routes.txt}.
+ * {@code changes} in {@code endpoints.txt}.
  *
  * <p>Thread-safe and non-blocking.
  */
@@ -92,13 +92,15 @@ public final class Audit {
         this.executor = executor;
     }
 
-    /** Calls {@code endpoint}, and writes an audit record if the route is a write. */
+    /** Calls {@code endpoint}, and writes an audit record if the route is audited. */
     public CompletionStage<HttpReply> around(
             Router router,
             HttpCall call,
             ApiRoute route,
             Supplier<CompletionStage<HttpReply>> endpoint) {
-        return route.writes() ? new Request(router, call, route).run(endpoint) : endpoint.get();
+        return route.rule().audited()
+                ? new Request(router, call, route).run(endpoint)
+                : endpoint.get();
     }
 
     private final class Request {

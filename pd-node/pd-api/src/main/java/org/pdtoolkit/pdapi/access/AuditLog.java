@@ -25,6 +25,9 @@ import org.pdtoolkit.wire.Redaction;
  * <p>Thread-safe and non-blocking.
  */
 public final class AuditLog {
+    /** The start of the log message that repeats a record. */
+    public static final String LINE_START = "audit: {";
+
     private static final Logger LOG = LogManager.getLogger(AuditLog.class);
 
     /**

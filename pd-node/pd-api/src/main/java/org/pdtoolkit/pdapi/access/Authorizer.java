@@ -2,6 +2,7 @@ package org.pdtoolkit.pdapi.access;
 
 import io.grpc.Status;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -38,6 +39,15 @@ public final class Authorizer {
      * @param failure why the caller could not be identified; it is then denied every endpoint
      */
     record Principal(VerifiedCaller caller, Set<Role> roles, Optional<Status> failure) {
+        /** Returns the principal of a caller that has passed the role check of its endpoint. */
+        static Principal of(VerifiedCaller caller) {
+            Set<Role> roles =
+                    Arrays.stream(caller.roles().split(","))
+                            .map(Role::named)
+                            .collect(Collectors.toSet());
+            return new Principal(caller, roles, Optional.empty());
+        }
+
         /**
          * Returns the denial, or empty if the caller has one of the roles.
          *

@@ -19,7 +19,7 @@ final class JsonDiff {
      * index, so that an insertion does not show up as a change to every later element.
      */
     private static final List<String> NAMES =
-            List.of("id", "name", "key", "group_id", "service_id");
+            List.of("id", "name", "key", "group_id", "service_id", "store_id");
 
     private JsonDiff() {}
 

@@ -12,11 +12,13 @@ import org.pdtoolkit.net.port.ForwardedChain;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpHandler;
 import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.port.VerifiedCaller;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.rest.HttpResponses;
+import org.pdtoolkit.net.rest.PathDecoder;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.access.Authorizer.Principal;
-import org.pdtoolkit.pdapi.access.RoleTable.Rule;
+import org.pdtoolkit.pdapi.access.EndpointTable.Rule;
 
 /**
  * Checks the caller's roles before an HTTP request is served or forwarded to the leader. Requests
@@ -26,13 +28,23 @@ import org.pdtoolkit.pdapi.access.RoleTable.Rule;
  */
 public final class RoleFilter implements HttpEndpoints {
     /** Lets any role see a 404 or 405, from which clients learn that a route does not exist. */
-    private static final Rule NO_ROUTE = new Rule(false, Set.of(Role.READER), false, false);
+    private static final Rule NO_ROUTE =
+            new Rule(
+                    false,
+                    Set.of(Role.READER),
+                    EndpointTable.Effect.READ,
+                    false,
+                    false,
+                    false,
+                    false);
 
     private final Authorizer authorizer;
+    private final RequestRoles requestRoles;
     private final CallAudit audit;
 
-    public RoleFilter(Authorizer authorizer, CallAudit audit) {
+    public RoleFilter(Authorizer authorizer, RequestRoles requestRoles, CallAudit audit) {
         this.authorizer = authorizer;
+        this.requestRoles = requestRoles;
         this.audit = audit;
     }
 
@@ -48,7 +60,7 @@ public final class RoleFilter implements HttpEndpoints {
         }
         Rule rule =
                 router.template(call)
-                        .map(path -> RoleTable.ofRoute(call.method(), path))
+                        .map(path -> EndpointTable.ofRoute(call.method(), path))
                         .orElse(NO_ROUTE);
         if (rule.isPublic()) {
             return next.handle(call);
@@ -56,23 +68,53 @@ public final class RoleFilter implements HttpEndpoints {
         Optional<String> credentials = call.field("Authorization").map(Credentials::ofHeader);
         return authorizer
                 .identify(policy, ForwardedChain.of(call), credentials)
-                .thenCompose(principal -> serve(call, rule, principal, next));
+                .thenCompose(principal -> serve(call, rule, policy, principal, next));
     }
 
     private CompletionStage<HttpReply> serve(
-            HttpCall call, Rule rule, Principal principal, HttpHandler next) {
+            HttpCall call, Rule rule, RolePolicy policy, Principal principal, HttpHandler next) {
         HttpCall identified = call.withCaller(principal.caller());
-        Optional<Status> denial =
-                principal.check(rule.roles(), call.method() + " " + Audit.name(call.rawPath()));
+        String action = call.method() + " " + Audit.name(call.rawPath());
+        Optional<Status> denial = principal.check(rule.roles(), action);
+        if (denial.isEmpty() && rule.ownMember()) {
+            String path = PathDecoder.decode(call.rawPath());
+            denial =
+                    requestRoles
+                            .ofMemberPath(path, policy, principal.caller().certificate())
+                            .flatMap(
+                                    needs ->
+                                            principal.check(
+                                                    needs.roles(), action + needs.detail()));
+        }
         if (denial.isEmpty()) {
             return next.handle(identified);
         }
         audit.denied(identified, denial.get());
-        int status = Authorizer.httpStatus(denial.get());
-        HttpReply reply = HttpResponses.message(status, denial.get().getDescription());
-        return CompletableFuture.completedFuture(
-                status == 401
-                        ? reply.with("WWW-Authenticate", "Basic realm=\"pd\", charset=\"UTF-8\"")
-                        : reply);
+        return CompletableFuture.completedFuture(reply(denial.get()));
+    }
+
+    /**
+     * Checks a request that has the effect of another route against the roles of that route.
+     *
+     * @param caller empty while roles are off
+     * @param route the method and the path, as in {@code endpoints.txt}
+     * @param action what the caller tried, for the message
+     * @return the denial, or empty if the caller may call the route
+     */
+    public static Optional<HttpReply> checkAs(
+            Optional<VerifiedCaller> caller, String route, String action) {
+        String[] words = route.split(" ", 2);
+        Set<Role> needed = EndpointTable.ofRoute(words[0], ApiRoute.fullPath(words[1])).roles();
+        return caller.flatMap(known -> Principal.of(known).check(needed, action))
+                .map(RoleFilter::reply);
+    }
+
+    private static HttpReply reply(Status denial) {
+        int status = Authorizer.httpStatus(denial);
+        HttpReply reply =
+                HttpResponses.message(status, denial.getDescription()).withErrorOf(denial);
+        return status == 401
+                ? reply.with("WWW-Authenticate", "Basic realm=\"pd\", charset=\"UTF-8\"")
+                : reply;
     }
 }

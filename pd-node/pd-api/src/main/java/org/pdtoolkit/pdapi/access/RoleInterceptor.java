@@ -21,7 +21,8 @@ import org.pdtoolkit.net.port.DelayedListener;
 import org.pdtoolkit.net.port.ForwardedChain;
 import org.pdtoolkit.net.port.VerifiedCaller;
 import org.pdtoolkit.pdapi.access.Authorizer.Principal;
-import org.pdtoolkit.pdapi.access.RoleTable.Rule;
+import org.pdtoolkit.pdapi.access.EndpointTable.Rule;
+import org.pdtoolkit.pdapi.access.RequestRoles.Requirement;
 import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
 
 /**
@@ -38,10 +39,12 @@ public final class RoleInterceptor implements ServerInterceptor {
             ClusterGrpc.getMemberRemoveMethod().getFullMethodName();
 
     private final Authorizer authorizer;
+    private final RequestRoles requestRoles;
     private final CallAudit audit;
 
-    public RoleInterceptor(Authorizer authorizer, CallAudit audit) {
+    public RoleInterceptor(Authorizer authorizer, RequestRoles requestRoles, CallAudit audit) {
         this.authorizer = authorizer;
+        this.requestRoles = requestRoles;
         this.audit = audit;
     }
 
@@ -49,7 +52,7 @@ public final class RoleInterceptor implements ServerInterceptor {
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
         RolePolicy policy = authorizer.policy();
-        Rule rule = RoleTable.ofRpc(call.getMethodDescriptor().getFullMethodName());
+        Rule rule = EndpointTable.ofRpc(call.getMethodDescriptor().getFullMethodName());
         if (policy.enabled() ? rule.isPublic() : !rule.audited()) {
             return next.startCall(call, metadata);
         }
@@ -60,7 +63,7 @@ public final class RoleInterceptor implements ServerInterceptor {
                 identified,
                 call,
                 () ->
-                        new CheckedCall<>(call, metadata, rule, identified.join(), policy.enabled())
+                        new CheckedCall<>(call, metadata, rule, identified.join(), policy)
                                 .start(next));
     }
 
@@ -69,7 +72,7 @@ public final class RoleInterceptor implements ServerInterceptor {
         private final Metadata metadata;
         private final Rule rule;
         private final Principal principal;
-        private final boolean enforced;
+        private final RolePolicy policy;
         private final String method;
         private final AtomicBoolean recorded = new AtomicBoolean();
 
@@ -79,45 +82,49 @@ public final class RoleInterceptor implements ServerInterceptor {
         /** The error in a PD response, which is sent with status OK. */
         private volatile Optional<String> responseError = Optional.empty();
 
+        /** Set before the service is cancelled, so that its reaction cannot replace the denial. */
+        private volatile boolean denied;
+
         CheckedCall(
                 ServerCall<Q, A> call,
                 Metadata metadata,
                 Rule rule,
                 Principal principal,
-                boolean enforced) {
+                RolePolicy policy) {
             super(call);
             this.metadata = metadata;
             this.rule = rule;
             this.principal = principal;
-            this.enforced = enforced;
+            this.policy = policy;
             method = call.getMethodDescriptor().getFullMethodName();
             // An alarm request is audited only once it turns out to change an alarm.
-            body = rule.audited() && !rule.roles().contains(Role.READER) ? "" : null;
+            body = rule.audited() && rule.effect() != EndpointTable.Effect.VARIES ? "" : null;
         }
 
         ServerCall.Listener<Q> start(ServerCallHandler<Q, A> next) {
-            if (denies(rule.roles(), method)) {
+            Optional<Status> denial = check(rule.roles(), method);
+            if (denial.isPresent()) {
+                deny(denial.get());
                 return new ServerCall.Listener<>() {};
             }
             Context context =
-                    enforced
+                    policy.enabled()
                             ? Context.current()
                                     .withValue(VerifiedCaller.CURRENT, principal.caller())
                             : Context.current();
-            return rule.audited() || rule.writesKeys()
+            return rule.audited() || rule.namesKeys()
                     ? new Inspector(Contexts.interceptCall(context, this, metadata, next))
                     : Contexts.interceptCall(context, delegate(), metadata, next);
         }
 
-        /** Closes the call and returns true if the caller has none of the roles. */
-        private boolean denies(Set<Role> needed, String action) {
-            Optional<Status> denial = enforced ? principal.check(needed, action) : Optional.empty();
-            if (denial.isPresent()) {
-                recorded.set(true);
-                audit.denied(principal.caller(), metadata, method, denial.get());
-                super.close(denial.get(), new Metadata());
-            }
-            return denial.isPresent();
+        private Optional<Status> check(Set<Role> needed, String action) {
+            return policy.enabled() ? principal.check(needed, action) : Optional.empty();
+        }
+
+        private void deny(Status denial) {
+            recorded.set(true);
+            audit.denied(principal.caller(), metadata, method, denial);
+            super.close(denial, new Metadata());
         }
 
         @Override
@@ -130,6 +137,9 @@ public final class RoleInterceptor implements ServerInterceptor {
 
         @Override
         public void close(Status status, Metadata trailers) {
+            if (denied) {
+                return;
+            }
             record(responseError.map(Status.UNKNOWN::withDescription).orElse(status));
             super.close(status, trailers);
         }
@@ -140,10 +150,9 @@ public final class RoleInterceptor implements ServerInterceptor {
             }
         }
 
-        /** Inspects the single request of a call before the service receives it. */
+        /** Inspects each request of a call before the service receives it. */
         private final class Inspector extends ForwardingServerCallListener<Q> {
             private ServerCall.Listener<Q> service;
-            private boolean denied;
 
             Inspector(ServerCall.Listener<Q> service) {
                 this.service = service;
@@ -160,17 +169,19 @@ public final class RoleInterceptor implements ServerInterceptor {
                     return;
                 }
                 RpcMessages.Request<Q> request = RpcMessages.read(getMethodDescriptor(), message);
-                boolean audited = body != null;
-                if (rule.writesKeys() && request.mayWritePdKeys()) {
-                    denied = denies(Set.of(Role.ADMIN), method + " on PD's keys under /pd/");
-                    audited = true;
-                } else if (request.mayChangeAlarms()) {
-                    denied = denies(Set.of(Role.OPERATOR), method + " with a change of alarms");
-                    audited = true;
-                }
-                if (denied) {
+                Optional<Requirement> extra =
+                        requestRoles.ofRpc(rule, request, policy, principal.caller().certificate());
+                Optional<Status> denial =
+                        extra.flatMap(needs -> check(needs.roles(), method + needs.detail()));
+                if (denial.isPresent()) {
+                    denied = true;
+                    // End the service's side first: a stream may have open watches that still send.
+                    service.onCancel();
+                    service = new ServerCall.Listener<>() {};
+                    deny(denial.get());
                     return;
                 }
+                boolean audited = body != null || extra.filter(Requirement::audited).isPresent();
                 body = audited ? request.redactedText() : null;
                 if (method.equals(MEMBER_REMOVE)) {
                     // A member that removes itself cannot write a record afterwards.
@@ -182,13 +193,6 @@ public final class RoleInterceptor implements ServerInterceptor {
                                     () -> waiting);
                 }
                 service.onMessage(request.forService());
-            }
-
-            @Override
-            public void onHalfClose() {
-                if (!denied) {
-                    super.onHalfClose();
-                }
             }
 
             @Override

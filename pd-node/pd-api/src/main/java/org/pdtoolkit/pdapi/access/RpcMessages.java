@@ -17,12 +17,16 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyRange;
-import org.pdtoolkit.placement.keys.KeyPath;
+import org.pdtoolkit.kv.group.JoinRequest;
+import org.pdtoolkit.wire.JoinFields;
 import org.pdtoolkit.wire.etcdserverpb.AlarmRequest;
+import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
 import org.pdtoolkit.wire.etcdserverpb.MaintenanceGrpc;
+import org.pdtoolkit.wire.etcdserverpb.MemberAddRequest;
 
 /**
  * Inspects the messages of any RPC through their protobuf descriptors, for the role check and the
@@ -30,6 +34,7 @@ import org.pdtoolkit.wire.etcdserverpb.MaintenanceGrpc;
  */
 final class RpcMessages {
     private static final String ALARM = MaintenanceGrpc.getAlarmMethod().getFullMethodName();
+    private static final String MEMBER_ADD = ClusterGrpc.getMemberAddMethod().getFullMethodName();
     private static final ByteString SLASH = ByteString.copyFromUtf8("/");
 
     /** The fields that are left out of the audit log. */
@@ -44,12 +49,13 @@ final class RpcMessages {
      * @param forService the request to pass to the service
      */
     record Request<Q>(String method, Optional<Message> parsed, Q forService) {
-        boolean mayWritePdKeys() {
-            return parsed.map(RpcMessages::writesPdKeys).orElse(true);
-        }
-
         boolean mayChangeAlarms() {
             return method.equals(ALARM) && !parsed.map(RpcMessages::listsAlarms).orElse(false);
+        }
+
+        /** Returns the request if it comes from {@code --join}. */
+        Optional<JoinRequest> join() {
+            return parsed.filter(message -> method.equals(MEMBER_ADD)).flatMap(RpcMessages::join);
         }
 
         /** Returns the request in protobuf text format, without passwords and stored values. */
@@ -87,35 +93,68 @@ final class RpcMessages {
         }
     }
 
+    private static Optional<JoinRequest> join(Message message) {
+        MemberAddRequest add = MemberAddRequest.newBuilder().mergeFrom(message).build();
+        return JoinFields.of(add)
+                .map(
+                        join ->
+                                new JoinRequest(
+                                        join.name(), add.getPeerURLsList(), join.previousId()));
+    }
+
     private static boolean listsAlarms(Message request) {
         return ((EnumValueDescriptor) field(request, "action")).getNumber()
                 == AlarmRequest.AlarmAction.GET_VALUE;
     }
 
-    private static boolean writesPdKeys(Message message) {
+    /** Returns the id of the member or lease that a request names. */
+    static long id(Message request) {
+        return (Long) field(request, "ID");
+    }
+
+    /**
+     * Returns the keys that a request may write or delete.
+     *
+     * @param leaseKeys returns the keys that are attached to a lease
+     */
+    static Stream<KeyRange> writtenKeys(Message message, LongFunction<List<Bytes>> leaseKeys) {
         return switch (message.getDescriptorForType().getFullName()) {
             case "etcdserverpb.PutRequest",
                     "meta_storagepb.PutRequest",
                     "meta_storagepb.DeleteRequest",
                     "v3lockpb.UnlockRequest",
                     "v3electionpb.LeaderKey" ->
-                    overlapsPdKeys(KeyRange.single(bytes(field(message, "key"))));
-            case "etcdserverpb.DeleteRangeRequest" ->
-                    overlapsPdKeys(
-                            new KeyRange(
-                                    bytes(field(message, "key")),
-                                    bytes(field(message, "range_end"))));
+                    Stream.of(KeyRange.single(bytes(field(message, "key"))));
+            case "etcdserverpb.DeleteRangeRequest" -> Stream.of(range(message));
             case "v3lockpb.LockRequest", "v3electionpb.CampaignRequest" ->
-                    overlapsPdKeys(
-                            KeyRange.single(
-                                    bytes(((ByteString) field(message, "name")).concat(SLASH))));
-            default -> children(message).anyMatch(RpcMessages::writesPdKeys);
+                    Stream.of(KeyRange.single(queuePrefix(message)));
+            case "etcdserverpb.LeaseRevokeRequest" ->
+                    leaseKeys.apply(id(message)).stream().map(KeyRange::single);
+            default -> children(message).flatMap(child -> writtenKeys(child, leaseKeys));
         };
     }
 
-    private static boolean overlapsPdKeys(KeyRange keys) {
-        return keys.contains(KeyPath.PD_ROOT)
-                || KeyRange.prefix(KeyPath.PD_ROOT).contains(keys.key());
+    /** Returns the keys that a request may read, watch or compare. */
+    static Stream<KeyRange> readKeys(Message message) {
+        return switch (message.getDescriptorForType().getFullName()) {
+            case "etcdserverpb.RangeRequest",
+                    "etcdserverpb.Compare",
+                    "etcdserverpb.WatchCreateRequest",
+                    "meta_storagepb.GetRequest",
+                    "meta_storagepb.WatchRequest" ->
+                    Stream.of(range(message));
+            case "v3electionpb.LeaderRequest" -> Stream.of(KeyRange.prefix(queuePrefix(message)));
+            default -> children(message).flatMap(RpcMessages::readKeys);
+        };
+    }
+
+    private static KeyRange range(Message message) {
+        return new KeyRange(bytes(field(message, "key")), bytes(field(message, "range_end")));
+    }
+
+    /** Returns the prefix of the keys of a lock or an election. */
+    private static Bytes queuePrefix(Message message) {
+        return bytes(((ByteString) field(message, "name")).concat(SLASH));
     }
 
     private static Stream<Message> children(Message message) {

@@ -1,11 +1,15 @@
 package org.pdtoolkit.pdapi.errors;
 
+import org.pdtoolkit.cluster.record.InvalidSettingException;
 import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.net.errors.KvErrorMapping;
 import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.BadRequestException;
 import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.work.FailureLog;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.wire.ApiException;
+import org.pdtoolkit.wire.ConfigErrors;
 
 /** Converts failures into HTTP responses. */
 public final class FailureReplies {
@@ -18,9 +22,33 @@ public final class FailureReplies {
     public static HttpReply failed(Throwable failure) {
         Throwable cause = KvException.unwrapped(failure);
         if (cause instanceof ApiException refused) {
-            return HttpResponses.message(refused.row().httpStatus(), refused.getMessage());
+            return HttpResponses.message(refused.row().httpStatus(), refused.getMessage())
+                    .withError(refused.row());
         }
-        return HttpResponses.message(500, failureText(cause));
+        return withErrorOf(HttpResponses.message(500, failureText(cause)), cause);
+    }
+
+    /** Adds the code and hint of a failure to its response, if it has a catalogue entry. */
+    public static HttpReply withErrorOf(HttpReply reply, Throwable cause) {
+        if (cause instanceof ApiException refused) {
+            return reply.withError(refused.row());
+        }
+        if (cause instanceof BadRequestException bad) {
+            return reply.withError(bad.row());
+        }
+        if (cause instanceof InvalidSettingException bad) {
+            return reply.withError(
+                    bad.ofDecoder() ? ConfigErrors.VALUE : ConfigErrors.VALUE_BROKEN);
+        }
+        if (cause instanceof PlacementException refused) {
+            return reply.withError(PlacementErrorRows.of(refused));
+        }
+        if (cause instanceof KvException refused) {
+            return reply.withError(KvErrorMapping.of(refused.error()));
+        }
+        return cause.getCause() instanceof ApiException wrapped
+                ? reply.withError(wrapped.row())
+                : reply;
     }
 
     /**

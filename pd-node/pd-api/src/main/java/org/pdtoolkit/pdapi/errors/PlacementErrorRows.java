@@ -32,6 +32,15 @@ public final class PlacementErrorRows {
         };
     }
 
+    /** Returns the entry for a failure. If a key-value store error caused it, returns that one. */
+    public static ErrorCatalogue of(PlacementException failure) {
+        return failure.error() == PlacementError.STORE
+                        && failure.getCause() != null
+                        && KvException.unwrapped(failure.getCause()) instanceof KvException store
+                ? KvErrorMapping.of(store.error())
+                : of(failure.error());
+    }
+
     /**
      * Returns the error message to send to the client. If a key-value store error caused the
      * failure, returns that error's message.

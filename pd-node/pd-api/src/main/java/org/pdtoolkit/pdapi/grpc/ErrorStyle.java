@@ -3,12 +3,14 @@ package org.pdtoolkit.pdapi.grpc;
 import io.grpc.Status;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.pdapi.errors.PlacementErrorRows;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.ErrorCatalogue;
+import org.pdtoolkit.wire.ErrorRow;
 import org.pdtoolkit.wire.pdpb.ErrorType;
 
 /**
@@ -16,20 +18,31 @@ import org.pdtoolkit.wire.pdpb.ErrorType;
  * a gRPC status, and others use a single header error type for all errors.
  */
 public final class ErrorStyle {
-    private final Function<String, RuntimeException> error;
+    private final BiFunction<ErrorRow, String, RuntimeException> error;
 
-    private ErrorStyle(Function<String, RuntimeException> error) {
+    private ErrorStyle(BiFunction<ErrorRow, String, RuntimeException> error) {
         this.error = error;
     }
 
     /** Reports every error in the response header, with this type. */
     public static ErrorStyle header(ErrorType type) {
-        return new ErrorStyle(text -> new HeaderError(type, text));
+        return new ErrorStyle((row, text) -> new HeaderError(row, type, text));
     }
 
     /** Reports every error as a gRPC status with this code. */
     public static ErrorStyle status(Status.Code code) {
-        return new ErrorStyle(text -> code.toStatus().withDescription(text).asRuntimeException());
+        return new ErrorStyle(
+                (row, text) ->
+                        row.attachTo(code.toStatus().withDescription(text)).asRuntimeException());
+    }
+
+    /** Returns this style, except that one error is reported in the response header. */
+    public ErrorStyle exceptInHeader(ErrorRow excepted) {
+        return new ErrorStyle(
+                (row, text) ->
+                        row == excepted
+                                ? new HeaderError(row, row.header(), text)
+                                : error.apply(row, text));
     }
 
     /** Wraps a handler so that its errors are reported in this style. */
@@ -40,7 +53,7 @@ public final class ErrorStyle {
                         .exceptionallyCompose(
                                 failure -> CompletableFuture.failedFuture(converted(failure)));
             } catch (ApiException refused) {
-                throw error.apply(refused.getMessage());
+                throw error.apply(refused.row(), refused.getMessage());
             }
         };
     }
@@ -52,11 +65,11 @@ public final class ErrorStyle {
     private Throwable converted(Throwable failure) {
         Throwable cause = KvException.unwrapped(failure);
         if (cause instanceof ApiException refused) {
-            return error.apply(refused.getMessage());
+            return error.apply(refused.row(), refused.getMessage());
         }
         return cause instanceof PlacementException refused
                         && PlacementErrorRows.of(refused.error()) != ErrorCatalogue.NOT_LEADER
-                ? error.apply(PlacementErrorRows.text(refused))
+                ? error.apply(PlacementErrorRows.of(refused), PlacementErrorRows.text(refused))
                 : cause;
     }
 }

@@ -15,6 +15,7 @@ import org.pdtoolkit.net.auth.Credentials;
 import org.pdtoolkit.net.grpc.MemberChannels;
 import org.pdtoolkit.net.port.ForwardedCall;
 import org.pdtoolkit.net.port.ForwardedChain;
+import org.pdtoolkit.pdapi.access.EndpointTable;
 import org.pdtoolkit.placement.PdLeadership;
 import org.pdtoolkit.wire.ErrorCatalogue;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
@@ -25,7 +26,7 @@ import org.pdtoolkit.wire.pdpb.PDGrpc;
  * <p>A client that cannot reach the leader sends such calls to a follower. The header must be one
  * of the leader's client URLs, ignoring the scheme. Clients often send it to the leader itself,
  * which then serves the call normally. The header is cleared when forwarding, so a call makes at
- * most one hop. {@link PdCallTable} decides which calls honour the header.
+ * most one hop. {@link PdCallTable} and {@link #forProxies} decide which calls honour the header.
  *
  * <p>Runs on the network event loops and never blocks.
  */
@@ -68,6 +69,24 @@ final class Forwarding implements ServerInterceptor {
             return next.startCall(call, headers);
         }
         return forward(call, headers, url.get());
+    }
+
+    /**
+     * Returns an interceptor that honours the header for every method that is not local, if the
+     * call has come through a proxy. PD ignores the header for many methods, but the client of a
+     * proxy has no other way to reach the leader.
+     */
+    ServerInterceptor forProxies() {
+        return new ServerInterceptor() {
+            @Override
+            public <Q, A> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+                String method = call.getMethodDescriptor().getFullMethodName();
+                return ForwardedChain.isForwarded(headers) && !EndpointTable.ofRpc(method).local()
+                        ? Forwarding.this.interceptCall(call, headers, next)
+                        : next.startCall(call, headers);
+            }
+        };
     }
 
     private <Q, A> ServerCall.Listener<Q> forward(

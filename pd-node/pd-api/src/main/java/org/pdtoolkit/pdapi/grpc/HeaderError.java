@@ -14,10 +14,12 @@ public final class HeaderError extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final ErrorType type;
+    private final transient ErrorRow row;
 
-    public HeaderError(ErrorType type, String text) {
+    HeaderError(ErrorRow row, ErrorType type, String text) {
         super(text, null, false, false);
         this.type = type;
+        this.row = row;
     }
 
     /**
@@ -26,7 +28,11 @@ public final class HeaderError extends RuntimeException {
      * @param row an entry that has a header error type
      */
     public static HeaderError of(ErrorRow row, Object... arguments) {
-        return new HeaderError(row.header(), row.namedText(arguments));
+        return new HeaderError(row, row.header(), row.namedText(arguments));
+    }
+
+    ErrorRow row() {
+        return row;
     }
 
     ResponseHeader header(long clusterId) {

@@ -12,6 +12,7 @@ import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.kv.WatchListener;
 import org.pdtoolkit.kv.WatchRequest;
 import org.pdtoolkit.net.errors.KvErrorMapping;
+import org.pdtoolkit.wire.DataErrors;
 
 /**
  * Streams the changes of a key range to a gRPC client until the client cancels. A slow client
@@ -129,7 +130,8 @@ public final class KeyWatch<T> implements WatchListener {
         if (!client.isCancelled()) {
             client.onNext(form.compacted(compactRevision));
             client.onError(
-                    Status.UNKNOWN
+                    DataErrors.WATCH_COMPACTED
+                            .attachTo(Status.UNKNOWN)
                             .withDescription(KvErrorMapping.of(KvError.COMPACTED).text())
                             .asRuntimeException());
         }

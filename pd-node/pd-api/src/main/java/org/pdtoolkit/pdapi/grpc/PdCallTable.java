@@ -14,6 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.pdtoolkit.cluster.region.RegionResponses;
 import org.pdtoolkit.net.port.RawBytesMarshaller;
+import org.pdtoolkit.pdapi.access.EndpointTable;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 
 /**
@@ -88,8 +89,7 @@ public final class PdCallTable {
             MethodDescriptor<Q, A> method, Access access, UnaryCall<Q, A> unary) {
         ServerCallHandler<Q, A> call = ServerCalls.asyncUnaryCall(unary);
         return switch (access) {
-            case ANY_MEMBER -> add(method, call);
-            case LEADER, BOOTSTRAPPED -> add(method, forwarded(method, call));
+            case ANY_MEMBER, LEADER, BOOTSTRAPPED -> add(method, forwarded(method, call));
             case BOOTSTRAPPED_FIRST -> {
                 ServerCallHandler<Q, A> forwarded = forwarded(method, call);
                 yield add(
@@ -127,12 +127,13 @@ public final class PdCallTable {
 
     /**
      * Wraps the handler of a {@code pdpb.PD} method so that its calls can be forwarded to the
-     * leader. Methods of other services are not wrapped and ignore the {@code pd-forwarded-host}
-     * header.
+     * leader, unless its row in {@link EndpointTable} is local. Methods of other services are not
+     * wrapped and ignore the {@code pd-forwarded-host} header.
      */
     private <Q, A> ServerCallHandler<Q, A> forwarded(
             MethodDescriptor<Q, A> method, ServerCallHandler<Q, A> handler) {
         return PDGrpc.SERVICE_NAME.equals(method.getServiceName())
+                        && !EndpointTable.ofRpc(method.getFullMethodName()).local()
                 ? (call, metadata) -> forwarding.interceptCall(call, metadata, handler)
                 : handler;
     }

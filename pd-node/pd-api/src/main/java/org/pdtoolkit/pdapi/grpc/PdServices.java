@@ -1,6 +1,7 @@
 package org.pdtoolkit.pdapi.grpc;
 
 import io.grpc.BindableService;
+import io.grpc.ServerInterceptor;
 import java.util.List;
 import java.util.Optional;
 import org.pdtoolkit.net.grpc.MemberChannels;
@@ -14,6 +15,7 @@ public final class PdServices implements AutoCloseable {
     public static final String FORWARDED_HOST = "pd-forwarded-host";
 
     private final MemberChannels channels;
+    private final Forwarding forwarding;
     private final List<BindableService> services;
 
     /**
@@ -30,10 +32,8 @@ public final class PdServices implements AutoCloseable {
             List<? extends PdCalls> calls,
             Optional<TlsFiles> tls) {
         this.channels = new MemberChannels(tls);
-        PdCallTable table =
-                new PdCallTable(
-                        new PdChecks(leadership, cluster),
-                        new Forwarding(leadership, memberId, channels));
+        this.forwarding = new Forwarding(leadership, memberId, channels);
+        PdCallTable table = new PdCallTable(new PdChecks(leadership, cluster), forwarding);
         calls.forEach(group -> group.addTo(table));
         this.services =
                 table.services().stream().<BindableService>map(service -> () -> service).toList();
@@ -41,6 +41,11 @@ public final class PdServices implements AutoCloseable {
 
     public List<BindableService> services() {
         return services;
+    }
+
+    /** Returns an interceptor for any service that forwards the calls of a proxy to the leader. */
+    public ServerInterceptor proxyForwarding() {
+        return forwarding.forProxies();
     }
 
     /** Closes the connections used for forwarding. */

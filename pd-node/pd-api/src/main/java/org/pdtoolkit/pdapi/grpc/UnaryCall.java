@@ -118,8 +118,10 @@ public final class UnaryCall<Q extends Message, A> implements ServerCalls.UnaryM
 
     private void fail(StreamObserver<A> client, Throwable failure) {
         if (failure instanceof HeaderError refused && headerOnly.isPresent()) {
-            UnaryResponses.reply(
-                    client, headerOnly.get().apply(refused.header(checks.clusterId())));
+            UnaryResponses.replyWithError(
+                    client,
+                    headerOnly.get().apply(refused.header(checks.clusterId())),
+                    refused.row());
         } else if (failure instanceof StatusRuntimeException refused) {
             client.onError(refused);
         } else if (failure instanceof ApiException refused) {
@@ -134,11 +136,9 @@ public final class UnaryCall<Q extends Message, A> implements ServerCalls.UnaryM
     private static RuntimeException translated(ApiException refused) {
         ErrorRow row = refused.row();
         return row.header() == ErrorType.OK
-                ? row.grpcCode()
-                        .toStatus()
-                        .withDescription(refused.getMessage())
+                ? row.attachTo(row.grpcCode().toStatus().withDescription(refused.getMessage()))
                         .asRuntimeException()
-                : new HeaderError(row.header(), refused.getMessage());
+                : new HeaderError(row, row.header(), refused.getMessage());
     }
 
     /** Converts loss of leadership to a gRPC status, and any other failure to a header error. */
@@ -149,7 +149,9 @@ public final class UnaryCall<Q extends Message, A> implements ServerCalls.UnaryM
         }
         ErrorType type = PlacementErrorRows.of(refused.error()).header();
         return new HeaderError(
-                type == ErrorType.OK ? ErrorType.UNKNOWN : type, PlacementErrorRows.text(refused));
+                PlacementErrorRows.of(refused),
+                type == ErrorType.OK ? ErrorType.UNKNOWN : type,
+                PlacementErrorRows.text(refused));
     }
 
     /** Records an unexpected failure and returns it as UNKNOWN with its message, as PD does. */

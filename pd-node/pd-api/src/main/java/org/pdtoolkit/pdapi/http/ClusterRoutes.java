@@ -3,6 +3,7 @@ package org.pdtoolkit.pdapi.http;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.BadRequestException;
@@ -90,8 +91,26 @@ public final class ClusterRoutes {
                 : FailureReplies.failed(cause);
     }
 
+    /**
+     * Builds the response to a failure for an endpoint that has its own status or format.
+     *
+     * @param format builds the response from the message of the failure
+     */
+    public static HttpReply failed(Throwable failure, Function<String, HttpReply> format) {
+        Throwable cause = KvException.unwrapped(failure);
+        HttpReply reply = format.apply(text(cause));
+        return isNotBootstrapped(cause)
+                ? reply.withError(ErrorCatalogue.CLUSTER_NOT_BOOTSTRAPPED)
+                : FailureReplies.withErrorOf(reply, cause);
+    }
+
+    /** Returns a failure's message as a JSON string, with the given status. */
+    public static HttpReply failed(Throwable failure, int status) {
+        return failed(failure, text -> HttpResponses.message(status, text));
+    }
+
     /** Returns the client message for a failure, without an HTTP status or JSON wrapping. */
-    public static String text(Throwable cause) {
+    private static String text(Throwable cause) {
         if (isNotBootstrapped(cause)) {
             return ErrorCatalogue.CLUSTER_NOT_BOOTSTRAPPED.namedText();
         }

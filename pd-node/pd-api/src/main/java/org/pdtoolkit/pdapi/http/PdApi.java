@@ -2,19 +2,25 @@ package org.pdtoolkit.pdapi.http;
 
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.HttpApi;
+import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Router;
+import org.pdtoolkit.pdapi.access.ApiRoute;
+import org.pdtoolkit.pdapi.access.EndpointTable;
 import org.pdtoolkit.placement.PdLeadership;
 
 /**
- * Decides which member serves a request under {@code /pd}. This member serves the member-local
- * paths and requests with the {@link #ALLOW_FOLLOWER} header. A follower forwards all other
- * requests to the PD leader, without checking whether the path exists.
+ * Decides which member serves a request under {@code /pd}. This member serves the routes that
+ * {@link EndpointTable} marks as local, and requests with the {@link #ALLOW_FOLLOWER} header. A
+ * follower forwards all other requests to the PD leader, without checking whether the path exists.
  *
  * <p>Thread-safe and non-blocking.
  */
@@ -29,42 +35,39 @@ public final class PdApi implements HttpApi.Dispatcher {
     static final String MEMBER_NAME = "PD-Member-Name";
 
     /**
-     * The path of the configuration endpoint. Each member serves it locally, because the response
-     * contains the member's own startup configuration along with the replicated settings.
+     * The request header that names the only member that may serve the request, by its decimal ID.
+     * Any other member responds with 421, upon which a proxy tries the next one.
      */
-    private static final String CONFIG = V1 + "/config";
+    private static final String MEMBER_ID = "PD-Member-ID";
 
     private static final String V2 = "/pd/api/v2";
-    private static final List<String> LOCAL_PREFIXES =
-            List.of(
-                    V1 + "/admin/log",
-                    V1 + FailureEndpoints.FAILURES,
-                    V1 + "/status",
-                    V1 + "/health",
-                    ElectionEndpoints.PATH,
-                    OpenApiEndpoints.PATH,
-                    V1 + "/ping",
-                    V1 + "/version",
-                    V1 + "/debug/pprof",
-                    V2 + "/ready",
-                    V2 + "/livez");
+
+    /**
+     * The paths whose routes are all local, up to their first placeholder. A request for an unknown
+     * method or subpath there, such as a misspelled readiness check, fails without a leader too.
+     */
+    private static final List<String> LOCAL_PATHS = localPaths();
 
     private final PdLeadership leadership;
     private final LeaderProxy proxy;
+    private final String memberId;
 
     /**
      * Creates the dispatcher.
      *
      * @param client sends requests to the leader
      * @param name the name of this node
+     * @param memberId the ID of this member
      * @param timer schedules the retries while no leader is known; its tasks are short
      */
     public PdApi(
             PdLeadership leadership,
             MemberClient client,
             String name,
+            long memberId,
             ScheduledExecutorService timer) {
         this.leadership = leadership;
+        this.memberId = Long.toUnsignedString(memberId);
         this.proxy = new LeaderProxy(leadership, client, name, timer);
     }
 
@@ -75,15 +78,30 @@ public final class PdApi implements HttpApi.Dispatcher {
 
     @Override
     public CompletionStage<HttpReply> dispatch(Router router, HttpCall call, String path) {
-        return isServedLocally(call, path)
+        Optional<String> wanted = call.field(MEMBER_ID);
+        if (wanted.isPresent() && !wanted.get().equals(memberId)) {
+            String text = "the request is for another member, but this URL belongs to member ";
+            return V2Api.done(HttpResponses.message(421, text + memberId));
+        }
+        return wanted.isPresent() || isServedLocally(router, call, path)
                 ? router.route(call, path)
                 : proxy.forward(call, path.startsWith(V2), () -> router.route(call, path));
     }
 
-    private boolean isServedLocally(HttpCall call, String path) {
+    private boolean isServedLocally(Router router, HttpCall call, String path) {
         return leadership.serving()
-                || LOCAL_PREFIXES.stream().anyMatch(path::startsWith)
-                || (call.method().equals("GET") && path.equals(CONFIG))
-                || call.field(ALLOW_FOLLOWER).filter(value -> !value.isEmpty()).isPresent();
+                || call.field(ALLOW_FOLLOWER).filter(value -> !value.isEmpty()).isPresent()
+                || router.template(call)
+                        .map(template -> EndpointTable.ofRoute(call.method(), template).local())
+                        .orElseGet(() -> LOCAL_PATHS.stream().anyMatch(path::startsWith));
+    }
+
+    private static List<String> localPaths() {
+        Map<String, Boolean> local = new HashMap<>();
+        for (ApiRoute route : ApiRoute.all()) {
+            String path = route.path().replaceFirst("/\\{.*", "");
+            local.merge(path, route.rule().local(), Boolean::logicalAnd);
+        }
+        return local.keySet().stream().filter(local::get).toList();
     }
 }

@@ -71,13 +71,14 @@ public final class V2Api {
         if (cause instanceof ApiException refused) {
             // For an unparsable body, PD sends a JSON error with the content type text/plain.
             return HttpReply.of(
-                    refused.row().httpStatus(),
-                    refused.row() == DataErrors.BODY_NOT_READ
-                            ? HttpResponses.TEXT
-                            : HttpResponses.JSON_V2,
-                    GoJson.compact(refused.getMessage()));
+                            refused.row().httpStatus(),
+                            refused.row() == DataErrors.BODY_NOT_READ
+                                    ? HttpResponses.TEXT
+                                    : HttpResponses.JSON_V2,
+                            GoJson.compact(refused.getMessage()))
+                    .withError(refused.row());
         }
-        return message(500, FailureReplies.failureText(cause));
+        return FailureReplies.withErrorOf(message(500, FailureReplies.failureText(cause)), cause);
     }
 
     /**

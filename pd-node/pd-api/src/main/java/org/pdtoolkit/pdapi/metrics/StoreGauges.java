@@ -66,6 +66,10 @@ final class StoreGauges {
             sizes(store);
             rates(store);
             progress(store);
+            if (store.inMaintenance()) {
+                long left = store.maintenance().expiresMillis() - cluster.unixMillis();
+                status(store, "maintenance_left_seconds", Math.max(0, left) / 1_000.0);
+            }
         }
     }
 

@@ -14,16 +14,20 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.support.Ports;
+import org.pdtoolkit.wire.pdpb.GetMembersRequest;
+import org.pdtoolkit.wire.pdpb.GetMembersResponse;
 import org.pdtoolkit.wire.pdpb.GetStoreRequest;
 import org.pdtoolkit.wire.pdpb.GetStoreResponse;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
+import org.pdtoolkit.wire.pdpb.ResponseHeader;
 
 /**
  * Tests each {@link Access} level against each node state, with a call that has no checks of its
@@ -51,12 +55,15 @@ class AccessTest {
     }
 
     private void open(Access access) {
-        PdCalls call =
+        open(
                 table ->
                         table.unary(
                                 PDGrpc.getGetStoreMethod(),
                                 access,
-                                request -> GetStoreResponse.getDefaultInstance());
+                                request -> GetStoreResponse.getDefaultInstance()));
+    }
+
+    private void open(PdCalls call) {
         services = new PdServices(placement, placement, 1, List.of(call), Optional.empty());
         port =
                 Ports.open(
@@ -152,13 +159,12 @@ class AccessTest {
             textBlock =
                     """
             ACCESS                   | ANSWER
-            ANY_MEMBER               | OK
             LEADER                   | not leader
             BOOTSTRAPPED             | not leader
             BOOTSTRAPPED_FIRST       | NOT_BOOTSTRAPPED
             BOOTSTRAPPED_OR_FOLLOWER | not leader
             """)
-    void callsThatAreNeverForwardedAreServedWithoutALeader(Access access, String answer) {
+    void callsThatMayBeForwardedAreRefusedWithoutALeader(Access access, String answer) {
         placement.serving = false;
         placement.bootstrapped = false;
         placement.leader = Optional.empty();
@@ -166,5 +172,29 @@ class AccessTest {
         Metadata named = new Metadata();
         named.put(Forwarding.HOST, "http://127.0.0.1:1");
         assertEquals(answer, answer(CLUSTER, named));
+    }
+
+    /** The method's row in the endpoint table decides that it is never forwarded. */
+    @Test
+    void callsThatAreNeverForwardedAreServedWithoutALeader() {
+        placement.serving = false;
+        placement.bootstrapped = false;
+        placement.leader = Optional.empty();
+        open(
+                table ->
+                        table.unary(
+                                PDGrpc.getGetMembersMethod(),
+                                Access.ANY_MEMBER,
+                                request -> GetMembersResponse.getDefaultInstance()));
+        Metadata named = new Metadata();
+        named.put(Forwarding.HOST, "http://127.0.0.1:1");
+
+        GetMembersResponse response =
+                PDGrpc.newBlockingStub(channel)
+                        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(named))
+                        .getMembers(GetMembersRequest.getDefaultInstance());
+
+        assertEquals(
+                ResponseHeader.newBuilder().setClusterId(CLUSTER).build(), response.getHeader());
     }
 }

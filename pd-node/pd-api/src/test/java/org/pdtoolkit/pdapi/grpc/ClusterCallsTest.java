@@ -310,6 +310,9 @@ class ClusterCallsTest {
         unknown.getStatsBuilder().setStoreId(8_000);
         assertTrue(pd.storeHeartbeat(unknown.build()).getHeader().hasError());
         assertEquals(8_000, placement.idPool().highest());
+        assertEquals(
+                List.of(9L, 8_000L),
+                cluster.query(state -> state.recovery().unregistered().ids()).join());
         PutStoreRequest.Builder lastId = PutStoreRequest.newBuilder().setHeader(HEADER);
         lastId.getStoreBuilder().setId(-1).setAddress("last").setVersion("8.5.0");
         assertTrue(pd.putStore(lastId.build()).getHeader().hasError());

@@ -30,6 +30,7 @@ import org.pdtoolkit.pdapi.grpc.keyspace.KeyspaceCalls;
 import org.pdtoolkit.pdapi.grpc.metastorage.AuthenticatedKv;
 import org.pdtoolkit.pdapi.grpc.metastorage.GlobalConfigCalls;
 import org.pdtoolkit.pdapi.grpc.metastorage.MetaStorageService;
+import org.pdtoolkit.placement.Recovery;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceGrpc;
 import org.pdtoolkit.wire.meta_storagepb.MetaStorageGrpc;
@@ -89,6 +90,33 @@ class DataCallsTest {
                 "header { error { type: UNKNOWN message:"
                         + " \"[PD:keyspace:ErrKeyspaceNotFound]keyspace does not exist\" } }",
                 port.call(PDGrpc.getGetGCStateMethod(), "keyspace_scope { keyspace_id: 5 }"));
+    }
+
+    @Test
+    void noCallGivesAStoreAHeldSafePoint() {
+        kv.with("/pd/7/gc/safe_point", "64");
+        Recovery restore = new Recovery(Recovery.Cause.RESTORE, 1, NOW, 0, 0, 0, 1 << 24);
+        kv.with("/pd/7/recovery/recovered", restore.encode().toUtf8());
+
+        for (String response :
+                List.of(
+                        port.call(PDGrpc.getGetGCSafePointMethod(), ""),
+                        port.call(PDGrpc.getGetGCSafePointV2Method(), "keyspace_id: 4294967295"),
+                        port.call(PDGrpc.getGetAllGCSafePointV2Method(), ""),
+                        port.call(PDGrpc.getUpdateGCSafePointMethod(), "safe_point: 0"),
+                        port.call(PDGrpc.getUpdateGCSafePointV2Method(), "keyspace_id: 4294967295"),
+                        port.call(PDGrpc.getGetGCStateMethod(), ""),
+                        port.call(PDGrpc.getGetAllKeyspacesGCStatesMethod(), ""))) {
+            assertTrue(
+                    response.startsWith(
+                            "header { error { type: UNKNOWN message: \"the GC safe point"
+                                    + " is withheld"),
+                    response);
+        }
+        String tidb =
+                "header { cluster_id: " + placement.clusterId() + " caller_id: 'tidb-server' }";
+        String state = port.call(PDGrpc.getGetGCStateMethod(), tidb);
+        assertTrue(state.contains("gc_safe_point: 100"), state);
     }
 
     @Test

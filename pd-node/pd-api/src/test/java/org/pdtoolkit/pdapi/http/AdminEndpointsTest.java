@@ -11,21 +11,17 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.assembly.ClusterReaders;
 import org.pdtoolkit.cluster.operator.Explanations;
 import org.pdtoolkit.cluster.operator.OperatorControl;
 import org.pdtoolkit.cluster.operator.RegionRequests;
-import org.pdtoolkit.cluster.operator.SchedulerRecords;
 import org.pdtoolkit.cluster.operator.SchedulerRequests;
-import org.pdtoolkit.cluster.record.ConfigRecords;
 import org.pdtoolkit.cluster.region.RegionStatistics;
-import org.pdtoolkit.cluster.rule.LabelRecords;
 import org.pdtoolkit.cluster.rule.LabelRequests;
-import org.pdtoolkit.cluster.rule.RuleRecords;
 import org.pdtoolkit.cluster.rule.RuleRequests;
 import org.pdtoolkit.cluster.store.StoreChanges;
 import org.pdtoolkit.cluster.store.StoreDirectory;
 import org.pdtoolkit.cluster.store.StoreQueries;
-import org.pdtoolkit.cluster.store.StoreRecords;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.cluster.support.ScriptedScheduling;
 import org.pdtoolkit.net.port.HttpCall;
@@ -58,12 +54,7 @@ class AdminEndpointsTest {
 
     private final ScriptedPlacement placement = new ScriptedPlacement();
     private final ScriptedScheduling cluster =
-            new ScriptedScheduling(
-                    new ConfigRecords(),
-                    new StoreRecords(),
-                    new RuleRecords(),
-                    new SchedulerRecords(),
-                    new LabelRecords(() -> NOW));
+            new ScriptedScheduling(new ClusterReaders(() -> NOW));
     private final AdapterTimer timer = new AdapterTimer();
     private final Router router = new Router();
 
@@ -125,6 +116,20 @@ class AdminEndpointsTest {
                         new CompletableFuture<>());
         HttpReply reply = router.route(call, call.rawPath()).toCompletableFuture().join();
         return reply.status() + " " + new String(reply.body(), StandardCharsets.UTF_8).strip();
+    }
+
+    @Test
+    void theStoreListHasUnregisteredStoresIfThereAreAnyOrOnRequest() {
+        String none = "200 {\"count\": 0,\"stores\": []";
+        answers("GET /stores?state=2", "", none + "}");
+        answers("GET /stores?state=2&unregistered", "", none + ",\"unregistered_stores\": []}");
+        new StoreDirectory(cluster).onUnregisteredHeartbeat(-1);
+        answers(
+                "GET /stores?state=2",
+                "",
+                none
+                        + ",\"unregistered_stores\": [{\"id\": 18446744073709551615,"
+                        + "\"connected\": true,\"region_count\": 0}]}");
     }
 
     private void answers(String request, String body, String answer) {

@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -27,6 +28,7 @@ import org.pdtoolkit.cluster.replication.ReplicationRecords;
 import org.pdtoolkit.cluster.support.MemoryKv;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.cluster.support.ScriptedScheduling;
+import org.pdtoolkit.net.observe.MetricRegistry;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.Router;
@@ -36,6 +38,7 @@ import org.pdtoolkit.pdapi.http.keyspace.KeyspaceEndpoints;
 import org.pdtoolkit.pdapi.http.keyspace.MetaGroupEndpoints;
 import org.pdtoolkit.pdapi.http.maintenance.MarkerEndpoints;
 import org.pdtoolkit.pdapi.http.replication.ReplicationEndpoints;
+import org.pdtoolkit.pdapi.metrics.GcMetrics;
 import org.pdtoolkit.placement.keys.KeyPath;
 
 /**
@@ -102,6 +105,28 @@ class DataEndpointsTest {
                     --left,
                     safePoints.state(GcScope.NO_KEYSPACE, true).join().state().barriers().size());
         }
+    }
+
+    @Test
+    void theLeadersMetricsNameTheBarrierThatBlocksGc() {
+        MetricRegistry metrics = new MetricRegistry();
+        AtomicBoolean leading = new AtomicBoolean(true);
+        GcMetrics.register(metrics, safePoints, leading::get);
+        assertEquals("", metrics.scrape());
+
+        long old = (NOW - 90_000_000) << 18;
+        safePoints.setBarrier(GcScope.NO_KEYSPACE, Bytes.utf8("ticdc"), old, 60).join();
+        safePoints.setBarrier(GcScope.NO_KEYSPACE, Bytes.utf8("br"), old + 1, 60).join();
+        safePoints.advanceTxnSafePoint(GcScope.NO_KEYSPACE, NOW << 18).join();
+        safePoints.advanceGcSafePoint(GcScope.NO_KEYSPACE, old).join();
+        String scrape = metrics.scrape();
+        assertTrue(scrape.contains("{holder=\"ticdc\",keyspace=\"none\"} 90000\n"), scrape);
+        assertTrue(scrape.contains("\npd_gc_gc_safepoint{type=\"gc_safepoint\"} 4"), scrape);
+
+        safePoints.deleteBarrier(GcScope.NO_KEYSPACE, Bytes.utf8("ticdc")).join();
+        assertTrue(metrics.scrape().contains("holder=\"gc_worker\""));
+        leading.set(false);
+        assertEquals("", metrics.scrape());
     }
 
     private String answer(String method, String target, String body) {

@@ -2,8 +2,11 @@ package org.pdtoolkit.server.observe;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.core.Appender;
+import org.apache.logging.log4j.core.LogEvent;
+import org.apache.logging.log4j.core.appender.AbstractAppender;
 import org.apache.logging.log4j.core.appender.ConsoleAppender;
 import org.apache.logging.log4j.core.appender.RollingFileAppender;
 import org.apache.logging.log4j.core.appender.rolling.DefaultRolloverStrategy;
@@ -29,10 +32,12 @@ final class LogConfiguration extends AbstractConfiguration {
     static final String OWN_LOGGERS = "org.pdtoolkit";
 
     private final LogSettings settings;
+    private final Consumer<byte[]> recent;
 
-    LogConfiguration(LogSettings settings) {
+    LogConfiguration(LogSettings settings, Consumer<byte[]> recent) {
         super(null, ConfigurationSource.NULL_SOURCE);
         this.settings = settings;
+        this.recent = recent;
         // Disable Log4j's shutdown hook: the node calls Logging.stop itself, after its last log
         // entry.
         isShutdownHookEnabled = false;
@@ -43,12 +48,28 @@ final class LogConfiguration extends AbstractConfiguration {
     protected void doConfigure() {
         LineLayout layout =
                 new LineLayout(settings.json(), settings.forJournal() && settings.file() == null);
-        Appender appender = settings.file() == null ? console(layout) : file(layout);
+        if (settings.file() == null) {
+            // Memory comes first, because a write to standard error can block.
+            attach(memory());
+        }
+        attach(settings.file() == null ? console(layout) : file(layout));
+        addLogger(OWN_LOGGERS, new LoggerConfig(OWN_LOGGERS, settings.level(), true));
+        getRootLogger().setLevel(libraryLevel(settings.level()));
+    }
+
+    private void attach(Appender appender) {
         appender.start();
         addAppender(appender);
         getRootLogger().addAppender(appender, null, null);
-        addLogger(OWN_LOGGERS, new LoggerConfig(OWN_LOGGERS, settings.level(), true));
-        getRootLogger().setLevel(libraryLevel(settings.level()));
+    }
+
+    private Appender memory() {
+        return new AbstractAppender("memory", null, new LineLayout(false, false), true, null) {
+            @Override
+            public void append(LogEvent event) {
+                recent.accept(getLayout().toByteArray(event));
+            }
+        };
     }
 
     static Level libraryLevel(Level own) {

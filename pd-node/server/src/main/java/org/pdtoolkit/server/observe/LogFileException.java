@@ -2,6 +2,7 @@ package org.pdtoolkit.server.observe;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.pdtoolkit.storage.support.FileAccess;
 
 /**
  * Thrown if the log file cannot be written. The message is for the user and names the file and the
@@ -11,6 +12,8 @@ public final class LogFileException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     LogFileException(Path file, IOException cause) {
-        super("cannot write log file " + file + ": " + cause, cause);
+        super(
+                "cannot write log file " + FileAccess.explain(cause).orElse(file + ": " + cause),
+                cause);
     }
 }

@@ -14,6 +14,8 @@ import org.apache.logging.log4j.core.LoggerContext;
 import org.apache.logging.log4j.core.config.Configuration;
 import org.apache.logging.log4j.core.config.Configurator;
 import org.pdtoolkit.config.NodeConfig;
+import org.pdtoolkit.pdapi.grpc.diagnostics.RecentLog;
+import org.pdtoolkit.storage.support.FileAccess;
 import org.pdtoolkit.wire.Redaction;
 
 /**
@@ -24,6 +26,9 @@ import org.pdtoolkit.wire.Redaction;
  * All methods are thread-safe.
  */
 public final class Logging {
+    /** The newest entries of this process. Stays empty if there is a log file. */
+    public static final RecentLog RECENT = new RecentLog();
+
     private static final List<String> LEVELS =
             List.of("trace", "debug", "info", "warn", "error", "fatal");
 
@@ -56,7 +61,7 @@ public final class Logging {
         if (settings.file() != null) {
             checkWritable(settings.file().toAbsolutePath());
         }
-        LogConfiguration configuration = new LogConfiguration(settings);
+        LogConfiguration configuration = new LogConfiguration(settings, RECENT::add);
         // Pass the configuration when the context is created. Getting the context first would start
         // it with any configuration file that Log4j finds.
         LoggerContext context =
@@ -108,7 +113,10 @@ public final class Logging {
      */
     private static void checkWritable(Path file) {
         try {
-            Files.createDirectories(file.getParent());
+            FileAccess.requireWritableFile(file);
+            if (!Files.isDirectory(file.getParent())) {
+                Files.createDirectories(file.getParent());
+            }
             Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)
                     .close();
         } catch (IOException e) {

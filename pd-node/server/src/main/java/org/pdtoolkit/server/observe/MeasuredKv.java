@@ -89,6 +89,11 @@ public final class MeasuredKv implements ReplicatedKv {
     }
 
     @Override
+    public CompletableFuture<Long> skipRevisions(long revision) {
+        return kv.skipRevisions(revision);
+    }
+
+    @Override
     public CompletableFuture<Lease> leaseGrant(long id, long ttl) {
         return kv.leaseGrant(id, ttl);
     }

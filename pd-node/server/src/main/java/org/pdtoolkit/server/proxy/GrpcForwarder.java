@@ -22,10 +22,8 @@ import org.pdtoolkit.net.port.ForwardedChain;
 import org.pdtoolkit.net.port.Outbound;
 import org.pdtoolkit.net.port.RawBytesMarshaller;
 import org.pdtoolkit.net.tls.TlsContexts;
-import org.pdtoolkit.server.proxy.RpcTable.Kind;
+import org.pdtoolkit.pdapi.access.EndpointTable;
 import org.pdtoolkit.wire.ErrorCatalogue;
-import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
-import org.pdtoolkit.wire.etcdserverpb.MaintenanceGrpc;
 
 /**
  * Forwards gRPC calls of any service to a member, treating the messages as opaque bytes.
@@ -170,11 +168,7 @@ final class GrpcForwarder extends HandlerRegistry {
      * client port uses the schema to limit the number of values in a request.
      */
     private Object parsedSchema(String method) {
-        return switch (settings.readOnly() ? RpcTable.kind(method) : Kind.READ) {
-            case TXN -> KVGrpc.getTxnMethod().getSchemaDescriptor();
-            case ALARM -> MaintenanceGrpc.getAlarmMethod().getSchemaDescriptor();
-            case READ, WRITE -> null;
-        };
+        return settings.readOnly() ? WriteDetector.parsedSchema(method) : null;
     }
 
     private ServerCall.Listener<byte[]> start(ServerCall<byte[], byte[]> call, Metadata headers) {
@@ -182,12 +176,12 @@ final class GrpcForwarder extends HandlerRegistry {
             return forward(call, headers);
         }
         String method = call.getMethodDescriptor().getFullMethodName();
-        return switch (RpcTable.kind(method)) {
+        return switch (EndpointTable.ofRpc(method).effect()) {
             case READ -> forward(call, headers);
             case WRITE -> refuse(call);
-            case TXN, ALARM -> {
+            case VARIES -> {
                 call.request(1);
-                yield new DeferredReadOnlyCheck(RpcTable.kind(method), call, headers);
+                yield new DeferredReadOnlyCheck(call, headers);
             }
         };
     }
@@ -217,20 +211,18 @@ final class GrpcForwarder extends HandlerRegistry {
      * decide whether the call is a write.
      */
     private final class DeferredReadOnlyCheck extends ServerCall.Listener<byte[]> {
-        private final Kind kind;
         private final ServerCall<byte[], byte[]> call;
         private final Metadata headers;
         private ServerCall.Listener<byte[]> decided = new ServerCall.Listener<>() {};
 
-        DeferredReadOnlyCheck(Kind kind, ServerCall<byte[], byte[]> call, Metadata headers) {
-            this.kind = kind;
+        DeferredReadOnlyCheck(ServerCall<byte[], byte[]> call, Metadata headers) {
             this.call = call;
             this.headers = headers;
         }
 
         @Override
         public void onMessage(byte[] message) {
-            if (RpcTable.writes(kind, message)) {
+            if (WriteDetector.writes(call.getMethodDescriptor().getFullMethodName(), message)) {
                 decided = refuse(call);
             } else {
                 decided = forward(call, headers);

@@ -29,7 +29,8 @@ import org.pdtoolkit.server.proxy.Endpoints.Endpoint;
  * Forwards an HTTP/1.1 request to the first reachable member and returns the response unchanged.
  *
  * <p>If the connection fails, nothing has been sent and the next member is tried. After a later
- * failure only reads are retried; a write is never sent twice.
+ * failure only reads are retried; a write is never sent twice, unless the member has declined it
+ * with 421 as meant for another member.
  *
  * <p>Thread-safe and non-blocking.
  */
@@ -38,6 +39,8 @@ final class HttpForwarder {
 
     /** Responses with a Content-Length up to this size are buffered; all others are streamed. */
     private static final long WHOLE_BYTES_MAX = 1 << 20;
+
+    private static final int MISDIRECTED = 421;
 
     private final Endpoints endpoints;
     private final ProxySettings.Times times;
@@ -100,6 +103,12 @@ final class HttpForwarder {
         call.disconnected().thenRun(() -> exchange.cancel(true));
         exchange.whenComplete(
                 (response, failure) -> {
+                    if (failure == null
+                            && response.statusCode() == MISDIRECTED
+                            && index + 1 < candidates.size()) {
+                        attempt(call, repeatable, candidates, index + 1, reply);
+                        return;
+                    }
                     if (failure == null) {
                         reply.complete(reply(response));
                         return;

@@ -1,27 +1,19 @@
 package org.pdtoolkit.server.proxy;
 
-import com.google.protobuf.Message;
-import io.grpc.MethodDescriptor;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
-import org.pdtoolkit.etcdapi.gateway.GatewayRoute;
-import org.pdtoolkit.etcdapi.gateway.JsonMessages;
-import org.pdtoolkit.etcdapi.gateway.JsonMessages.BadBodyException;
 import org.pdtoolkit.net.observe.MetricRegistry;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpHandler;
 import org.pdtoolkit.net.port.HttpReply;
-import org.pdtoolkit.server.proxy.RpcTable.Kind;
 
 /**
  * Handles the proxy's HTTP/1.1 requests. It serves its endpoint list and its metrics itself, and
  * forwards everything else to a member.
  *
- * <p>A read-only proxy forwards only GET, HEAD, and POST requests for read-only calls of the JSON
- * gateway.
+ * <p>A read-only proxy refuses the writes that {@link WriteDetector} finds.
  *
  * <p>Thread-safe and non-blocking.
  */
@@ -61,7 +53,7 @@ final class ProxyApi implements HttpHandler {
         if (!call.target().startsWith("/")) {
             return CompletableFuture.completedFuture(ProxyReplies.badRequest());
         }
-        boolean read = get || call.method().equals("HEAD") || reads(call);
+        boolean read = !WriteDetector.writes(call);
         if (readOnly && !read) {
             return CompletableFuture.completedFuture(ProxyReplies.readOnly());
         }
@@ -72,25 +64,5 @@ final class ProxyApi implements HttpHandler {
         return endpoints.available().stream()
                 .map(endpoint -> "\"" + endpoint + "\"")
                 .collect(Collectors.joining(",", "{\"endpoints\":[", "]}\n"));
-    }
-
-    /** Returns whether the request is a read-only call of the JSON gateway. */
-    private static boolean reads(HttpCall call) {
-        Optional<GatewayRoute> route = GatewayRoute.find(call.rawPath());
-        return route.isPresent()
-                && call.method().equals("POST")
-                && reads(route.get().method(), call.body());
-    }
-
-    private static <Q extends Message> boolean reads(MethodDescriptor<Q, ?> method, byte[] body) {
-        Kind kind = RpcTable.kind(method.getFullMethodName());
-        if (kind == Kind.READ || kind == Kind.WRITE) {
-            return kind == Kind.READ;
-        }
-        try {
-            return !RpcTable.writes(kind, JsonMessages.first(method, body).toByteArray());
-        } catch (BadBodyException e) {
-            return false;
-        }
     }
 }

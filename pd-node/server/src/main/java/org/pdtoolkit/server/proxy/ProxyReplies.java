@@ -27,7 +27,8 @@ final class ProxyReplies {
      * Returns the response to a write on a read-only proxy: a status without a body, as in etcd.
      */
     static HttpReply readOnly() {
-        return HttpReply.empty(ErrorCatalogue.PROXY_READ_ONLY.httpStatus());
+        return HttpReply.empty(ErrorCatalogue.PROXY_READ_ONLY.httpStatus())
+                .withError(ErrorCatalogue.PROXY_READ_ONLY);
     }
 
     static HttpReply badRequest() {
@@ -39,7 +40,7 @@ final class ProxyReplies {
     }
 
     private static HttpReply message(ErrorCatalogue row, Object... arguments) {
-        return HttpReply.of(
-                row.httpStatus(), JSON, "{\"message\":\"" + row.text(arguments) + "\"}");
+        return HttpReply.of(row.httpStatus(), JSON, "{\"message\":\"" + row.text(arguments) + "\"}")
+                .withError(row);
     }
 }

@@ -8,16 +8,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSocketFactory;
-import org.apache.logging.log4j.LogManager;
-import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.member.peer.PeerHttpClient;
 import org.pdtoolkit.member.start.ColdStart;
 import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.member.start.RepairState;
+import org.pdtoolkit.member.start.RetriableStartException;
 
 /**
  * Joins a cluster to which this member has already been added. Fetches the member list from the
@@ -25,16 +23,7 @@ import org.pdtoolkit.member.start.RepairState;
  * server/etcdserver/bootstrap.go}.
  */
 final class ExistingCluster {
-    private static final Logger LOG = LogManager.getLogger(ExistingCluster.class);
     private static final int TIMEOUT_MILLIS = 3_000;
-
-    /** How long to retry if no member responds, for example on an overloaded machine. */
-    private static final int UNREACHED_SECONDS = 30;
-
-    /** How long to retry if the members have not yet applied the addition of this member. */
-    private static final int BEHIND_SECONDS = 5;
-
-    private static final int PAUSE_MILLIS = 200;
 
     private final NodeConfig config;
     private final SSLSocketFactory tls;
@@ -42,30 +31,6 @@ final class ExistingCluster {
     ExistingCluster(NodeConfig config, SSLSocketFactory tls) {
         this.config = config;
         this.tls = tls;
-    }
-
-    /**
-     * Like {@link #join}, but retries. The cluster has just added this member and may need it for a
-     * quorum, so giving up at the first failure could leave the cluster unavailable.
-     *
-     * @param cluster peer URLs by member name, including this member
-     * @throws NodeStartException as {@link #join} does, once the retries have timed out
-     */
-    ColdStart.Joining joinWithRetry(Map<String, List<String>> cluster) throws InterruptedException {
-        long start = System.nanoTime();
-        while (true) {
-            try {
-                return join(cluster);
-            } catch (NodeStartException e) {
-                boolean unreached = e.getCause() instanceof IOException;
-                long retrySeconds = unreached ? UNREACHED_SECONDS : BEHIND_SECONDS;
-                if (System.nanoTime() - start > TimeUnit.SECONDS.toNanos(retrySeconds)) {
-                    throw e;
-                }
-                LOG.debug("cannot join yet, retrying: {}", e.getMessage());
-            }
-            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
-        }
     }
 
     /**
@@ -111,11 +76,12 @@ final class ExistingCluster {
 
     private ColdStart.Joining joining(
             Map<String, List<String>> cluster, PeerHttpClient.Listing listing) {
+        requirePdNode(listing);
         List<Member> members = listing.members();
         String urls =
                 String.join(",", config.initialCluster().getOrDefault(config.name(), List.of()));
         if (members.size() != cluster.size()) {
-            throw new NodeStartException(
+            throw new RetriableStartException(
                     "error validating peerURLs: member count is unequal: the cluster has "
                             + members.size()
                             + " members, --initial-cluster names "
@@ -157,6 +123,15 @@ final class ExistingCluster {
     }
 
     /**
+     * @throws NodeStartException if the cluster runs pd-server or etcd
+     */
+    void requirePdNode(PeerHttpClient.Listing cluster) {
+        if (PeerHttpClient.runsEtcd(cluster, tls, TIMEOUT_MILLIS)) {
+            throw new NodeStartException("cannot join: " + PeerHttpClient.ETCD_REFUSAL);
+        }
+    }
+
+    /**
      * Checks that this node's client URLs are unique, because PD's clients and its health endpoint
      * identify members by them. In etcd-only mode, members may share the URL of a load balancer.
      *
@@ -190,7 +165,7 @@ final class ExistingCluster {
                 return entry.getKey();
             }
         }
-        throw new NodeStartException(
+        throw new RetriableStartException(
                 "error validating peerURLs: PeerURLs: no match found for existing member ("
                         + Long.toHexString(member.id())
                         + ", "
@@ -199,15 +174,11 @@ final class ExistingCluster {
     }
 
     /**
-     * Returns the cluster's client URLs if {@code url} points to a member's peer port, or empty
-     * otherwise.
+     * Returns the member list if {@code url} points to a member's peer port, or empty otherwise.
      */
-    Optional<List<String>> clientUrlsViaPeer(URI url) {
+    Optional<PeerHttpClient.Listing> membersViaPeer(URI url) {
         try {
-            return Optional.of(
-                    PeerHttpClient.members(url, tls, TIMEOUT_MILLIS).members().stream()
-                            .flatMap(m -> m.clientUrls().stream())
-                            .toList());
+            return Optional.of(PeerHttpClient.members(url, tls, TIMEOUT_MILLIS));
         } catch (IOException e) {
             return Optional.empty();
         }

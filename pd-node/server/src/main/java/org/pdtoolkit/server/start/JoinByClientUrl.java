@@ -5,46 +5,45 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.config.NodeConfig;
+import org.pdtoolkit.kv.group.JoinIds;
+import org.pdtoolkit.kv.group.JoinRequest;
+import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.kv.group.MemberUrl;
+import org.pdtoolkit.member.peer.PeerHttpClient;
 import org.pdtoolkit.member.start.ColdStart;
+import org.pdtoolkit.member.start.JoinState;
 import org.pdtoolkit.member.start.NodeStartException;
+import org.pdtoolkit.member.start.RetriableStartException;
 import org.pdtoolkit.net.grpc.MemberChannels;
 import org.pdtoolkit.net.tls.TlsFiles;
-import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
-import org.pdtoolkit.wire.etcdserverpb.Member;
+import org.pdtoolkit.wire.JoinFields;
 import org.pdtoolkit.wire.etcdserverpb.MemberAddRequest;
+import org.pdtoolkit.wire.etcdserverpb.MemberAddResponse;
 import org.pdtoolkit.wire.etcdserverpb.MemberListRequest;
+import org.pdtoolkit.wire.etcdserverpb.MemberListResponse;
 
 /**
- * Implements PD's {@code --join}: adds this member through the client port of a running cluster,
- * then joins it.
+ * Implements PD's {@code --join}: adds this member as a learner through the client port of a
+ * running cluster. The member promotes itself later, so a failure never costs the quorum.
  *
- * <p>The resulting member list is saved in the file {@code join} in the data directory. A member
- * that crashes after being added, but before writing its first log entry, thus does not add itself
- * twice. Source: {@code PrepareJoinCluster} in PD.
+ * <p>The member list is saved in the file {@code join} in the data directory, where the start
+ * script of tidb-operator reads it. Source: {@code PrepareJoinCluster} in PD.
  */
 final class JoinByClientUrl implements ColdStart {
     private static final Logger LOG = LogManager.getLogger(JoinByClientUrl.class);
     private static final String FILE = "join";
-    private static final int CALL_SECONDS = 10;
 
-    /**
-     * How long to retry. A cluster rejects new members for five seconds after a membership change.
-     */
+    /** How long to retry while the member list does not change. */
     private static final int RETRY_SECONDS = 30;
 
     private static final int PAUSE_MILLIS = 500;
@@ -52,36 +51,40 @@ final class JoinByClientUrl implements ColdStart {
     private final NodeConfig config;
     private final Optional<TlsFiles> tls;
     private final ExistingCluster existing;
+    private final JoinRequest request;
+    private List<Member> members = List.of();
+    private Deadline deadline = Deadline.after(RETRY_SECONDS, TimeUnit.SECONDS);
+
+    /** Whether this process has sent an addition, which may have succeeded without a response. */
+    private boolean requested;
 
     JoinByClientUrl(NodeConfig config, Optional<TlsFiles> tls, ExistingCluster existing) {
         this.config = config;
         this.tls = tls;
         this.existing = existing;
+        List<String> peerUrls = config.advertisePeerUrls().stream().map(URI::toString).toList();
+        request = new JoinRequest(config.name(), peerUrls, JoinState.read(config.dataDir()));
     }
 
     @Override
     public Origin origin() {
-        List<String> own = config.advertiseClientUrls().stream().map(URI::toString).toList();
-        List<String> urls = config.join().orElseThrow().stream().map(URI::toString).toList();
-        if (urls.stream().anyMatch(own::contains)) {
-            throw new NodeStartException(
-                    "join self is forbidden: --join "
-                            + String.join(",", urls)
-                            + " is this member's own client URL; use the client URLs of the"
-                            + " cluster to join");
-        }
         Path file = config.dataDir().resolve(FILE);
         try {
-            if (Files.exists(file)) {
-                LOG.info("this member was already added, resuming the join: file={}", file);
-                return existing.joinWithRetry(read(Files.readString(file).strip()));
+            Joining joining = addWithRetry(otherMembersUrls(file));
+            Member self = joining.self();
+            if (requested || self.id() == request.previousId()) {
+                JoinState.write(config.dataDir(), self.id());
+            } else if (self.learner()) {
+                LOG.warn(
+                        "this member was added as a learner before, and stays a learner until"
+                                + " 'pdctl member promote {}'",
+                        config.name());
             }
-            Map<String, List<String>> cluster = addWithRetry(urls);
-            Files.writeString(file, text(cluster) + "\n", StandardCharsets.UTF_8);
-            return existing.joinWithRetry(cluster);
+            Files.writeString(file, text(joining) + "\n");
+            return joining;
         } catch (IOException e) {
             throw new NodeStartException(
-                    "cannot read or write the join file " + file + ": " + e, e);
+                    "cannot read or write the join files in " + config.dataDir() + ": " + e, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new NodeStartException("interrupted while joining the cluster", e);
@@ -89,186 +92,210 @@ final class JoinByClientUrl implements ColdStart {
     }
 
     /**
-     * Adds this member. Retries while the cluster has only just started, is busy or has no leader.
+     * Returns the URLs of {@code --join} and of an earlier attempt, without this member's own,
+     * which a shared list has.
      */
-    private Map<String, List<String>> addWithRetry(List<String> urls) throws InterruptedException {
-        Deadline deadline = Deadline.after(RETRY_SECONDS, TimeUnit.SECONDS);
+    private List<String> otherMembersUrls(Path file) throws IOException {
+        List<String> given = config.join().orElseThrow().stream().map(URI::toString).toList();
+        List<String> urls = new ArrayList<>(given);
+        if (Files.exists(file)) {
+            for (String pair : Files.readString(file).strip().split(",")) {
+                String url = pair.substring(pair.indexOf('=') + 1);
+                if (MemberUrl.isValid(url) && !urls.contains(url)) {
+                    urls.add(url);
+                }
+            }
+        }
+        urls.removeAll(request.peerUrls());
+        config.advertiseClientUrls().forEach(url -> urls.removeIf(url.toString()::equals));
+        if (urls.isEmpty()) {
+            throw new NodeStartException(
+                    "join self is forbidden: --join "
+                            + String.join(",", given)
+                            + " names only this member; use the URLs of the cluster to join");
+        }
+        return urls;
+    }
+
+    /** Retries while the cluster has only just started, is busy or has no leader. */
+    private Joining addWithRetry(List<String> urls) throws InterruptedException {
         try (MemberChannels channels = new MemberChannels(tls)) {
+            JoinEndpoints endpoints = new JoinEndpoints(urls, channels, existing);
             while (true) {
                 try {
-                    return addMember(channels, urls);
+                    return addMember(endpoints);
                 } catch (StatusRuntimeException e) {
-                    if (!isRetriable(e.getStatus()) || deadline.isExpired()) {
-                        throw refused(urls, e);
+                    String reason = JoinEndpoints.reason(e.getStatus());
+                    if (!JoinEndpoints.isRetriable(e.getStatus()) || deadline.isExpired()) {
+                        throw new RetriableStartException(
+                                "cannot join %s: %s. %s"
+                                        .formatted(
+                                                String.join(",", urls),
+                                                reason,
+                                                hint(e.getStatus()).orElse(endpoints.hint())),
+                                e);
                     }
-                    LOG.info("cannot add this member yet, retrying: {}", reason(e.getStatus()));
+                    LOG.info("cannot add this member yet, retrying: {}", reason);
                 }
                 TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
             }
         }
     }
 
-    private Map<String, List<String>> addMember(MemberChannels channels, List<String> urls) {
-        // Try a serializable read first, which needs no quorum: if this member was already added,
-        // the cluster may have no quorum until it starts.
-        List<Member> members = list(channels, urls, false);
-        if (members.stream().noneMatch(this::isUnstartedSelf)) {
-            members = list(channels, urls, true);
+    /** Names the learner that is in the way, if there is one. */
+    private Optional<String> hint(Status status) {
+        boolean denied = status.getCode() == Status.Code.PERMISSION_DENIED;
+        return members.stream()
+                .filter(
+                        member ->
+                                denied
+                                        ? request.isLeftover(member)
+                                        : member.learner()
+                                                && JoinEndpoints.isLearnerConflict(status))
+                .max(Comparator.comparing(request::isLeftover))
+                .map(
+                        member ->
+                                "The learner at %s is in the way; if it is unused, stop it and %s"
+                                        .formatted(member.peerUrls(), removal(member)));
+    }
+
+    private Joining addMember(JoinEndpoints endpoints) {
+        // Try a serializable read first, which needs no quorum: if this member was added as a
+        // voter, the cluster may have no quorum until it starts.
+        long clusterId = list(endpoints, false);
+        existing.requirePdNode(new PeerHttpClient.Listing(clusterId, members));
+        // A conflict must be reported also if the lost member has cost the quorum.
+        requireNoConflicts();
+        if (members.stream().noneMatch(this::isReserved)) {
+            members.forEach(this::requireStarted);
+            list(endpoints, true);
+            requireNoConflicts();
         }
-        if (members.stream().anyMatch(this::isUnstartedSelf)) {
-            LOG.info(
-                    "the cluster already has an unstarted member with these peer URLs;"
-                            + " joining as that member");
-            return cluster(members);
+        Optional<Member> reserved = members.stream().filter(this::isReserved).findFirst();
+        if (reserved.isPresent()) {
+            LOG.info("joining as the unstarted member that has this node's peer URLs");
+            return new Joining(clusterId, reserved.get(), members);
         }
-        members.forEach(this::requireNoConflict);
-        MemberAddRequest request =
-                MemberAddRequest.newBuilder().addAllPeerURLs(ownPeerUrls()).build();
-        return cluster(call(channels, urls, stub -> stub.memberAdd(request)).getMembersList());
+        requireResumable();
+        requireReachable(clusterId);
+        requested = true;
+        MemberAddRequest add =
+                new JoinFields(request.name(), request.previousId()).request(request.peerUrls());
+        MemberAddResponse added = endpoints.call(stub -> stub.memberAdd(add));
+        return new Joining(
+                clusterId,
+                member(added.getMember()),
+                added.getMembersList().stream().map(JoinByClientUrl::member).toList());
     }
 
     /**
-     * Returns whether the member has this node's peer URLs and has never started. That happens if
-     * the response to the add was lost, if this node exited before saving it, or if the member was
-     * added manually.
+     * Returns whether the member has this node's peer URLs, has never started, and was added by an
+     * administrator or by a cluster of an earlier version.
      */
-    private boolean isUnstartedSelf(Member member) {
-        return member.getName().isEmpty()
-                && Set.copyOf(member.getPeerURLsList()).equals(Set.copyOf(ownPeerUrls()));
+    private boolean isReserved(Member member) {
+        return member.name().isEmpty()
+                && !JoinIds.matches(member.id())
+                && member.peerUrls().stream().sorted().toList().equals(request.peerUrls());
     }
 
-    private List<String> ownPeerUrls() {
-        return config.advertisePeerUrls().stream().map(URI::toString).toList();
+    /** Checks that the id in the data dir is still usable, because a storage keeps its first id. */
+    private void requireResumable() {
+        long id = request.previousId();
+        Optional<Member> previous = members.stream().filter(m -> m.id() == id).findFirst();
+        if (id != 0 && previous.filter(request::isLeftover).isEmpty()) {
+            throw new NodeStartException(
+                    "cannot resume the earlier join as member %x: %s empty the data dir %s"
+                            .formatted(
+                                    id,
+                                    previous.map(
+                                                    m ->
+                                                            "its peer URLs differ; "
+                                                                    + removal(m)
+                                                                    + " and")
+                                            .orElse("the cluster does not have that member;"),
+                                    config.dataDir()));
+        }
+    }
+
+    /** Checks that a voter responds at its peer URL, without which this member gets no data. */
+    private void requireReachable(long clusterId) {
+        List<String> urls =
+                members.stream()
+                        .filter(member -> !member.learner())
+                        .flatMap(member -> member.peerUrls().stream())
+                        .toList();
+        if (urls.stream()
+                .flatMap(url -> existing.membersViaPeer(URI.create(url)).stream())
+                .noneMatch(listing -> listing.clusterId() == clusterId)) {
+            throw Status.DEADLINE_EXCEEDED
+                    .withDescription(
+                            "no member responds at its peer URL "
+                                    + urls
+                                    + "; check the network, the TLS settings and 'pdctl doctor'")
+                    .asRuntimeException();
+        }
+    }
+
+    private void requireStarted(Member member) {
+        if (member.name().isEmpty() && !member.learner()) {
+            throw new RetriableStartException(
+                    ("there is a member that has not joined successfully: %x with peer URLs %s."
+                                    + " Start it, or %s")
+                            .formatted(member.id(), member.peerUrls(), removal(member)));
+        }
+    }
+
+    private void requireNoConflicts() {
+        members.stream().filter(m -> !request.isLeftover(m)).forEach(this::requireNoConflict);
     }
 
     private void requireNoConflict(Member member) {
-        if (member.getName().isEmpty()) {
-            throw notJoined(member);
-        }
-        if (member.getName().equals(config.name())) {
+        if (member.name().equals(config.name())) {
             throw new NodeStartException(
-                    "missing data or join a duplicated pd: the cluster has a member "
-                            + config.name()
-                            + " ("
-                            + Long.toHexString(member.getID())
-                            + "), but the data dir "
-                            + config.dataDir()
-                            + " is empty. If this node is that member, run 'pd-node storage"
-                            + " repair'; otherwise choose another --name");
+                    ("missing data or join a duplicated pd: the cluster has a member %s (%x), but"
+                                    + " the data dir %s is empty. If this node is that member, run"
+                                    + " 'pd-node storage repair'; otherwise choose another --name")
+                            .formatted(config.name(), member.id(), config.dataDir()));
         }
-        ExistingCluster.requireUniqueClientUrls(
-                config, member.getName(), member.getClientURLsList());
+        ExistingCluster.requireUniqueClientUrls(config, member.name(), member.clientUrls());
     }
 
-    private Map<String, List<String>> cluster(List<Member> members) {
-        Map<String, List<String>> cluster = new LinkedHashMap<>();
-        for (Member member : members) {
-            boolean self = isUnstartedSelf(member);
-            if (!self && member.getName().isEmpty()) {
-                throw notJoined(member);
-            }
-            cluster.put(self ? config.name() : member.getName(), member.getPeerURLsList());
-        }
-        if (!cluster.containsKey(config.name())) {
-            throw new NodeStartException(
-                    "join failed, adds the new member " + config.name() + " may failed");
-        }
-        return cluster;
+    private static String removal(Member member) {
+        return "remove it ('pdctl member delete id " + Long.toUnsignedString(member.id()) + "')";
     }
 
-    private static NodeStartException notJoined(Member member) {
-        return new NodeStartException(
-                "there is a member that has not joined successfully: "
-                        + Long.toHexString(member.getID())
-                        + " with peer URLs "
-                        + member.getPeerURLsList()
-                        + ". Start it, or remove it ('pdctl member delete id "
-                        + Long.toUnsignedString(member.getID())
-                        + "')");
-    }
-
-    private static List<Member> list(
-            MemberChannels channels, List<String> urls, boolean linearizable) {
-        MemberListRequest request =
+    /** Reads the member list into {@link #members}, and returns the cluster id. */
+    private long list(JoinEndpoints endpoints, boolean linearizable) {
+        MemberListRequest list =
                 MemberListRequest.newBuilder().setLinearizable(linearizable).build();
-        return call(channels, urls, stub -> stub.memberList(request)).getMembersList();
+        MemberListResponse response = endpoints.call(stub -> stub.memberList(list));
+        List<Member> current =
+                response.getMembersList().stream().map(JoinByClientUrl::member).toList();
+        if (!current.equals(members)) {
+            // A cluster of an earlier version admits simultaneous joins one at a time.
+            deadline = Deadline.after(RETRY_SECONDS, TimeUnit.SECONDS);
+        }
+        members = current;
+        return response.getHeader().getClusterId();
     }
 
-    /** Tries each URL in order and returns the first successful response. */
-    private static <T> T call(
-            MemberChannels channels,
-            List<String> urls,
-            Function<ClusterGrpc.ClusterBlockingStub, T> request) {
-        StatusRuntimeException failure = null;
-        for (String url : urls) {
-            try {
-                return request.apply(
-                        ClusterGrpc.newBlockingStub(channels.to(url))
-                                .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS));
-            } catch (StatusRuntimeException e) {
-                failure = e;
+    private static Member member(org.pdtoolkit.wire.etcdserverpb.Member member) {
+        return new Member(
+                member.getID(),
+                member.getName(),
+                member.getPeerURLsList(),
+                member.getClientURLsList(),
+                member.getIsLearner());
+    }
+
+    private String text(Joining joining) {
+        List<String> pairs = new ArrayList<>();
+        for (Member member : joining.members()) {
+            String name = member.id() == joining.self().id() ? config.name() : member.name();
+            if (!name.isEmpty()) {
+                member.peerUrls().forEach(url -> pairs.add(name + "=" + url));
             }
         }
-        throw failure;
-    }
-
-    /**
-     * Returns whether to retry: yes for a timeout or a temporary cluster error, no for a wrong
-     * address.
-     */
-    private static boolean isRetriable(Status status) {
-        return status.getCode() == Status.Code.DEADLINE_EXCEEDED
-                || (status.getCode() == Status.Code.UNAVAILABLE
-                        && reason(status).startsWith("etcdserver: "))
-                || reason(status).contains("not enough started members");
-    }
-
-    private static String reason(Status status) {
-        return status.getDescription() == null ? status.toString() : status.getDescription();
-    }
-
-    private NodeStartException refused(List<String> urls, StatusRuntimeException failure) {
-        return new NodeStartException(
-                "cannot join "
-                        + String.join(",", urls)
-                        + ": "
-                        + reason(failure.getStatus())
-                        + hint(urls),
-                failure);
-    }
-
-    private String hint(List<String> urls) {
-        for (String url : urls) {
-            Optional<List<String>> clients = existing.clientUrlsViaPeer(URI.create(url));
-            if (clients.isPresent()) {
-                return ". "
-                        + url
-                        + " is a peer URL (port 2380 by default), but --join takes client URLs"
-                        + " (port 2379). Use --join "
-                        + String.join(",", clients.get());
-            }
-        }
-        return ". --join takes the client URLs (port 2379 by default) of a running cluster";
-    }
-
-    private static String text(Map<String, List<String>> cluster) {
-        return cluster.entrySet().stream()
-                .flatMap(e -> e.getValue().stream().map(url -> e.getKey() + "=" + url))
-                .collect(Collectors.joining(","));
-    }
-
-    private static Map<String, List<String>> read(String text) {
-        Map<String, List<String>> cluster = new LinkedHashMap<>();
-        for (String pair : text.split(",")) {
-            int at = pair.indexOf('=');
-            if (at < 0) {
-                throw new NodeStartException(
-                        "invalid 'join' file in the data directory, expected name=url pairs: "
-                                + text);
-            }
-            cluster.computeIfAbsent(pair.substring(0, at), name -> new ArrayList<>())
-                    .add(pair.substring(at + 1));
-        }
-        return cluster;
+        return String.join(",", pairs);
     }
 }

@@ -58,6 +58,11 @@ public final class ServiceManager {
         return new ServiceManager(new NotifySocket(address), timeoutMillis(environment));
     }
 
+    /** Returns whether systemd has started the process and expects notifications. */
+    public boolean supervised() {
+        return socket != null;
+    }
+
     /** Returns the watchdog timeout, or 0 if the watchdog is disabled. */
     private static long timeoutMillis(Map<String, String> environment) {
         String process = Long.toString(ProcessHandle.current().pid());
@@ -130,6 +135,11 @@ public final class ServiceManager {
     }
 
     private synchronized void reload(Runnable reload) {
+        if (!ready) {
+            // The READY that ends a reload would also end a start that may still fail.
+            reload.run();
+            return;
+        }
         long micros = TimeUnit.NANOSECONDS.toMicros(System.nanoTime());
         send("RELOADING=1", "MONOTONIC_USEC=" + micros);
         try {

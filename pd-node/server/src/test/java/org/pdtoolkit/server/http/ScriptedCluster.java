@@ -106,7 +106,7 @@ public final class ScriptedCluster implements AutoCloseable {
                         new AllocatorEndpoints(node.placement),
                         new ClusterEndpoints(node.placement, info, () -> 3)),
                 call -> CompletableFuture.completedFuture(HttpReply.empty(418)),
-                Optional.of(new PdApi(node.placement, client, name, timer)));
+                Optional.of(new PdApi(node.placement, client, name, 0, timer)));
     }
 
     /** Removes a member from every node's member list. Returns false if no member has that ID. */

@@ -12,6 +12,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.logging.log4j.Level;
+import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.core.impl.Log4jLogEvent;
 import org.apache.logging.log4j.message.SimpleMessage;
 import org.junit.jupiter.api.AfterEach;
@@ -32,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.pdapi.grpc.diagnostics.DiagnosticsService;
+import org.pdtoolkit.pdapi.grpc.diagnostics.RecentLog;
 import org.pdtoolkit.wire.diagnosticspb.DiagnosticsGrpc;
 import org.pdtoolkit.wire.diagnosticspb.LogLevel;
 import org.pdtoolkit.wire.diagnosticspb.LogMessage;
@@ -51,8 +54,12 @@ class SearchLogTest {
 
     @BeforeEach
     void start() throws IOException {
+        start(Optional.of(folder.resolve("pd.log")));
+    }
+
+    private void start(Optional<Path> file) throws IOException {
         String name = InProcessServerBuilder.generateName();
-        service = new DiagnosticsService(Optional.of(folder.resolve("pd.log")));
+        service = new DiagnosticsService(file, Logging.RECENT);
         server = InProcessServerBuilder.forName(name).directExecutor().addService(service).build();
         server.start();
         channel = InProcessChannelBuilder.forName(name).build();
@@ -114,6 +121,29 @@ class SearchLogTest {
         assertEquals(
                 IntStream.rangeClosed(first, last).asLongStream().boxed().toList(),
                 found.stream().map(LogMessage::getTime).toList());
+    }
+
+    @Test
+    void searchesTheNewestEntriesInMemoryWithoutALogFile() throws IOException {
+        stop();
+        start(Optional.empty());
+        Logging.start(new LogSettings(Level.ERROR, true, true, null, 0, 0, 0));
+        LogManager.getLogger("org.pdtoolkit.Some").error("to the journal");
+        Logging.start(new LogSettings(Level.ERROR, false, false, null, 0, 0, 0));
+        assertEquals(1, search(request().addPatterns("msg=.to the journal")).size());
+
+        int last = RecentLog.BYTES_MAX / 1_000;
+        int length = 0;
+        for (int millis = 1; millis <= last; millis++) {
+            String entry = line(false, millis, Level.INFO, "x".repeat(2_000), null);
+            length = entry.length();
+            Logging.RECENT.add(entry.getBytes(StandardCharsets.UTF_8));
+        }
+        List<LogMessage> kept = search(request().setEndTime(last));
+        assertTimes(last - kept.size() + 1, last, kept);
+        // Threads of other tests may log meanwhile, and take a part of the space.
+        long bytes = (long) kept.size() * length;
+        assertTrue(bytes > RecentLog.BYTES_MAX / 2 && bytes <= RecentLog.BYTES_MAX, "" + bytes);
     }
 
     @ParameterizedTest

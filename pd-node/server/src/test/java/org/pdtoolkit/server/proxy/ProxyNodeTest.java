@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
@@ -266,6 +267,7 @@ class ProxyNodeTest {
         assertEquals(502, get("/version").status());
         RawHttp.Response none = get("/version");
         assertEquals(503, none.status());
+        assertEquals("PD-1501", none.fields().get("pd-error-code"));
         assertEquals(
                 "{\"message\":\"httpproxy: zero endpoints currently available\"}", none.body());
     }
@@ -282,6 +284,7 @@ class ProxyNodeTest {
             RawHttp.Response answer = post(path, "{}");
             assertEquals(501, answer.status(), path);
             assertEquals("", answer.body());
+            assertEquals("PD-1503", answer.fields().get("pd-error-code"));
         }
         assertEquals(501, post("/v3/kv/txn", write).status());
         assertEquals(501, post("/v3/kv/txn", "{broken").status());
@@ -293,6 +296,10 @@ class ProxyNodeTest {
                 assertThrows(
                         StatusRuntimeException.class,
                         () -> kv.put(PutRequest.getDefaultInstance()));
+        assertEquals(
+                "PD-1503",
+                refused.getTrailers()
+                        .get(Metadata.Key.of("pd-error-code", Metadata.ASCII_STRING_MARSHALLER)));
         assertEquals(Status.Code.PERMISSION_DENIED, refused.getStatus().getCode());
         assertEquals(
                 "this proxy is read-only and does not forward Put",

@@ -14,15 +14,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.assembly.ClusterReaders;
 import org.pdtoolkit.cluster.operator.OperatorControl;
 import org.pdtoolkit.cluster.operator.RegionRequests;
-import org.pdtoolkit.cluster.operator.SchedulerRecords;
 import org.pdtoolkit.cluster.operator.SchedulerRequests;
-import org.pdtoolkit.cluster.record.ConfigRecords;
 import org.pdtoolkit.cluster.region.RegionStatistics;
-import org.pdtoolkit.cluster.rule.LabelRecords;
 import org.pdtoolkit.cluster.rule.LabelRequests;
-import org.pdtoolkit.cluster.rule.RuleRecords;
 import org.pdtoolkit.cluster.rule.RuleRequests;
 import org.pdtoolkit.cluster.settings.ConfigItems;
 import org.pdtoolkit.cluster.settings.ControllerSettings;
@@ -31,7 +28,6 @@ import org.pdtoolkit.cluster.settings.TemporarySettings;
 import org.pdtoolkit.cluster.store.StoreChanges;
 import org.pdtoolkit.cluster.store.StoreDirectory;
 import org.pdtoolkit.cluster.store.StoreQueries;
-import org.pdtoolkit.cluster.store.StoreRecords;
 import org.pdtoolkit.cluster.support.MemoryKv;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.cluster.support.ScriptedScheduling;
@@ -76,16 +72,10 @@ class RecordedResponsesTest {
      */
     static final class Session implements AutoCloseable {
         private final ScriptedPlacement placement = new ScriptedPlacement();
-        private final TemporarySettings temporary = new TemporarySettings(() -> NOW);
+        private final ClusterReaders records = new ClusterReaders(() -> NOW);
+        private final TemporarySettings temporary = records.temporarySettings();
         final MemoryKv kv = new MemoryKv();
-        final ScriptedScheduling cluster =
-                new ScriptedScheduling(
-                        new ConfigRecords(),
-                        temporary,
-                        new StoreRecords(),
-                        new RuleRecords(),
-                        new SchedulerRecords(),
-                        new LabelRecords(() -> NOW));
+        final ScriptedScheduling cluster = new ScriptedScheduling(records);
         private final AdapterTimer timer = new AdapterTimer();
         private final BackgroundPool readers = new BackgroundPool("pages", 1, 10);
         private final Router router = new Router();

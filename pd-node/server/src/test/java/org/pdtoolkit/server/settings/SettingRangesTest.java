@@ -318,5 +318,11 @@ class SettingRangesTest {
 
         assertEquals(7, cluster().settings().count(Setting.MAX_SNAPSHOT_COUNT));
         assertEquals("", reported());
+        long until = cluster().settings().temporaryUntil(Setting.MAX_SNAPSHOT_COUNT);
+        assertEquals(
+                "200[{'name':'schedule.max-snapshot-count','value':'7','expires_ms':"
+                        + until
+                        + "}]",
+                session.answer("GET /config/temporary").replaceAll("\\s", "").replace('"', '\''));
     }
 }

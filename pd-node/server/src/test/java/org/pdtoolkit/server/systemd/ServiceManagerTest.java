@@ -2,6 +2,8 @@ package org.pdtoolkit.server.systemd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
@@ -14,6 +16,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,9 +35,11 @@ class ServiceManagerTest {
     private static final class Node implements ServiceManager.Service {
         volatile String state = "leads";
         volatile boolean alive = true;
+        final AtomicInteger polls = new AtomicInteger();
 
         @Override
         public String state() {
+            polls.incrementAndGet();
             return state;
         }
 
@@ -157,17 +162,39 @@ class ServiceManagerTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "vsock:2:1", "nonsense"})
-    void withoutSystemdNothingIsSent(String address) {
-        manager = ServiceManager.of(Map.of("NOTIFY_SOCKET", address));
-        manager.onReload(() -> {});
-        manager.started(new Node());
+    @ValueSource(strings = {"", "vsock:2:1", "nonsense", "RELATIVE"})
+    void withoutSystemdNothingIsSent(String address) throws Exception {
+        try (NotifyListener systemd = listen()) {
+            // A relative path is not a valid address, although it leads to a socket.
+            Path relative = Path.of("").toAbsolutePath().relativize(Path.of(systemd.address()));
+            manager =
+                    ServiceManager.of(
+                            Map.of(
+                                    "NOTIFY_SOCKET",
+                                    address.replace("RELATIVE", relative.toString()),
+                                    "WATCHDOG_USEC",
+                                    "40000"));
+            Node node = new Node();
+
+            manager.onReload(() -> {});
+            manager.started(node);
+            manager.stopping();
+
+            assertEquals(0, node.polls.get(), "the state was read for a notification");
+            new NotifySocket(systemd.address()).send("STATUS=end of the test");
+            systemd.await("STATUS=end of the test", PATIENCE);
+            assertEquals(List.of("STATUS=end of the test"), systemd.received());
+        }
     }
 
     @Test
     void aSystemdThatIsGoneDoesNotHoldUpTheNode() {
         String nobody = directory.resolve("nobody").toString();
         manager = ServiceManager.of(Map.of("NOTIFY_SOCKET", nobody));
-        manager.started(new Node());
+        Node node = new Node();
+
+        assertTimeout(PATIENCE, () -> manager.started(node));
+
+        assertTrue(node.polls.get() > 0, "no notification was attempted");
     }
 }

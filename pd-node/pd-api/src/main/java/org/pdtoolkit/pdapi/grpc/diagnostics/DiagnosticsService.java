@@ -36,7 +36,7 @@ public final class DiagnosticsService extends DiagnosticsGrpc.DiagnosticsImplBas
     private static final Comparator<ServerInfoItem> ORDER =
             Comparator.comparing(ServerInfoItem::getTp).thenComparing(ServerInfoItem::getName);
 
-    private final Optional<Path> logFile;
+    private final SearchLogCall.Source log;
     private final HostFiles host = new HostFiles(Path.of("/"));
 
     /** Sized so that a full queue drains within TiDB's timeout of 10 seconds. */
@@ -51,9 +51,14 @@ public final class DiagnosticsService extends DiagnosticsGrpc.DiagnosticsImplBas
      * Creates the service.
      *
      * @param logFile the active log file; empty if the node logs to standard error
+     * @param recent the entries that are searched if there is no log file
      */
-    public DiagnosticsService(Optional<Path> logFile) {
-        this.logFile = logFile;
+    public DiagnosticsService(Optional<Path> logFile, RecentLog recent) {
+        log =
+                (start, end) ->
+                        logFile.isPresent()
+                                ? LogReader.open(logFile.get(), start, end)
+                                : recent.open();
     }
 
     @Override
@@ -91,14 +96,7 @@ public final class DiagnosticsService extends DiagnosticsGrpc.DiagnosticsImplBas
 
     @Override
     public void searchLog(SearchLogRequest request, StreamObserver<SearchLogResponse> client) {
-        if (logFile.isEmpty()) {
-            client.onError(
-                    Status.FAILED_PRECONDITION
-                            .withDescription(
-                                    "this member logs to standard error; set log-file to make its"
-                                            + " log searchable")
-                            .asRuntimeException());
-        } else if (!searches.tryAcquire()) {
+        if (!searches.tryAcquire()) {
             client.onError(
                     Status.RESOURCE_EXHAUSTED
                             .withDescription(
@@ -107,7 +105,7 @@ public final class DiagnosticsService extends DiagnosticsGrpc.DiagnosticsImplBas
         } else {
             new SearchLogCall(
                             request,
-                            logFile.get(),
+                            log,
                             (ServerCallStreamObserver<SearchLogResponse>) client,
                             searchThread.executor(),
                             searches::release)

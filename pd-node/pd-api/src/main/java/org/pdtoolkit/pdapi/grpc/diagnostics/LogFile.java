@@ -4,6 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.channels.ReadableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.OffsetDateTime;
@@ -51,15 +52,21 @@ final class LogFile implements AutoCloseable {
                             DateTimeFormatter.ofPattern("uuuu/MM/dd HH:mm:ss.SSS xxx", Locale.ROOT),
                             ""));
 
-    private final FileChannel channel;
+    private final ReadableByteChannel channel;
     private final ByteBuffer buffer = ByteBuffer.allocate(8 << 10).flip();
     private final ByteArrayOutputStream line = new ByteArrayOutputStream();
     private long unread;
     private LogMessage previous;
 
     LogFile(Path path) throws IOException {
-        channel = FileChannel.open(path);
-        unread = channel.size();
+        FileChannel file = FileChannel.open(path);
+        channel = file;
+        unread = file.size();
+    }
+
+    LogFile(ReadableByteChannel channel, long size) {
+        this.channel = channel;
+        unread = size;
     }
 
     /** Returns the next line, or null after the last. Skips lines before the first entry. */

@@ -29,6 +29,12 @@ final class LogReader implements AutoCloseable {
 
     private LogReader() {}
 
+    static LogReader of(LogFile file) {
+        LogReader reader = new LogReader();
+        reader.files.add(file);
+        return reader;
+    }
+
     /** Opens the files that may have entries in the given range of Unix milliseconds. */
     static LogReader open(Path active, long startMillis, long endMillis) throws IOException {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {

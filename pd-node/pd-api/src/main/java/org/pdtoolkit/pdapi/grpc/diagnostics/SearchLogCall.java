@@ -3,12 +3,15 @@ package org.pdtoolkit.pdapi.grpc.diagnostics;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.pdtoolkit.net.port.VerifiedCaller;
+import org.pdtoolkit.pdapi.access.AuditLog;
+import org.pdtoolkit.pdapi.access.RoleFilter;
 import org.pdtoolkit.pdapi.http.RequestPattern;
 import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.diagnosticspb.LogLevel;
@@ -31,14 +34,26 @@ final class SearchLogCall {
 
     private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
+    /** Opens the part of the log that covers a range of Unix milliseconds. */
+    interface Source {
+        LogReader open(long startMillis, long endMillis) throws IOException;
+    }
+
     private final SearchLogRequest request;
     private final long endMillis;
-    private final Path logFile;
+    private final Source log;
     private final ServerCallStreamObserver<SearchLogResponse> client;
     private final Executor thread;
     private final Runnable onEnd;
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final SearchLogResponse.Builder batch = SearchLogResponse.newBuilder();
+
+    /** Whether the caller may read the audit log, whose records are also in the log file. */
+    private final boolean showsAudit =
+            RoleFilter.checkAs(
+                            Optional.ofNullable(VerifiedCaller.CURRENT.get()), "GET v1/audit", "")
+                    .isEmpty();
+
     private volatile boolean ended;
     private int batchBytes;
     private int levels;
@@ -47,13 +62,13 @@ final class SearchLogCall {
 
     SearchLogCall(
             SearchLogRequest request,
-            Path logFile,
+            Source log,
             ServerCallStreamObserver<SearchLogResponse> client,
             Executor thread,
             Runnable onEnd) {
         this.request = request;
         this.endMillis = request.getEndTime() == 0 ? Long.MAX_VALUE : request.getEndTime();
-        this.logFile = logFile;
+        this.log = log;
         this.client = client;
         this.thread = thread;
         this.onEnd = onEnd;
@@ -86,7 +101,7 @@ final class SearchLogCall {
                 client.onCompleted();
             }
         } catch (ApiException e) {
-            fail(Status.INVALID_ARGUMENT.withDescription(e.getMessage()));
+            fail(e.row().attachTo(Status.INVALID_ARGUMENT.withDescription(e.getMessage())));
         } catch (IOException e) {
             fail(Status.UNAVAILABLE.withDescription("cannot read the log: " + e));
         } catch (RuntimeException e) {
@@ -126,13 +141,14 @@ final class SearchLogCall {
         // A level that this version does not know selects no line.
         request.getLevelsValueList()
                 .forEach(level -> levels |= 1 << (level < 0 || level > 30 ? 30 : level));
-        reader = LogReader.open(logFile, request.getStartTime(), endMillis);
+        reader = log.open(request.getStartTime(), endMillis);
     }
 
     /** Lines of an unknown level pass the level filter, as in PD. */
     private boolean matches(LogMessage message) {
         return message.getTime() >= request.getStartTime()
                 && message.getTime() <= endMillis
+                && (showsAudit || !message.getMessage().contains(AuditLog.LINE_START))
                 && (levels == 0
                         || message.getLevel() == LogLevel.UNKNOWN
                         || (levels & (1 << message.getLevelValue())) != 0)

@@ -33,6 +33,7 @@ import org.pdtoolkit.wire.pdpb.GlobalGCBarrierInfo;
 import org.pdtoolkit.wire.pdpb.GlobalGCBarriersInfo;
 import org.pdtoolkit.wire.pdpb.KeyspaceScope;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
+import org.pdtoolkit.wire.pdpb.RequestHeader;
 import org.pdtoolkit.wire.pdpb.SetGCBarrierRequest;
 import org.pdtoolkit.wire.pdpb.SetGCBarrierResponse;
 import org.pdtoolkit.wire.pdpb.SetGlobalGCBarrierRequest;
@@ -90,6 +91,7 @@ public final class GcCalls implements PdCalls {
                         barriers || global)
                 .thenApply(
                         scoped -> {
+                            withholdFromStores(request.getHeader(), List.of(scoped));
                             GetGCStateResponse.Builder response =
                                     GetGCStateResponse.newBuilder()
                                             .setGcState(message(scoped, barriers));
@@ -110,6 +112,7 @@ public final class GcCalls implements PdCalls {
                 .states(barriers || global)
                 .thenApply(
                         all -> {
+                            withholdFromStores(request.getHeader(), all);
                             GetAllKeyspacesGCStatesResponse.Builder response =
                                     GetAllKeyspacesGCStatesResponse.newBuilder();
                             all.forEach(scoped -> response.addGcStates(message(scoped, barriers)));
@@ -118,6 +121,18 @@ public final class GcCalls implements PdCalls {
                             }
                             return response.build();
                         });
+    }
+
+    /**
+     * Fails the request if a GC safe point is held, unless it has a caller id. PD's Go client
+     * always sends one, and TiKV never does. TiDB must receive the state, because it cannot run
+     * transactions without the txn safe point.
+     */
+    private static void withholdFromStores(
+            RequestHeader header, List<SafePoints.KeyspaceGcState> states) {
+        if (header.getCallerId().isEmpty()) {
+            states.forEach(SafePoints.KeyspaceGcState::requireNotHeld);
+        }
     }
 
     private GCState message(SafePoints.KeyspaceGcState scoped, boolean barriers) {

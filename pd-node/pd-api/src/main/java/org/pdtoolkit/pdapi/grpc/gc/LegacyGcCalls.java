@@ -16,6 +16,7 @@ import org.pdtoolkit.pdapi.grpc.PdCallTable;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
 import org.pdtoolkit.placement.PdTimestamps;
 import org.pdtoolkit.placement.tso.Timestamps;
+import org.pdtoolkit.wire.DataErrors;
 import org.pdtoolkit.wire.pdpb.GCSafePointV2;
 import org.pdtoolkit.wire.pdpb.GetAllGCSafePointV2Request;
 import org.pdtoolkit.wire.pdpb.GetAllGCSafePointV2Response;
@@ -37,7 +38,8 @@ import org.pdtoolkit.wire.pdpb.WatchGCSafePointV2Response;
 
 /**
  * The legacy GC RPCs, which most deployed clients still use. Errors are gRPC statuses, because
- * these clients do not check the response header.
+ * these clients do not check the response header. The exception is a held safe point: TiKV checks
+ * the header, and would respond to a gRPC status by retrying and reconnecting.
  *
  * <p>Thread-safe and non-blocking.
  */
@@ -61,7 +63,9 @@ public final class LegacyGcCalls implements PdCalls {
 
     @Override
     public void addTo(PdCallTable table) {
-        ErrorStyle form = ErrorStyle.status(Status.Code.UNKNOWN);
+        ErrorStyle form =
+                ErrorStyle.status(Status.Code.UNKNOWN)
+                        .exceptInHeader(DataErrors.GC_SAFE_POINT_HELD);
         Access access = Access.BOOTSTRAPPED;
         table
                 .unaryAsync(PDGrpc.getGetGCSafePointMethod(), access, form.of(this::get))
@@ -179,6 +183,7 @@ public final class LegacyGcCalls implements PdCalls {
                             GetAllGCSafePointV2Response.Builder response =
                                     GetAllGCSafePointV2Response.newBuilder();
                             for (SafePoints.KeyspaceGcState scoped : all) {
+                                scoped.requireNotHeld();
                                 if (scoped.keyspaceId() != GcScope.NO_KEYSPACE) {
                                     response.addGcSafePoints(
                                             GCSafePointV2.newBuilder()

@@ -1,8 +1,10 @@
 package org.pdtoolkit.pdapi.grpc.member;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.pdapi.grpc.Access;
 import org.pdtoolkit.pdapi.grpc.LeaderChange;
@@ -21,15 +23,9 @@ import org.pdtoolkit.wire.pdpb.ServiceMode;
  * non-blocking.
  */
 public final class MemberCalls implements PdCalls {
-    private static final org.pdtoolkit.wire.pdpb.Member NO_MEMBER =
-            org.pdtoolkit.wire.pdpb.Member.getDefaultInstance();
-
     private final PdLeadership leadership;
     private final PdDatacentres datacentres;
     private final LeaderChange change;
-
-    /** The member last known to host the Local TSO allocator of each dc-location. */
-    private final Map<String, Member> servedBy = new ConcurrentHashMap<>();
 
     public MemberCalls(PdLeadership leadership, PdDatacentres datacentres, LeaderChange change) {
         this.leadership = leadership;
@@ -56,23 +52,35 @@ public final class MemberCalls implements PdCalls {
                 .filter(leader -> !leader.clientUrls().isEmpty())
                 .ifPresent(leader -> response.setLeader(message(leader)));
         leadership.raftLeader().ifPresent(leader -> response.setEtcdLeader(message(leader)));
-        datacentres
-                .allocators()
-                .forEach(
-                        (name, leader) ->
-                                response.putTsoAllocatorLeaders(name, allocator(name, leader)));
+        allocators(datacentres.allocators(), datacentres.locations(), leadership.members())
+                .forEach((name, host) -> response.putTsoAllocatorLeaders(name, message(host)));
         return response.build();
     }
 
     /**
-     * Returns the member that hosts the Local TSO allocator of a dc-location. During a transfer,
-     * returns the previous host, which rejects requests so that clients retry. Returning no member
-     * would make PD's Go client exit its process (client-go 2.0.7).
+     * Returns a member with client URLs for every dc-location, or for none. PD's Go client forgets
+     * a dc-location that is listed without a URL, and then panics (client-go 2.0.7). While an
+     * allocator has no holder, another member stands in, preferably one of its dc-location. That
+     * member rejects requests, so clients ask again.
+     *
+     * @param locations the dc-location of each member, by id
      */
-    private org.pdtoolkit.wire.pdpb.Member allocator(String datacentre, Optional<Member> now) {
-        now.ifPresent(leader -> servedBy.put(datacentre, leader));
-        Member leader = servedBy.get(datacentre);
-        return leader == null ? NO_MEMBER : message(leader);
+    static Map<String, Member> allocators(
+            Map<String, Optional<Member>> holders,
+            Map<Long, String> locations,
+            List<Member> members) {
+        Map<String, Member> hosts = new TreeMap<>();
+        holders.forEach(
+                (name, holder) -> {
+                    Stream<Member> local =
+                            members.stream()
+                                    .filter(member -> name.equals(locations.get(member.id())));
+                    Stream.concat(holder.stream(), Stream.concat(local, members.stream()))
+                            .filter(member -> !member.clientUrls().isEmpty())
+                            .findFirst()
+                            .ifPresent(member -> hosts.put(name, member));
+                });
+        return hosts;
     }
 
     private static GetClusterInfoResponse modes(GetClusterInfoRequest request) {

@@ -34,6 +34,7 @@ import org.pdtoolkit.pdapi.grpc.KeyWatch;
 import org.pdtoolkit.pdapi.grpc.PdCallTable;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
 import org.pdtoolkit.placement.keys.KeyPath;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.DataErrors;
 import org.pdtoolkit.wire.GoQuote;
 import org.pdtoolkit.wire.pdpb.Error;
@@ -98,13 +99,20 @@ public final class GlobalConfigCalls implements PdCalls {
                         UnaryResponses.send(
                                 client,
                                 () -> call.apply(request),
-                                failure ->
-                                        client.onError(
-                                                failure instanceof StatusRuntimeException refused
-                                                        ? refused
-                                                        : Status.UNKNOWN
-                                                                .withDescription(text(failure))
-                                                                .asRuntimeException())));
+                                failure -> client.onError(status(failure).asRuntimeException())));
+    }
+
+    private static Status status(Throwable failure) {
+        if (failure instanceof StatusRuntimeException refused) {
+            return refused.getStatus();
+        }
+        Status status = Status.UNKNOWN.withDescription(text(failure));
+        if (failure instanceof ApiException refused) {
+            return refused.row().attachTo(status);
+        }
+        return failure instanceof KvException refused
+                ? KvErrorMapping.of(refused.error()).attachTo(status)
+                : status;
     }
 
     private static String text(Throwable failure) {

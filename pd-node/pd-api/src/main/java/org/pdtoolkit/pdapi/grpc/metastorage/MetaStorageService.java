@@ -66,9 +66,10 @@ public final class MetaStorageService extends MetaStorageGrpc.MetaStorageImplBas
             return;
         }
         if (request.getKey().isEmpty()) {
-            UnaryResponses.reply(
+            UnaryResponses.replyWithError(
                     client,
-                    GetResponse.newBuilder().setHeader(errorHeader(KvError.KEY_EMPTY)).build());
+                    GetResponse.newBuilder().setHeader(errorHeader(KvError.KEY_EMPTY)).build(),
+                    ErrorCatalogue.ETCD_KEY_EMPTY);
             return;
         }
         KeyRange keys = new KeyRange(bytes(request.getKey()), bytes(request.getRangeEnd()));
@@ -218,7 +219,8 @@ public final class MetaStorageService extends MetaStorageGrpc.MetaStorageImplBas
         if (failure == null) {
             UnaryResponses.reply(client, success.get());
         } else if (KvException.unwrapped(failure) instanceof KvException refused) {
-            UnaryResponses.reply(client, refusal.apply(refused.error()));
+            UnaryResponses.replyWithError(
+                    client, refusal.apply(refused.error()), KvErrorMapping.of(refused.error()));
         } else {
             client.onError(UnaryCall.internal(failure).asRuntimeException());
         }

@@ -12,6 +12,7 @@ import org.pdtoolkit.cluster.region.RegionHeartbeatDecoder;
 import org.pdtoolkit.cluster.region.RegionMessages;
 import org.pdtoolkit.cluster.replication.ReplicationMode;
 import org.pdtoolkit.cluster.store.StoreDirectory;
+import org.pdtoolkit.net.grpc.UnaryResponses;
 import org.pdtoolkit.net.port.WireStream;
 import org.pdtoolkit.pdapi.grpc.Headers;
 import org.pdtoolkit.pdapi.grpc.PdChecks;
@@ -186,13 +187,16 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
         boolean idsAccepted = ids.observe(region);
         long storeId = report.storeId();
         if (!stores.contains(storeId)) {
+            stores.onUnregisteredHeartbeat(storeId);
             end(ClusterErrors.REPORT_STORE_NOT_FOUND.status(Long.toUnsignedString(storeId)));
             return;
         }
         if (stores.removed(storeId)) {
             return;
         }
-        bind(storeId);
+        if (!report.carried()) {
+            bind(storeId);
+        }
         if (report.regionId() == 0) {
             RegionHeartbeatRequest whole = report.message();
             streams.sendError(
@@ -249,11 +253,12 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
         if (!ended) {
             ended = true;
             ErrorCatalogue row = ErrorCatalogue.NOT_BOOTSTRAPPED;
-            client.onNext(
+            UnaryResponses.replyWithError(
+                    client,
                     RegionHeartbeatResponse.newBuilder()
                             .setHeader(Headers.failure(checks.clusterId(), row, row.text()))
-                            .build());
-            client.onCompleted();
+                            .build(),
+                    row);
         }
         streams.unbind(this);
     }

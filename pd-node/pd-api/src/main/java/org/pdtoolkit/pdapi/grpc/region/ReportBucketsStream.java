@@ -5,6 +5,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.Optional;
 import org.pdtoolkit.cluster.region.BucketReports;
+import org.pdtoolkit.net.grpc.UnaryResponses;
 import org.pdtoolkit.pdapi.grpc.Headers;
 import org.pdtoolkit.pdapi.grpc.PdChecks;
 import org.pdtoolkit.wire.ClusterErrors;
@@ -42,11 +43,12 @@ final class ReportBucketsStream implements StreamObserver<ReportBucketsRequest> 
         if (!checks.bootstrapped()) {
             ended = true;
             ErrorCatalogue row = ErrorCatalogue.NOT_BOOTSTRAPPED;
-            client.onNext(
+            UnaryResponses.replyWithError(
+                    client,
                     ReportBucketsResponse.newBuilder()
                             .setHeader(Headers.failure(checks.clusterId(), row, row.text()))
-                            .build());
-            client.onCompleted();
+                            .build(),
+                    row);
             return;
         }
         Optional<Status> refusal = checks.refusal(report.getHeader());

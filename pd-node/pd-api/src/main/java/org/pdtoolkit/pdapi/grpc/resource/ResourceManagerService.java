@@ -182,12 +182,13 @@ public final class ResourceManagerService extends ResourceManagerGrpc.ResourceMa
             return refused;
         }
         if (failure instanceof ApiException refused) {
-            return Status.UNKNOWN.withDescription(refused.getMessage()).asRuntimeException();
+            return refused.row()
+                    .attachTo(Status.UNKNOWN.withDescription(refused.getMessage()))
+                    .asRuntimeException();
         }
         if (failure instanceof PlacementException refused) {
-            return PlacementErrorRows.of(refused.error())
-                    .grpcCode()
-                    .toStatus()
+            return PlacementErrorRows.of(refused)
+                    .attachTo(PlacementErrorRows.of(refused.error()).grpcCode().toStatus())
                     .withDescription(PlacementErrorRows.text(refused))
                     .asRuntimeException();
         }

@@ -119,6 +119,7 @@ public final class StoreCalls implements PdCalls {
             throw new ApiException(ClusterErrors.STORE_REMOVED);
         }
         if (!stores.contains(id)) {
+            stores.onUnregisteredHeartbeat(id);
             throw new ApiException(
                     ClusterErrors.HEARTBEAT_STORE_NOT_FOUND, Long.toUnsignedString(id));
         }

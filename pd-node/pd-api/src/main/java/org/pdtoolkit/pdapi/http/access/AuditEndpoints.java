@@ -40,7 +40,8 @@ public final class AuditEndpoints implements HttpEndpoints {
                             400,
                             "the query parameters 'limit' and 'before' must be positive integers"));
         }
-        return store.read(before, (int) Math.min(limit, AuditStore.KEPT_MAX))
+        boolean serializable = Query.first(call, "serializable").equals("true");
+        return store.read(before, (int) Math.min(limit, AuditStore.KEPT_MAX), serializable)
                 .thenApply(
                         records ->
                                 HttpResponses.tree(

@@ -13,7 +13,6 @@ import org.pdtoolkit.cluster.access.ServiceMiddlewareConfig.Section;
 import org.pdtoolkit.cluster.record.InvalidSettingException;
 import org.pdtoolkit.cluster.record.ValueRange;
 import org.pdtoolkit.cluster.settings.ConfigEdit;
-import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.net.observe.Histogram;
 import org.pdtoolkit.net.observe.Histograms;
 import org.pdtoolkit.net.observe.MetricRegistry;
@@ -32,6 +31,7 @@ import org.pdtoolkit.pdapi.http.PdApi;
 import org.pdtoolkit.pdapi.http.V2Api;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.wire.ApiException;
+import org.pdtoolkit.wire.ErrorCatalogue;
 
 /**
  * Applies auditing and rate limits to all HTTP routes, and serves the endpoints that configure
@@ -118,7 +118,9 @@ public final class ServiceMiddlewareEndpoints implements HttpEndpoints {
             String name, Supplier<CompletionStage<HttpReply>> endpoint) {
         Runnable release = guard.tryAcquire(Section.HTTP, name);
         if (release == null) {
-            return V2Api.done(HttpResponses.plain(429, "Too Many Requests\n"));
+            return V2Api.done(
+                    HttpResponses.plain(429, "Too Many Requests\n")
+                            .withError(ErrorCatalogue.RATE_LIMIT));
         }
         long began = System.nanoTime();
         try {
@@ -143,7 +145,7 @@ public final class ServiceMiddlewareEndpoints implements HttpEndpoints {
     }
 
     private static HttpReply failed(Throwable failure) {
-        return text(500, ClusterRoutes.text(KvException.unwrapped(failure)));
+        return ClusterRoutes.failed(failure, message -> text(500, message));
     }
 
     private CompletionStage<HttpReply> configure(HttpCall call, List<String> variables) {
@@ -168,7 +170,7 @@ public final class ServiceMiddlewareEndpoints implements HttpEndpoints {
                 }
             }
         } catch (BadRequestException | InvalidSettingException e) {
-            return refused(e.getMessage());
+            return V2Api.done(ClusterRoutes.failed(e, message -> text(400, message)));
         }
         String done = "The service-middleware config is updated.";
         if (empty) {
@@ -257,7 +259,7 @@ public final class ServiceMiddlewareEndpoints implements HttpEndpoints {
                 }
             }
         } catch (ApiException e) {
-            return refused(e.getMessage());
+            return V2Api.done(ClusterRoutes.failed(e, message -> text(400, message)));
         }
         Number rate = (Number) body.get("qps");
         Number concurrency = (Number) body.get("concurrency");

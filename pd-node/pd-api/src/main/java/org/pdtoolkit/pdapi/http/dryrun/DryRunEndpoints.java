@@ -1,9 +1,9 @@
 package org.pdtoolkit.pdapi.http.dryrun;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -11,6 +11,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.dryrun.DryRun;
 import org.pdtoolkit.cluster.dryrun.Effect;
 import org.pdtoolkit.cluster.dryrun.Preview;
@@ -26,7 +27,10 @@ import org.pdtoolkit.pdapi.access.ApiRoute;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.pdapi.http.operator.OperatorBodies;
 import org.pdtoolkit.pdapi.http.operator.SchedulerEndpoints;
+import org.pdtoolkit.pdapi.http.store.RecoveryEndpoints;
 import org.pdtoolkit.placement.PdCluster;
+import org.pdtoolkit.schedule.forecast.Outcome;
+import org.pdtoolkit.wire.JsonTree;
 
 /**
  * Serves {@code GET /dry-run}, whose body describes another request. That request is handled by its
@@ -34,9 +38,15 @@ import org.pdtoolkit.placement.PdCluster;
  *
  * <p>This is a route of its own, not a parameter, because a server without dry runs would ignore an
  * unknown parameter and apply the request. Only routes that have the {@code dry-run} attribute in
- * {@code routes.txt} are run; the response for any other request is {@code checked: false}.
+ * {@code endpoints.txt} are run; the response for any other request is {@code checked: false}.
+ *
+ * <p>The optional fields {@code earlier} and {@code with} list requests that run first, in this
+ * order. The changes of {@code earlier} are not listed, but the forecast covers all requests. Each
+ * list is JSON in a string, because a server without these fields ignores only unknown strings.
  */
 public final class DryRunEndpoints implements HttpEndpoints {
+    private static final int REQUESTS_MAX = 1_000;
+
     private final PdCluster bootstrap;
     private final Supplier<DryRun> runs;
     private final Function<DryRun, List<HttpEndpoints>> endpoints;
@@ -66,7 +76,11 @@ public final class DryRunEndpoints implements HttpEndpoints {
     }
 
     private CompletionStage<HttpReply> handle(HttpCall outer, List<String> variables) {
-        HttpCall call = described(outer);
+        Map<String, String> fields = JsonBody.stringMap(outer);
+        List<HttpCall> calls = new ArrayList<>(list(outer, fields, "earlier"));
+        int earlier = calls.size();
+        calls.addAll(list(outer, fields, "with"));
+        calls.add(described(outer, fields));
         DryRun run = runs.get();
         AtomicBoolean supported = new AtomicBoolean();
         Router router = router(run);
@@ -80,29 +94,66 @@ public final class DryRunEndpoints implements HttpEndpoints {
                             ? endpoint.get()
                             : CompletableFuture.completedFuture(HttpReply.empty(404));
                 });
-        CompletionStage<HttpReply> reply = router.route(call, call.rawPath());
-        return supported.get()
-                ? reply.thenApplyAsync(
-                        result -> HttpResponses.tree(200, json(result, run)), readPool)
-                : CompletableFuture.completedFuture(
-                        HttpResponses.tree(200, Map.of("checked", false)));
+        CompletionStage<HttpReply> reply = router.route(calls.get(0), calls.get(0).rawPath());
+        for (int i = 1; i < calls.size(); i++) {
+            HttpCall call = calls.get(i);
+            boolean reported = i > earlier;
+            reply =
+                    reply.thenComposeAsync(
+                            previous -> {
+                                if (previous.status() != 200) {
+                                    return CompletableFuture.completedFuture(previous);
+                                }
+                                run.assumeApplied(reported);
+                                supported.set(false);
+                                return router.route(call, call.rawPath());
+                            },
+                            readPool);
+        }
+        return reply.thenApplyAsync(
+                result ->
+                        supported.get()
+                                ? HttpResponses.tree(200, json(result, run)).withErrorOf(result)
+                                : HttpResponses.tree(200, Map.of("checked", false)),
+                readPool);
     }
 
-    private static HttpCall described(HttpCall outer) {
-        Map<String, String> fields = JsonBody.stringMap(outer);
-        String method = fields.getOrDefault("method", "");
-        String path = fields.getOrDefault("path", "");
+    private static List<HttpCall> list(HttpCall outer, Map<String, String> fields, String name) {
+        Object parsed;
+        try {
+            parsed = JsonTree.parse(Bytes.utf8(fields.getOrDefault(name, "[]")));
+        } catch (IllegalArgumentException e) {
+            parsed = null;
+        }
+        if (!(parsed instanceof List<?> requests) || requests.size() > REQUESTS_MAX) {
+            throw new BadRequestException(
+                    "invalid %s: expected a string with a JSON list of at most %s requests"
+                            .formatted(name, Integer.toString(REQUESTS_MAX)),
+                    0);
+        }
+        return requests.stream()
+                .map(one -> described(outer, one instanceof Map<?, ?> map ? map : Map.of()))
+                .toList();
+    }
+
+    private static String string(Map<?, ?> fields, String name) {
+        return fields.get(name) instanceof String value ? value : "";
+    }
+
+    private static HttpCall described(HttpCall outer, Map<?, ?> fields) {
+        String method = string(fields, "method");
+        String path = string(fields, "path");
         if (method.isEmpty() || !path.startsWith("/")) {
             throw new BadRequestException(
                     "expected the method and the absolute path of the request to check", 0);
         }
-        byte[] body = fields.getOrDefault("body", "").getBytes(StandardCharsets.UTF_8);
+        byte[] body = string(fields, "body").getBytes(StandardCharsets.UTF_8);
         return new HttpCall(method, path, List.of(), body, outer.client(), outer.disconnected());
     }
 
     private Router router(DryRun run) {
         Router router = new Router();
-        // The real endpoints of these three routes change state that is not persisted, which a
+        // The real endpoints of these routes change state that is not persisted, which a
         // DryRun cannot intercept. The first matching route wins, so they are never reached.
         new ClusterRoutes(router, bootstrap)
                 .addUnchecked(
@@ -118,7 +169,11 @@ public final class DryRunEndpoints implements HttpEndpoints {
                         "POST",
                         "/schedulers/{name}",
                         (call, v) ->
-                                ok(run.pauseScheduler(v.get(0), SchedulerEndpoints.delay(call))));
+                                ok(run.pauseScheduler(v.get(0), SchedulerEndpoints.delay(call))))
+                .add(
+                        "POST",
+                        RecoveryEndpoints.PATH,
+                        (call, v) -> ok(run.startRecovery(RecoveryEndpoints.request(call))));
         endpoints.apply(run).forEach(group -> group.addTo(router));
         return router;
     }
@@ -128,15 +183,14 @@ public final class DryRunEndpoints implements HttpEndpoints {
     }
 
     private static Map<String, Object> json(HttpReply reply, DryRun run) {
-        Preview preview = run.preview();
+        Preview preview =
+                reply.status() == 200 ? run.preview() : new Preview(List.of(), Outcome.NONE);
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("checked", true);
         json.put("status", (long) reply.status());
         json.put("response", new String(reply.body(), StandardCharsets.UTF_8));
         json.put("changes", preview.changes().stream().map(DryRunEndpoints::json).toList());
-        json.put("regions", preview.regions().stream().map(DryRunEndpoints::json).toList());
-        json.put("warnings", preview.warnings());
-        json.put("unchecked", preview.unchecked());
+        json.putAll(preview.outcome().tree());
         return json;
     }
 
@@ -145,15 +199,6 @@ public final class DryRunEndpoints implements HttpEndpoints {
         json.put("name", effect.name());
         json.put("before", effect.before());
         json.put("after", effect.after());
-        return json;
-    }
-
-    private static Map<String, Object> json(Preview.AffectedRegions regions) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("action", regions.action().name().toLowerCase(Locale.ROOT).replace('_', '-'));
-        json.put("count", regions.count());
-        json.put("size_mib", regions.sizeMib());
-        json.put("examples", regions.examples());
         return json;
     }
 }

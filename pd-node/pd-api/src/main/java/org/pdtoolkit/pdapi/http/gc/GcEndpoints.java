@@ -10,7 +10,6 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.gc.Barrier;
 import org.pdtoolkit.cluster.gc.BarrierIds;
 import org.pdtoolkit.cluster.gc.GcScope;
-import org.pdtoolkit.cluster.gc.GcState;
 import org.pdtoolkit.cluster.gc.SafePoints;
 import org.pdtoolkit.cluster.gc.ServiceSafePoints;
 import org.pdtoolkit.net.port.HttpCall;
@@ -75,6 +74,7 @@ public final class GcEndpoints implements HttpEndpoints {
             GoJson.unsignedField(json, "min_service_gc_safe_point", listing.minTs());
         }
         GoJson.unsignedField(json, "gc_safe_point", listing.gcSafePoint());
+        writeHeld(json, listing.held());
         json.writeEndObject();
     }
 
@@ -104,14 +104,23 @@ public final class GcEndpoints implements HttpEndpoints {
         }
         return safePoints
                 .state(Long.parseLong(id), false)
-                .thenApply(scoped -> V2Api.json(json -> write(json, id, scoped.state())));
+                .thenApply(scoped -> V2Api.json(json -> write(json, id, scoped)));
     }
 
-    private static void write(JsonGenerator json, String keyspace, GcState state)
+    private static void write(
+            JsonGenerator json, String keyspace, SafePoints.KeyspaceGcState scoped)
             throws IOException {
         json.writeStartObject();
         json.writeNumberField("keyspace_id", Long.parseLong(keyspace));
-        GoJson.unsignedField(json, "safe_point", state.gcSafePoint());
+        GoJson.unsignedField(json, "safe_point", scoped.state().gcSafePoint());
+        writeHeld(json, scoped.hold().isPresent());
         json.writeEndObject();
+    }
+
+    /** Marks a GC safe point that may be below the one that the stores have seen. */
+    private static void writeHeld(JsonGenerator json, boolean held) throws IOException {
+        if (held) {
+            json.writeBooleanField("gc_safe_point_held", true);
+        }
     }
 }

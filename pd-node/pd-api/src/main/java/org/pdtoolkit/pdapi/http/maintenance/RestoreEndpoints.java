@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.pdtoolkit.cluster.maintenance.AllocatorReset;
-import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.GoNumbers;
@@ -78,7 +77,7 @@ public final class RestoreEndpoints implements HttpEndpoints {
         try {
             id = GoNumbers.parseId(digits);
         } catch (ApiException e) {
-            return V2Api.done(HttpReply.of(400, PLAIN, e.getMessage()));
+            return V2Api.done(HttpReply.of(400, PLAIN, e.getMessage()).withError(e.row()));
         }
         return reset.raiseIds(id)
                 .thenApply(
@@ -88,9 +87,7 @@ public final class RestoreEndpoints implements HttpEndpoints {
                                         : HttpReply.of(403, PLAIN, NOT_RECOVERING))
                 .exceptionally(
                         failure ->
-                                HttpReply.of(
-                                        500,
-                                        PLAIN,
-                                        ClusterRoutes.text(KvException.unwrapped(failure))));
+                                ClusterRoutes.failed(
+                                        failure, message -> HttpReply.of(500, PLAIN, message)));
     }
 }

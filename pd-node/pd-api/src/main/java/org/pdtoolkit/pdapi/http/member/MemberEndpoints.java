@@ -216,11 +216,14 @@ public final class MemberEndpoints implements HttpEndpoints {
     }
 
     private static HttpReply notRemoved(Throwable cause) {
-        return cause instanceof KvException refused
-                ? HttpResponses.error(
-                        ErrorCatalogue.MEMBER_NOT_REMOVED,
-                        KvErrorMapping.of(refused.error()).text())
-                : FailureReplies.failed(cause);
+        if (!(cause instanceof KvException refused)) {
+            return FailureReplies.failed(cause);
+        }
+        // The message is PD's wrapper, but the code and hint are those of the reason.
+        ErrorCatalogue wrapper = ErrorCatalogue.MEMBER_NOT_REMOVED;
+        ErrorCatalogue reason = KvErrorMapping.of(refused.error());
+        return HttpResponses.message(wrapper.httpStatus(), wrapper.namedText(reason.text()))
+                .withError(reason);
     }
 
     private static boolean isMemberNotFound(Throwable failure) {

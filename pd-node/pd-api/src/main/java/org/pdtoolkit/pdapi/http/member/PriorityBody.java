@@ -109,6 +109,7 @@ final class PriorityBody {
                                     json.writeEndObject();
                                     json.writeEndObject();
                                 }))
-                .with("TiDB-Error-Code", "input");
+                .with("TiDB-Error-Code", "input")
+                .withError(ErrorCatalogue.BAD_JSON);
     }
 }

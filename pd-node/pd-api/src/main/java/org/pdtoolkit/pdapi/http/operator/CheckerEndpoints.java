@@ -1,13 +1,16 @@
 package org.pdtoolkit.pdapi.http.operator;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.pdtoolkit.cluster.operator.SchedulerRequests;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.GoTimes;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.rest.HttpResponses;
+import org.pdtoolkit.net.rest.Query;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.placement.PdCluster;
@@ -18,8 +21,10 @@ import org.pdtoolkit.wire.RequestErrors;
 public final class CheckerEndpoints implements HttpEndpoints {
     private final PdCluster bootstrap;
     private final SchedulerRequests schedulers;
+    private final GoTimes times;
 
-    public CheckerEndpoints(PdCluster bootstrap, SchedulerRequests schedulers) {
+    public CheckerEndpoints(PdCluster bootstrap, SchedulerRequests schedulers, GoTimes times) {
+        this.times = times;
         this.bootstrap = bootstrap;
         this.schedulers = schedulers;
     }
@@ -33,8 +38,18 @@ public final class CheckerEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> state(HttpCall call, List<String> variables) {
         return schedulers
-                .isCheckerPaused(variables.get(0))
-                .thenApply(paused -> HttpResponses.tree(200, Map.of("paused", paused)));
+                .checkerPausedUntil(variables.get(0))
+                .thenApply(
+                        until -> {
+                            Map<String, Object> json = new LinkedHashMap<>();
+                            json.put("paused", until.isPresent());
+                            if (until.isPresent() && Query.has(call, "timestamp")) {
+                                json.put(
+                                        "resume_at",
+                                        SchedulerEndpoints.time(times, until.getAsLong()));
+                            }
+                            return HttpResponses.tree(200, json);
+                        });
     }
 
     private CompletionStage<HttpReply> pause(HttpCall call, List<String> variables) {

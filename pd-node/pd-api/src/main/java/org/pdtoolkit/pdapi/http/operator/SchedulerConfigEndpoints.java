@@ -82,7 +82,7 @@ public final class SchedulerConfigEndpoints implements HttpEndpoints {
             }
         }
         return ClusterRoutes.isNotBootstrapped(cause)
-                ? HttpResponses.message(406, ClusterRoutes.text(cause))
+                ? ClusterRoutes.failed(cause, 406)
                 : ClusterRoutes.failed(cause);
     }
 
@@ -104,9 +104,7 @@ public final class SchedulerConfigEndpoints implements HttpEndpoints {
             input = JsonBody.object(call);
         } catch (BadRequestException e) {
             return CompletableFuture.completedFuture(
-                    OWN_DECODER.contains(name)
-                            ? HttpResponses.message(500, e.getMessage())
-                            : e.reply());
+                    OWN_DECODER.contains(name) ? ClusterRoutes.failed(e, 500) : e.reply());
         }
         boolean plain = name.equals(SchedulerType.BALANCE_HOT_REGION.text());
         return schedulers

@@ -90,15 +90,15 @@ public final class SchedulerEndpoints implements HttpEndpoints {
                 (name, pause) -> {
                     Map<String, Object> json = new LinkedHashMap<>();
                     json.put("name", name);
-                    json.put("paused_at", time(pause.since()));
-                    json.put("resume_at", time(pause.until()));
+                    json.put("paused_at", time(times, pause.since()));
+                    json.put("resume_at", time(times, pause.until()));
                     list.add(json);
                 });
         return list;
     }
 
     /** Formats a monotonic timestamp, truncated to seconds as in PD. */
-    private String time(long monotonic) {
+    static String time(GoTimes times, long monotonic) {
         return ClusterEndpoints.time(times.unix(monotonic) / 1_000 * NANOS_PER_SECOND);
     }
 
@@ -120,8 +120,7 @@ public final class SchedulerEndpoints implements HttpEndpoints {
                 checkRange(options);
             } catch (ApiException e) {
                 // Respond with 500 to match PD, although this is a client error.
-                return CompletableFuture.completedFuture(
-                        HttpResponses.message(500, e.getMessage()));
+                return CompletableFuture.completedFuture(ClusterRoutes.failed(e, 500));
             }
         }
         return schedulers
@@ -144,7 +143,7 @@ public final class SchedulerEndpoints implements HttpEndpoints {
             return HttpResponses.message(400, SchedulerErrors.message(refused));
         }
         return ClusterRoutes.isNotBootstrapped(cause)
-                ? HttpResponses.message(400, ClusterRoutes.text(cause))
+                ? ClusterRoutes.failed(cause, 400)
                 : ClusterRoutes.failed(cause);
     }
 
@@ -172,10 +171,13 @@ public final class SchedulerEndpoints implements HttpEndpoints {
             removed = CompletableFuture.failedFuture(e);
         }
         return removed.handle(
-                (answer, failure) ->
-                        HttpResponses.tree(
-                                failure == null ? 200 : ClusterRoutes.failed(failure).status(),
-                                null));
+                (answer, failure) -> {
+                    if (failure == null) {
+                        return HttpResponses.tree(200, null);
+                    }
+                    HttpReply usual = ClusterRoutes.failed(failure);
+                    return HttpResponses.tree(usual.status(), null).withErrorOf(usual);
+                });
     }
 
     private CompletionStage<HttpReply> pause(HttpCall call, List<String> variables) {

@@ -1,37 +1,58 @@
 package org.pdtoolkit.pdapi.http.region;
 
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.IOException;
 import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.pdtoolkit.cluster.region.HotRegionEntry;
 import org.pdtoolkit.cluster.region.HotRegionJson;
 import org.pdtoolkit.cluster.region.HotRegionStorage;
 import org.pdtoolkit.net.port.HttpCall;
+import org.pdtoolkit.net.port.HttpField;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.BadRequestException;
+import org.pdtoolkit.net.rest.GoJson;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.JsonBody;
 import org.pdtoolkit.net.rest.Router;
+import org.pdtoolkit.net.work.BackgroundPool;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.pdapi.http.V2Api;
+import org.pdtoolkit.pdapi.http.history.CoverageJson;
 import org.pdtoolkit.placement.PdCluster;
 
-/** The endpoint for the hot region history. As in PD, the query is the body of a GET request. */
+/**
+ * The endpoint for the hot region history. As in PD, the query is the body of a GET request, and a
+ * follower forwards it to the leader unless it has the header {@code PD-Allow-follower-handle}.
+ * With {@code with_coverage}, which PD ignores, the response also has the periods and gaps.
+ */
 public final class HotHistoryEndpoints implements HttpEndpoints {
     private static final String REQUEST = "HistoryHotRegionsRequest";
     private static final String FLAG = "[]bool";
 
     private final PdCluster cluster;
     private final HotRegionStorage history;
+    private final BackgroundPool queries;
+    private final LongSupplier wallMillis;
 
-    public HotHistoryEndpoints(PdCluster cluster, HotRegionStorage history) {
+    public HotHistoryEndpoints(
+            PdCluster cluster,
+            HotRegionStorage history,
+            BackgroundPool queries,
+            LongSupplier wallMillis) {
+        this.queries = queries;
+        this.wallMillis = wallMillis;
         this.cluster = cluster;
         this.history = history;
     }
@@ -77,16 +98,80 @@ public final class HotHistoryEndpoints implements HttpEndpoints {
                                             "[]string",
                                             true));
         } catch (BadRequestException e) {
-            return V2Api.done(HttpResponses.message(400, e.getMessage()));
+            return V2Api.done(ClusterRoutes.failed(e, 400));
         }
-        return history.find(time(body, "start_time"), time(body, "end_time"), wanted)
-                .thenApply(
-                        found -> {
-                            Map<String, Object> json = new LinkedHashMap<>();
-                            List<?> entries = found.stream().map(HotRegionJson::toJson).toList();
-                            json.put("history_hot_region", entries.isEmpty() ? null : entries);
-                            return HttpResponses.tree(200, json);
-                        });
+        long since = time(body, "start_time");
+        long until = time(body, "end_time");
+        boolean withCoverage = Boolean.TRUE.equals(body.get("with_coverage"));
+        return queries.submit(() -> reply(new Entries(since, until, wanted), withCoverage));
+    }
+
+    /** Returns one page in PD's indented form, and streams a longer result. */
+    private HttpReply reply(Entries entries, boolean withCoverage) {
+        HotRegionStorage.Page first = entries.page;
+        GoJson.Content coverage =
+                json -> {
+                    if (withCoverage) {
+                        json.writeNumberField("now", wallMillis.getAsLong());
+                        CoverageJson.writeFields(json, first.coverage());
+                    }
+                };
+        if (first.next().isEmpty()) {
+            List<?> rows = first.entries().stream().map(HotRegionJson::toJson).toList();
+            return HttpResponses.json(json -> write(json, coverage, rows.isEmpty() ? null : rows));
+        }
+        String empty =
+                new String(
+                        GoJson.compact(json -> write(json, coverage, List.of())),
+                        StandardCharsets.UTF_8);
+        return HttpReply.streamed(
+                200,
+                List.of(new HttpField("Content-Type", "application/json; charset=UTF-8")),
+                new JsonListPublisher<>(
+                        empty.substring(0, empty.lastIndexOf(']')),
+                        entries,
+                        (json, entry) -> GoJson.value(json, HotRegionJson.toJson(entry)),
+                        queries.executor()));
+    }
+
+    private static void write(JsonGenerator json, GoJson.Content coverage, List<?> rows)
+            throws IOException {
+        json.writeStartObject();
+        coverage.write(json);
+        json.writeFieldName("history_hot_region");
+        GoJson.value(json, rows);
+        json.writeEndObject();
+    }
+
+    /** Iterates over the result with one page in memory. Blocks on the disk. */
+    private final class Entries implements Iterator<HotRegionEntry> {
+        private final long until;
+        private final Predicate<HotRegionEntry> wanted;
+        private HotRegionStorage.Page page;
+        private int index;
+
+        Entries(long since, long until, Predicate<HotRegionEntry> wanted) {
+            this.until = until;
+            this.wanted = wanted;
+            page = history.find(since, until, wanted);
+        }
+
+        @Override
+        public boolean hasNext() {
+            while (index == page.entries().size() && page.next().isPresent()) {
+                page = history.find(page.next().getAsLong(), until, wanted);
+                index = 0;
+            }
+            return index < page.entries().size();
+        }
+
+        @Override
+        public HotRegionEntry next() {
+            if (!hasNext()) {
+                throw new NoSuchElementException();
+            }
+            return page.entries().get(index++);
+        }
     }
 
     private static long time(Map<String, Object> body, String name) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.operator.RegionRequests;
 import org.pdtoolkit.kv.KvException;
@@ -218,8 +219,14 @@ public final class RegionSchedulingEndpoints implements HttpEndpoints {
                             json.put(
                                     "processed-percentage",
                                     result == null ? 0L : result.percentage());
-                            json.put("error", cause == null ? "" : ClusterRoutes.text(cause));
-                            return HttpResponses.tree(200, json);
+                            Function<String, HttpReply> format =
+                                    error -> {
+                                        json.put("error", error);
+                                        return HttpResponses.tree(200, json);
+                                    };
+                            return cause == null
+                                    ? format.apply("")
+                                    : ClusterRoutes.failed(cause, format);
                         });
     }
 }

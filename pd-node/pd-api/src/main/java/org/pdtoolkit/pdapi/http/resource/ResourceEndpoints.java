@@ -97,11 +97,11 @@ public final class ResourceEndpoints implements HttpEndpoints {
     private static HttpReply failed(Throwable failure) {
         Throwable cause = KvException.unwrapped(failure);
         if (cause instanceof ApiException refused) {
-            return text(refused.row().httpStatus(), refused.getMessage());
+            return text(refused.row().httpStatus(), refused.getMessage()).withError(refused.row());
         }
         boolean bad =
                 cause instanceof BadRequestException || cause instanceof InvalidSettingException;
-        return text(bad ? 400 : 500, ClusterRoutes.text(cause));
+        return ClusterRoutes.failed(cause, message -> text(bad ? 400 : 500, message));
     }
 
     private CompletionStage<HttpReply> controller() {

@@ -1,7 +1,9 @@
 package org.pdtoolkit.pdapi.http.settings;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -10,6 +12,7 @@ import org.pdtoolkit.cluster.record.InvalidSettingException;
 import org.pdtoolkit.cluster.settings.ConfigItems;
 import org.pdtoolkit.cluster.settings.ConfigView;
 import org.pdtoolkit.cluster.settings.ReplicatedConfig;
+import org.pdtoolkit.cluster.settings.TemporarySettings;
 import org.pdtoolkit.cluster.settings.WholeConfig;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.net.port.HttpCall;
@@ -22,6 +25,7 @@ import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.JsonBody;
 import org.pdtoolkit.net.rest.Query;
 import org.pdtoolkit.net.rest.Router;
+import org.pdtoolkit.pdapi.access.RoleFilter;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.wire.ApiException;
@@ -33,6 +37,16 @@ import org.pdtoolkit.wire.ConfigErrors;
  */
 public final class ConfigEndpoints implements HttpEndpoints {
     private static final String UPDATED = "The config is updated.";
+
+    /** The sections and settings that have a route of their own, whose roles apply to them. */
+    private static final Map<String, String> OWN_ROUTES =
+            Map.of(
+                    "cluster-version", "POST v1/config/cluster-version",
+                    "replication-mode", "POST v1/config/replication-mode",
+                    "log", "POST v1/admin/log",
+                    "controller", "POST rm/config/controller",
+                    "keyspace.meta-service-groups", "PATCH v2/meta-service-groups",
+                    "keyspace.pre-alloc", "POST v2/keyspaces");
 
     private final PdCluster cluster;
     private final ReplicatedConfig config;
@@ -64,6 +78,7 @@ public final class ConfigEndpoints implements HttpEndpoints {
                 .addUnchecked("GET", "/config", this::whole)
                 .addUnchecked("POST", "/config", this::set)
                 .addUnchecked("GET", "/config/default", (call, variables) -> done(standardConfig()))
+                .addUnchecked("GET", "/config/temporary", this::temporary)
                 .addUnchecked("GET", "/config/schedule", shown(ConfigView::schedule))
                 .addUnchecked("POST", "/config/schedule", this::setSchedule)
                 .addUnchecked("GET", "/config/replicate", section("replication"))
@@ -105,6 +120,24 @@ public final class ConfigEndpoints implements HttpEndpoints {
                         });
     }
 
+    private CompletionStage<HttpReply> temporary(HttpCall call, List<String> variables) {
+        return config.readTemporary()
+                .thenApply(
+                        entries ->
+                                entries.entrySet().stream()
+                                        .map(entry -> toJson(entry.getKey(), entry.getValue()))
+                                        .toList())
+                .thenApply(list -> HttpResponses.tree(200, list));
+    }
+
+    private static Map<String, Object> toJson(String name, TemporarySettings.Entry entry) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("name", name);
+        json.put("value", String.valueOf(entry.value()));
+        json.put("expires_ms", entry.until());
+        return json;
+    }
+
     private HttpEndpoint shown(Function<ConfigDocument, Object> view) {
         return (call, variables) ->
                 config.read().thenApply(document -> HttpResponses.tree(200, view.apply(document)));
@@ -122,20 +155,40 @@ public final class ConfigEndpoints implements HttpEndpoints {
         CompletableFuture<String> answer;
         try {
             Map<String, Object> values = JsonBody.object(call);
+            Optional<HttpReply> denial =
+                    values.keySet().stream().flatMap(name -> denial(call, name).stream()).findAny();
+            if (denial.isPresent()) {
+                return done(denial.get());
+            }
             String seconds = Query.first(call, "ttlSecond");
             answer =
                     seconds.isEmpty()
                             ? items.set(values).thenApply(set -> UPDATED)
                             : setFor(values, GoNumbers.parseLong(seconds));
         } catch (BadRequestException | ApiException e) {
-            return done(HttpResponses.message(400, e.getMessage()));
+            return done(ClusterRoutes.failed(e, 400));
         }
         return answer.handle(
                 (text, failure) ->
                         failure == null
                                 ? HttpResponses.message(200, text)
-                                : HttpResponses.message(
-                                        400, ClusterRoutes.text(KvException.unwrapped(failure))));
+                                : ClusterRoutes.failed(failure, 400));
+    }
+
+    private Optional<HttpReply> denial(HttpCall call, String name) {
+        List<String> path = items.resolve(name);
+        if (path.isEmpty()) {
+            return Optional.empty();
+        }
+        // An update ignores the segments in between, and the case of the last one.
+        String setting = path.get(0) + "." + path.get(path.size() - 1);
+        return OWN_ROUTES.keySet().stream()
+                .filter(own -> own.equals(path.get(0)) || own.equalsIgnoreCase(setting))
+                .findAny()
+                .flatMap(
+                        own ->
+                                RoleFilter.checkAs(
+                                        call.caller(), OWN_ROUTES.get(own), "setting " + own));
     }
 
     private CompletableFuture<String> setFor(Map<String, Object> values, long seconds) {
@@ -152,7 +205,7 @@ public final class ConfigEndpoints implements HttpEndpoints {
         try {
             values = JsonBody.object(call);
         } catch (BadRequestException e) {
-            return done(HttpResponses.message(400, e.getMessage()));
+            return done(ClusterRoutes.failed(e, 400));
         }
 
         return merged("schedule", values, UPDATED);
@@ -173,9 +226,16 @@ public final class ConfigEndpoints implements HttpEndpoints {
                     Throwable cause = failure == null ? null : KvException.unwrapped(failure);
                     if (cause instanceof InvalidSettingException bad) {
                         return bad.ofDecoder()
-                                ? new BadRequestException(bad.getMessage(), 0).reply()
+                                ? new BadRequestException(
+                                                new ApiException(
+                                                        ConfigErrors.VALUE, bad.getMessage()))
+                                        .reply()
                                 : HttpResponses.codedError(
-                                        500, "internal", bad.getMessage(), HttpResponses.NO_DATA);
+                                                500,
+                                                "internal",
+                                                bad.getMessage(),
+                                                HttpResponses.NO_DATA)
+                                        .withError(ConfigErrors.VALUE_BROKEN);
                     }
                     return cause == null
                             ? HttpResponses.message(200, text)
@@ -198,7 +258,7 @@ public final class ConfigEndpoints implements HttpEndpoints {
     private CompletionStage<HttpReply> setClusterVersion(HttpCall call, List<String> variables) {
         String version = JsonBody.stringMap(call).get("cluster-version");
         if (version == null) {
-            throw new BadRequestException(ConfigErrors.VERSION_MISSING.text(), 0);
+            throw new BadRequestException(new ApiException(ConfigErrors.VERSION_MISSING));
         }
         return items.setClusterVersion(version)
                 .handle(
@@ -207,10 +267,11 @@ public final class ConfigEndpoints implements HttpEndpoints {
                                     failure == null ? null : KvException.unwrapped(failure);
                             if (cause instanceof ApiException refused) {
                                 return HttpResponses.codedError(
-                                        500,
-                                        "internal",
-                                        refused.getMessage(),
-                                        HttpResponses.NO_DATA);
+                                                500,
+                                                "internal",
+                                                refused.getMessage(),
+                                                HttpResponses.NO_DATA)
+                                        .withError(refused.row());
                             }
                             return cause == null
                                     ? HttpResponses.message(200, "The cluster version is updated.")

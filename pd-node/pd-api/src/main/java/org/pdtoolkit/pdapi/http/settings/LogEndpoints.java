@@ -39,7 +39,7 @@ public final class LogEndpoints implements HttpEndpoints {
             items.setLogLevel(level == null ? "" : (String) level);
             return V2Api.done(HttpResponses.message(200, "The log level is updated."));
         } catch (BadRequestException | ApiException e) {
-            return V2Api.done(HttpResponses.message(400, e.getMessage()));
+            return V2Api.done(ClusterRoutes.failed(e, 400));
         }
     }
 }

@@ -33,7 +33,7 @@ import org.pdtoolkit.wire.RequestErrors;
  * <p>Source: {@code server/api/unsafe_operation.go} in PD.
  */
 public final class RecoveryEndpoints implements HttpEndpoints {
-    private static final String PATH = "/admin/unsafe/remove-failed-stores";
+    public static final String PATH = "/admin/unsafe/remove-failed-stores";
     private static final String ACCEPTED = "Request has been accepted.";
     private static final long TIMEOUT_SECONDS = 600;
 
@@ -76,21 +76,20 @@ public final class RecoveryEndpoints implements HttpEndpoints {
     }
 
     private CompletionStage<HttpReply> start(HttpCall call, List<String> variables) {
+        return requests.start(request(call))
+                .thenApply(done -> HttpResponses.message(200, ACCEPTED));
+    }
+
+    /** Parses the request that starts a recovery. */
+    public static Request request(HttpCall call) {
         Map<String, Object> body = JsonBody.object(call);
         boolean guess = Boolean.TRUE.equals(body.get("auto-detect"));
-        Request request =
-                new Request(
-                        guess ? Set.of() : stores(body.get("stores")),
-                        guess,
-                        1_000 * seconds(body, TIMEOUT_SECONDS, "timeout"),
-                        1_000
-                                * seconds(
-                                        body,
-                                        0,
-                                        "plan-execution-timeout",
-                                        "plan_execution_timeout"),
-                        on(body, "disable-paranoid-check", "disable_paranoid_check"));
-        return requests.start(request).thenApply(done -> HttpResponses.message(200, ACCEPTED));
+        return new Request(
+                guess ? Set.of() : stores(body.get("stores")),
+                guess,
+                1_000 * seconds(body, TIMEOUT_SECONDS, "timeout"),
+                1_000 * seconds(body, 0, "plan-execution-timeout", "plan_execution_timeout"),
+                on(body, "disable-paranoid-check", "disable_paranoid_check"));
     }
 
     private static Set<Long> stores(Object value) {

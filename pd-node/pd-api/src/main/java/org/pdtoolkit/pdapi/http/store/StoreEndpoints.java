@@ -86,7 +86,23 @@ public final class StoreEndpoints implements HttpEndpoints {
             states.add(state);
         }
         Set<Long> shown = states.isEmpty() ? Set.of(0L, 1L) : states;
-        return listed(store -> shown.contains((long) store.meta().getStateValue()));
+        Predicate<StoreStatus> wanted =
+                store -> shown.contains((long) store.meta().getStateValue());
+        // The parameter lets a client distinguish "none" from a server that does not track them.
+        boolean always = Query.has(call, "unregistered");
+        return stores.all()
+                .thenCombine(
+                        stores.unregistered(),
+                        (all, unregistered) -> {
+                            Map<String, Object> json =
+                                    StoreJson.list(all.stream().filter(wanted).toList());
+                            if (always || !unregistered.isEmpty()) {
+                                json.put(
+                                        "unregistered_stores",
+                                        unregistered.stream().map(StoreJson::of).toList());
+                            }
+                            return HttpResponses.tree(200, json);
+                        });
     }
 
     /**
@@ -167,7 +183,7 @@ public final class StoreEndpoints implements HttpEndpoints {
         long id = GoNumbers.parsePathId(variables.get(0));
         Map<String, String> labels = JsonBody.stringMap(call);
         if (labels.containsKey(ENGINE)) {
-            throw new BadRequestException(RequestErrors.LABEL_RESERVED.text(ENGINE), 0);
+            throw new BadRequestException(new ApiException(RequestErrors.LABEL_RESERVED, ENGINE));
         }
         labels.forEach(StoreEndpoints::check);
         boolean only = Query.has(call, "force");
@@ -179,7 +195,7 @@ public final class StoreEndpoints implements HttpEndpoints {
             LabelFormat.checkKey(key);
             LabelFormat.checkValue(value);
         } catch (ApiException e) {
-            throw new BadRequestException(e.getMessage(), 0);
+            throw new BadRequestException(e);
         }
     }
 
@@ -192,7 +208,7 @@ public final class StoreEndpoints implements HttpEndpoints {
         String key = body == null ? "" : (String) body;
         check(key, "");
         if (key.equals(ENGINE)) {
-            throw new BadRequestException(RequestErrors.LABEL_FIXED.text(ENGINE), 0);
+            throw new BadRequestException(new ApiException(RequestErrors.LABEL_FIXED, ENGINE));
         }
         return changed(
                 changes.deleteLabel(id, key),

@@ -1,5 +1,6 @@
 package org.pdtoolkit.pdapi.http.store;
 
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -7,6 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.pdtoolkit.cluster.store.StoreStatus;
 import org.pdtoolkit.pdapi.http.ClusterEndpoints;
+import org.pdtoolkit.schedule.recovery.UnregisteredStores;
 import org.pdtoolkit.units.ByteSize;
 import org.pdtoolkit.units.GoDuration;
 import org.pdtoolkit.wire.metapb.Store;
@@ -29,6 +31,14 @@ final class StoreJson {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("store", meta(store.meta(), store.stateName()));
         json.put("status", status(store));
+        return json;
+    }
+
+    static Map<String, Object> of(UnregisteredStores.Entry store) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("id", new BigInteger(Long.toUnsignedString(store.id())));
+        json.put("connected", store.connected());
+        json.put("region_count", (long) store.peers());
         return json;
     }
 

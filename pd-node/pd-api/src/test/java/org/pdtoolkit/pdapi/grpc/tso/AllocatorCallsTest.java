@@ -127,7 +127,10 @@ class AllocatorCallsTest {
                 PDGrpc.newBlockingStub(channel).getMembers(GetMembersRequest.getDefaultInstance());
         assertEquals(2, members.getTsoAllocatorLeadersCount());
         assertEquals(leader.id(), members.getTsoAllocatorLeadersOrThrow("dc-1").getMemberId());
-        assertEquals(0, members.getTsoAllocatorLeadersOrThrow("dc-2").getMemberId());
+        // dc-2 has no holder, so a member with a URL stands in.
+        assertEquals(
+                leader.clientUrls(),
+                members.getTsoAllocatorLeadersOrThrow("dc-2").getClientUrlsList());
     }
 
     /**

@@ -12,12 +12,9 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.cluster.record.ConfigRecords;
-import org.pdtoolkit.cluster.rule.AffinityRecords;
+import org.pdtoolkit.cluster.assembly.ClusterReaders;
 import org.pdtoolkit.cluster.rule.AffinityRequests;
-import org.pdtoolkit.cluster.rule.LabelRecords;
 import org.pdtoolkit.cluster.rule.LabelRequests;
-import org.pdtoolkit.cluster.rule.RuleRecords;
 import org.pdtoolkit.cluster.rule.RuleRequests;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.cluster.support.ScriptedScheduling;
@@ -37,12 +34,7 @@ final class RuleFixture {
     static final String LABELS = "v1/config/region-label/rules";
     static final String AFFINITY = "v2/affinity-groups";
 
-    final ScriptedScheduling store =
-            new ScriptedScheduling(
-                    new ConfigRecords(),
-                    new RuleRecords(),
-                    new LabelRecords(() -> NOW),
-                    new AffinityRecords());
+    final ScriptedScheduling store = new ScriptedScheduling(new ClusterReaders(() -> NOW));
     final Cluster cluster = store.scheduling.cluster();
     private final Router router = new Router();
 

@@ -119,6 +119,18 @@ class RecoveryEndpointsTest {
     }
 
     @Test
+    void anUnregisteredStoreBlocksTheRecoveryUntilItIsDeclaredFailed() {
+        stores.onUnregisteredHeartbeat(9);
+        String refusal = answer("POST", "", "{\"stores\":[2,3]}");
+        assertTrue(refusal.contains("PD has no record of stores 9,"), refusal);
+        assertFalse(stores.removed(3));
+
+        cluster.scheduling.cluster().now(90_000);
+        assertEquals(ACCEPTED, answer("POST", "", "{\"stores\":[2,3,9]}"));
+        assertTrue(stores.removed(9));
+    }
+
+    @Test
     void storesGetPlansOnTheirHeartbeats() {
         assertEquals(ACCEPTED, answer("POST", "", "{\"stores\":[2,3]}"));
         assertTrue(stores.removed(2) && stores.removed(3));

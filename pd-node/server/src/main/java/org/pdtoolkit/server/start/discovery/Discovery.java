@@ -3,6 +3,7 @@ package org.pdtoolkit.server.start.discovery;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.config.DiscoverySettings;
@@ -10,6 +11,7 @@ import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.member.start.ClusterIdentity;
 import org.pdtoolkit.member.start.InitialCluster;
 import org.pdtoolkit.member.start.NodeStartException;
+import org.pdtoolkit.member.start.RetriableStartException;
 
 /** Determines the initial cluster, from the static list or with the configured discovery method. */
 public final class Discovery {
@@ -28,7 +30,10 @@ public final class Discovery {
      * @throws NodeStartException if this node cannot bootstrap a cluster for another reason
      */
     public InitialCluster initialCluster() {
-        InitialCluster found = config.discovery().map(this::discover).orElseGet(this::configured);
+        InitialCluster found =
+                config.discovery()
+                        .map(settings -> retriable(() -> discover(settings)))
+                        .orElseGet(this::configured);
         List<String> problems = config.bootstrapProblems(found.members());
         if (!problems.isEmpty()) {
             throw new NodeStartException(String.join("; ", problems));
@@ -45,7 +50,7 @@ public final class Discovery {
     public List<String> peerUrls() {
         Map<String, List<String>> initialMembers =
                 config.discovery()
-                        .map(this::discoverWithoutRegistering)
+                        .map(settings -> retriable(() -> discoverWithoutRegistering(settings)))
                         .orElseGet(config::initialCluster);
         return initialMembers.values().stream().flatMap(List::stream).toList();
     }
@@ -59,6 +64,17 @@ public final class Discovery {
             LOG.warn(
                     "discovery is ignored: the data directory is already initialized: data-dir={}",
                     config.dataDir());
+        }
+    }
+
+    /** Marks failures as retriable, because the registry or the DNS records may be set up later. */
+    private static <T> T retriable(Supplier<T> lookup) {
+        try {
+            return lookup.get();
+        } catch (ClusterFullException e) {
+            throw e;
+        } catch (NodeStartException e) {
+            throw new RetriableStartException(e.getMessage(), e);
         }
     }
 

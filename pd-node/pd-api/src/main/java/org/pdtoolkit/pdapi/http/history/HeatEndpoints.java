@@ -1,0 +1,114 @@
+package org.pdtoolkit.pdapi.http.history;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.heat.HeatHistory;
+import org.pdtoolkit.net.port.HttpCall;
+import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.rest.HttpResponses;
+import org.pdtoolkit.net.rest.Router;
+import org.pdtoolkit.net.work.BackgroundPool;
+import org.pdtoolkit.pdapi.http.ClusterRoutes;
+import org.pdtoolkit.schedule.heat.HeatRange;
+import org.pdtoolkit.schedule.heat.HeatSample;
+import org.pdtoolkit.schedule.heat.Overlay;
+import org.pdtoolkit.schedule.region.KeySpan;
+
+/**
+ * Serves {@code GET /pd/api/v1/history/heat}: the load by key range that this member sampled while
+ * it was the PD leader. It needs neither a leader nor a quorum. All parameters are optional.
+ *
+ * <pre>
+ * since, until          Unix milliseconds; samples that overlap this period
+ * start_key, end_key    hex; ranges that overlap this range
+ *
+ * {"member": "pd1", "now": 1700000069000, "keys": ["", "7480"],
+ *  "samples": [{"since": 1700000000000, "until": 1700000060000,
+ *               "ranges": [[0, 12, 2048, 0, 1], [1, 1, 8388608, 512, 1]]}],
+ *  "periods": [...], "gaps": [...]}
+ * </pre>
+ *
+ * <p>A range is the index of its start key in {@code keys}, and then the fields of {@link
+ * HeatRange}: regions, write, read, and 1 if it is complete. {@link HeatHistory} limits the number
+ * of samples, and {@link EventEndpoints} describes {@code periods} and {@code gaps}.
+ */
+public final class HeatEndpoints implements HttpEndpoints {
+    private static final HexFormat HEX = HexFormat.of().withUpperCase();
+
+    private final String member;
+    private final HeatHistory history;
+    private final BackgroundPool queries;
+    private final LongSupplier wallMillis;
+
+    public HeatEndpoints(
+            String member, HeatHistory history, BackgroundPool queries, LongSupplier wallMillis) {
+        this.member = member;
+        this.history = history;
+        this.queries = queries;
+        this.wallMillis = wallMillis;
+    }
+
+    @Override
+    public void addTo(Router router) {
+        new ClusterRoutes(router, () -> true).addUnchecked("GET", "/history/heat", this::heat);
+    }
+
+    private CompletionStage<HttpReply> heat(HttpCall call, List<String> variables) {
+        HistoryParameters given = new HistoryParameters(call);
+        long since = given.since();
+        long until = given.until();
+        KeySpan keys = new KeySpan(key(given, "start_key"), key(given, "end_key"));
+        return queries.submit(
+                () -> {
+                    HeatHistory.Result result = history.read(since, until, keys);
+                    return HttpResponses.json(json -> write(json, result));
+                });
+    }
+
+    private static Bytes key(HistoryParameters given, String name) {
+        return given.value(name, "a key in hex", hex -> Bytes.wrap(HEX.parseHex(hex)), Bytes.EMPTY);
+    }
+
+    private void write(JsonGenerator json, HeatHistory.Result result) throws IOException {
+        Map<Bytes, Integer> indexes = new HashMap<>();
+        json.writeStartObject();
+        json.writeStringField("member", member);
+        json.writeNumberField("now", wallMillis.getAsLong());
+        json.writeArrayFieldStart("keys");
+        for (Bytes key : Overlay.keys(result.samples())) {
+            indexes.put(key, indexes.size());
+            json.writeString(HEX.formatHex(key.toArray()));
+        }
+        json.writeEndArray();
+        json.writeArrayFieldStart("samples");
+        for (HeatSample sample : result.samples()) {
+            json.writeStartObject();
+            json.writeNumberField("since", sample.since());
+            json.writeNumberField("until", sample.until());
+            json.writeArrayFieldStart("ranges");
+            for (HeatRange range : sample.ranges()) {
+                long[] fields = {
+                    indexes.get(range.start()),
+                    range.regions(),
+                    range.write(),
+                    range.read(),
+                    range.complete() ? 1 : 0
+                };
+                json.writeArray(fields, 0, fields.length);
+            }
+            json.writeEndArray();
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+        CoverageJson.writeFields(json, result.coverage());
+        json.writeEndObject();
+    }
+}

@@ -1,0 +1,71 @@
+package org.pdtoolkit.server;
+
+import java.util.List;
+import org.pdtoolkit.cluster.history.FileHistory;
+import org.pdtoolkit.cluster.history.History;
+import org.pdtoolkit.cluster.history.HistoryEvent;
+import org.pdtoolkit.cluster.history.StoredClusterId;
+import org.pdtoolkit.config.NodeConfig;
+import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.work.BackgroundPool;
+import org.pdtoolkit.pdapi.http.history.EventEndpoints;
+import org.pdtoolkit.pdapi.metrics.HistoryMetrics;
+
+/** Wires up this member's history and the endpoint for its events. */
+final class HistoryWiring implements Wiring {
+    private final NodeContext node;
+    private final FileHistory history;
+    private final BackgroundPool queries = new BackgroundPool("history-read", 2, 32);
+
+    HistoryWiring(NodeContext node) {
+        this.node = node;
+        NodeConfig config = node.config();
+        history =
+                new FileHistory(
+                        config.dataDir(),
+                        new FileHistory.Limits(
+                                config.historySizeBytes(), config.historyRetentionMillis()),
+                        new StoredClusterId(node.runtime().kv()),
+                        SystemClock.INSTANCE);
+        HistoryMetrics.register(node.metrics(), history.stats(), config.historySizeBytes());
+    }
+
+    History history() {
+        return history;
+    }
+
+    /** Returns the pool for {@link History#scan}. */
+    BackgroundPool queries() {
+        return queries;
+    }
+
+    @Override
+    public List<HttpEndpoints> endpoints() {
+        String name = node.config().name();
+        return List.of(
+                new EventEndpoints(name, history, queries, SystemClock.INSTANCE::wallMillis));
+    }
+
+    @Override
+    public void start() {
+        record("started");
+        history.start();
+    }
+
+    @Override
+    public void stop() {
+        record("stopped");
+    }
+
+    private void record(String change) {
+        long now = SystemClock.INSTANCE.wallMillis();
+        history.record(HistoryEvent.ofMember(now, node.config().name(), change));
+    }
+
+    /** Stops last, so that the events at the end of the leader's term are stored. */
+    @Override
+    public void close() {
+        history.stop();
+        queries.close();
+    }
+}

@@ -1,0 +1,127 @@
+package org.pdtoolkit.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.pdtoolkit.server.ReleasedCluster.at;
+import static org.pdtoolkit.server.ReleasedCluster.list;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.tools.storage.Tool;
+import org.pdtoolkit.wire.JsonTree;
+
+/** Follows a real node's event history through the procedures that change its data directory. */
+@Tag("slow")
+@Timeout(300)
+class HistoryDataTest {
+    private static final Path RELEASE = Path.of("src/test/testdata/released/0.3.0");
+    private static final String EVENTS = "/pd/api/v1/history/events?kind=member";
+    private static final String HOT_PEER =
+            """
+            {"update_time":%s,"region_id":%s,"peer_id":3,"store_id":1,"is_leader":true,\
+            "is_learner":false,"hot_region_type":"write","hot_degree":4,"flow_bytes":262144.5,\
+            "flow_cpu":0.5,"key_rate":256.5,"query_rate":1.5,"start_key":"","end_key":"7480"}""";
+
+    @TempDir private Path folder;
+
+    /** Returns the times at which the node has started, as far as its history has them. */
+    static List<Object> starts(SingleNode node) {
+        return list(node.get(EVENTS), "events").stream()
+                .filter(event -> at(event, "text").equals("member pd1 started"))
+                .map(event -> at(event, "time"))
+                .toList();
+    }
+
+    /** Returns the starts, once the node has opened its history. */
+    private static List<Object> awaitStarts(SingleNode node) {
+        RepairCluster.await(() -> !starts(node).isEmpty());
+        return starts(node);
+    }
+
+    @Test
+    void theHistorySurvivesAConversionAForcedClusterAndARestore() throws Exception {
+        Path data = folder.resolve("data");
+        Tool.runOk("import", RELEASE.resolve("export.bin"), "--data-dir", data, "--to", "file");
+        List<Object> hotPeers = writeReleasedHotRegions(data);
+        List<Object> first;
+        try (SingleNode node = new SingleNode(data, "file")) {
+            first = awaitStarts(node);
+            assertEquals(1, first.size());
+        }
+
+        Path converted = folder.resolve("converted");
+        Tool.runOk("convert", data, "--to", "h2", "--output", converted);
+        try (SingleNode node = new SingleNode(converted, "h2", "--force-new-cluster")) {
+            assertEquals(2, awaitStarts(node).size());
+            assertTrue(starts(node).containsAll(first));
+            assertTrue(hotPeers.equals(hotHistory(node)), "the hot peers of 0.3.0 differ");
+        }
+
+        Path restored = restore();
+        Files.move(converted.resolve("history"), restored.resolve("history"));
+        try (SingleNode node = new SingleNode(restored, "file")) {
+            assertEquals(3, awaitStarts(node).size());
+            assertTrue(starts(node).containsAll(first));
+            assertEquals(List.of(), list(node.get(EVENTS), "gaps"));
+        }
+    }
+
+    /** Writes more hot peers than fit on one page, so that the response is streamed. */
+    private static List<Object> writeReleasedHotRegions(Path data) throws IOException {
+        LocalDate day = LocalDate.now(ZoneOffset.UTC).minusDays(1);
+        long midnight = day.atStartOfDay(ZoneOffset.UTC).toInstant().toEpochMilli();
+        List<String> lines = new ArrayList<>();
+        for (int i = 0; i < 12_000; i++) {
+            lines.add(HOT_PEER.formatted(midnight + i / 4_000, i));
+        }
+        Path directory = Files.createDirectory(data.resolve("hot-regions"));
+        Files.write(directory.resolve(day + ".jsonl"), lines);
+        return lines.stream().map(line -> JsonTree.parse(Bytes.utf8(line))).toList();
+    }
+
+    private static List<?> hotHistory(SingleNode node) throws IOException, InterruptedException {
+        String query =
+                "{\"end_time\":%s,\"is_leaders\":[true],\"is_learners\":[false]}"
+                        .formatted(Long.MAX_VALUE);
+        HttpRequest request =
+                HttpRequest.newBuilder(
+                                URI.create(node.url() + "/pd/api/v1/hotspot/regions/history"))
+                        .version(HttpClient.Version.HTTP_1_1)
+                        .header("PD-Allow-follower-handle", "true")
+                        .method("GET", HttpRequest.BodyPublishers.ofString(query))
+                        .build();
+        HttpResponse<String> response =
+                HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+        assertEquals(200, response.statusCode(), response.body());
+        return list(JsonTree.parse(Bytes.utf8(response.body())), "history_hot_region");
+    }
+
+    private Path restore() {
+        Path data = folder.resolve("restored");
+        String url = "http://127.0.0.1:27001";
+        Tool.Result result =
+                Tool.snapshot(
+                        "restore",
+                        RELEASE.resolve("snapshot.db"),
+                        "--name=pd1",
+                        "--data-dir=" + data,
+                        "--initial-cluster=pd1=" + url,
+                        "--advertise-peer-urls=" + url);
+        assertEquals(0, result.code(), result.err());
+        return data;
+    }
+}

@@ -1,0 +1,241 @@
+package org.pdtoolkit.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.pdtoolkit.config.ConfigLoader;
+import org.pdtoolkit.config.LoadResult;
+import org.pdtoolkit.config.NodeConfig;
+import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.member.NodeRuntime;
+import org.pdtoolkit.member.peer.Loopback;
+import org.pdtoolkit.member.start.NodeStartException;
+import org.pdtoolkit.tools.certs.CertsCommand;
+import org.pdtoolkit.tools.storage.Tool;
+
+/** Tests the lists that {@code --join} accepts, with complete nodes in this process. */
+@Tag("slow")
+@Timeout(120)
+class JoinUrlsTest {
+    /** Stands for an address in a flag, such as {@code <pd1-peer>}. */
+    private static final Pattern ADDRESS = Pattern.compile("<[a-z0-9-]+>");
+
+    @TempDir Path folder;
+
+    private final Map<String, String> addresses = new ConcurrentHashMap<>();
+    private final Map<String, PdNode> nodes = new ConcurrentHashMap<>();
+    private final Map<String, NodeRuntime> runtimes = new ConcurrentHashMap<>();
+    private String scheme = "http";
+
+    @AfterEach
+    void stop() {
+        nodes.values().forEach(PdNode::close);
+    }
+
+    private List<String> flags(String name, String... more) {
+        List<String> flags = new ArrayList<>(List.of(more));
+        flags.add("--name=" + name);
+        flags.add("--data-dir=" + folder.resolve(name));
+        flags.add("--client-urls=%s://<%s-client>".formatted(scheme, name));
+        flags.add("--peer-urls=%s://<%s-peer>".formatted(scheme, name));
+        flags.addAll(List.of("--etcd-only", "--strict-reconfig-check=false"));
+        if (scheme.equals("https")) {
+            flags.add("--cacert=" + folder.resolve("tls/ca.pem"));
+            flags.add("--cert=" + folder.resolve("tls/pd.pem"));
+            flags.add("--key=" + folder.resolve("tls/pd-key.pem"));
+        }
+        flags.replaceAll(flag -> ADDRESS.matcher(flag).replaceAll(found -> address(found.group())));
+        return flags;
+    }
+
+    private String address(String name) {
+        return addresses.computeIfAbsent(
+                name, unused -> "127.0.0.1:" + Loopback.candidate().getPort());
+    }
+
+    private void start(String name, String... more) {
+        LoadResult loaded = ConfigLoader.load(flags(name, more).toArray(String[]::new), Map.of());
+        NodeConfig config =
+                assertInstanceOf(LoadResult.Start.class, loaded, loaded::toString).config();
+        nodes.put(
+                name,
+                PdNode.start(
+                        config,
+                        context -> {
+                            runtimes.put(name, context.runtime());
+                            return NodeWiring.of(context);
+                        },
+                        failure -> {}));
+    }
+
+    private int membersOf(String name) {
+        runtimes.get(name).ready().join();
+        return runtimes.get(name).consensus().members().size();
+    }
+
+    /** The second member starts at once, so the first may not have published its URLs yet. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    http  | http://<pd1-peer>
+                    http  | http://<dead>,http://<pd1-peer>,http://<dead-too>
+                    http  | http://<pd1-peer>,http://<pd1-client>,http://<dead>
+                    http  | http://<pd2-client>,http://<pd2-peer>,<pd1-client>,<pd1-client>
+                    https | https://<dead>,<pd1-peer>
+                    """)
+    void aMemberJoins(String urlScheme, String join) {
+        scheme = urlScheme;
+        if (scheme.equals("https")) {
+            String[] init = {"init", folder.resolve("tls").toString(), "--member", "pd=127.0.0.1"};
+            assertEquals(0, CertsCommand.run(init, System.out, System.err));
+        }
+        start("pd1");
+        start("pd2", "--join=" + join);
+
+        assertEquals(2, membersOf("pd2"));
+        assertEquals(runtimes.get("pd1").raftClusterId(), runtimes.get("pd2").raftClusterId());
+    }
+
+    @Test
+    void simultaneousJoinsAllBecomeVoters() {
+        start("pd1");
+        List<String> names = List.of("pd2", "pd3", "pd4");
+
+        names.stream()
+                .map(
+                        name ->
+                                CompletableFuture.runAsync(
+                                        () -> start(name, "--join=http://<pd1-client>"),
+                                        task -> new Thread(task).start()))
+                .toList()
+                .forEach(CompletableFuture::join);
+
+        names.forEach(this::membersOf);
+        assertEquals(List.of("pd1", "pd2", "pd3", "pd4"), voters());
+    }
+
+    @Test
+    void aJoinWithAWrongUrlKeepsTheQuorumAndSucceedsWhenCorrected() {
+        start("pd1");
+        start("pd2", "--join=http://<pd1-client>", "--advertise-peer-urls=http://<dead>");
+        assertEquals(List.of("pd1"), voters());
+        nodes.remove("pd2").close();
+
+        start("pd2", "--join=http://<pd1-client>");
+
+        assertEquals(2, membersOf("pd2"));
+        assertEquals(List.of("pd1", "pd2"), voters());
+    }
+
+    @Test
+    void aLearnerThatAnAdministratorAddedIsReadyAsALearner() {
+        start("pd1");
+        membersOf("pd1");
+        runtimes.get("pd1").members().add(List.of("http://" + address("<pd2-peer>")), true).join();
+
+        start("pd2", "--join=http://<pd1-client>");
+
+        assertEquals(2, membersOf("pd2"));
+        assertEquals(List.of("pd1"), voters());
+    }
+
+    /** Reads linearizably, which needs a quorum. */
+    private List<String> voters() {
+        return runtimes.get("pd1").members().list(true).join().stream()
+                .filter(member -> !member.learner())
+                .map(Member::name)
+                .sorted()
+                .toList();
+    }
+
+    @Test
+    void aPeerUrlNeverLeadsToAnotherCluster() {
+        start("other");
+        start("pd1", "--advertise-client-urls=http://<other-client>");
+
+        String message = refusal("--join=http://<pd1-peer>");
+
+        assertTrue(message.contains("belongs to another cluster"), message);
+        assertEquals(1, membersOf("other"));
+    }
+
+    @Test
+    void aListWithoutAnotherLiveMemberIsRefused() {
+        assertTrue(refusal("--join=<pd2-peer>,<pd2-client>").startsWith("join self is forbidden"));
+        assertTrue(refusal("--join=<dead>").startsWith("cannot join http://" + address("<dead>")));
+    }
+
+    /** The client port is a real member's. Its advertised peer port responds as etcd's does. */
+    @Test
+    void aClusterOfPdServerIsRefusedAndStaysUnchanged() throws IOException {
+        HttpServer peer =
+                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        String url = "http://127.0.0.1:" + peer.getAddress().getPort();
+        peer.createContext(
+                "/",
+                exchange -> {
+                    String id = Long.toHexString(runtimes.get("pd1").raftClusterId());
+                    exchange.getResponseHeaders().set("X-Etcd-Cluster-ID", id);
+                    exchange.sendResponseHeaders(200, 0);
+                    exchange.getResponseBody().write("[]".getBytes(StandardCharsets.UTF_8));
+                    exchange.close();
+                });
+        peer.start();
+        try {
+            start("pd1", "--advertise-peer-urls=" + url);
+            membersOf("pd1");
+            String message = refusal("--join=http://<pd1-client>");
+            assertTrue(message.contains("runs pd-server"), message);
+
+            Path data = Files.createDirectories(folder.resolve("pd3"));
+            List<Object> words = new ArrayList<>(List.of("repair", data, "--"));
+            words.addAll(flags("pd3", "--join=http://<pd1-client>"));
+            Tool.Result repair = Tool.run(words.toArray());
+            assertTrue(repair.err().contains("runs pd-server"), repair.err());
+            assertEquals(1, membersOf("pd1"));
+        } finally {
+            peer.stop(0);
+        }
+    }
+
+    private String refusal(String join) {
+        return assertThrows(NodeStartException.class, () -> start("pd2", join)).getMessage();
+    }
+
+    @Test
+    void aRepairFindsTheClusterThroughAPeerUrlInJoin() throws IOException {
+        start("pd1");
+        membersOf("pd1");
+        Path data = Files.createDirectory(folder.resolve("pd2"));
+        List<Object> words = new ArrayList<>(List.of("repair", data, "--"));
+        words.addAll(flags("pd2", "--join=http://<pd1-peer>"));
+
+        Tool.runOk(words.toArray());
+
+        assertEquals(2, membersOf("pd1"));
+    }
+}
