@@ -83,30 +83,6 @@
       <fileMode>0644</fileMode>
     </fileSet>
     <fileSet>
-      <directory>${dist.root}/man</directory>
-      <outputDirectory>share/man/man1</outputDirectory>
-      <includes>
-        <include>*.1</include>
-      </includes>
-      <fileMode>0644</fileMode>
-    </fileSet>
-    <fileSet>
-      <directory>${dist.root}/man</directory>
-      <outputDirectory>share/man/man5</outputDirectory>
-      <includes>
-        <include>*.5</include>
-      </includes>
-      <fileMode>0644</fileMode>
-    </fileSet>
-    <fileSet>
-      <directory>${dist.root}/man</directory>
-      <outputDirectory>share/man/man8</outputDirectory>
-      <includes>
-        <include>*.8</include>
-      </includes>
-      <fileMode>0644</fileMode>
-    </fileSet>
-    <fileSet>
       <directory>${dist.root}/scripts/systemd/examples</directory>
       <outputDirectory>share/pd-toolkit/examples</outputDirectory>
       <fileMode>0644</fileMode>
@@ -114,11 +90,6 @@
     <fileSet>
       <directory>monitoring</directory>
       <outputDirectory>share/pd-toolkit/monitoring</outputDirectory>
-      <fileMode>0644</fileMode>
-    </fileSet>
-    <fileSet>
-      <directory>${dist.root}/pd-node/docs</directory>
-      <outputDirectory>share/doc/pd-toolkit</outputDirectory>
       <fileMode>0644</fileMode>
     </fileSet>
   </fileSets>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>org.pdtoolkit</groupId>
     <artifactId>pd-node</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.4.0</version>
     <relativePath>../pom.xml</relativePath>
   </parent>
 
@@ -51,11 +51,11 @@
       </properties>
     </profile>
     <profile>
-      <!-- The quick mode of scripts/test builds no packages. -->
+      <!-- Only scripts/package and the guides part of scripts/test build the packages. -->
       <id>packages</id>
       <activation>
         <property>
-          <name>!quick</name>
+          <name>packages</name>
         </property>
       </activation>
       <build>
@@ -74,6 +74,8 @@
                   <arguments>
                     <argument>${dist.generated}</argument>
                     <argument>${dist.architecture}</argument>
+                    <argument>${project.version}</argument>
+                    <argument>${project.build.outputTimestamp}</argument>
                   </arguments>
                 </configuration>
               </execution>
@@ -153,7 +155,7 @@
                   <skipPOMs>false</skipPOMs>
                   <attach>false</attach>
                   <controlDir>${project.basedir}/deb</controlDir>
-                  <deb>[[buildDir]]/pd-toolkit_[[version]]_${dist.architecture}.deb</deb>
+                  <deb>${project.build.directory}/pd-toolkit_${project.version}_${dist.architecture}.deb</deb>
                   <dataSet>
                     <data>
                       <type>archive</type>
@@ -165,6 +167,18 @@
                         <prefix>/usr</prefix>
                         <user>root</user>
                         <group>root</group>
+                      </mapper>
+                    </data>
+                    <data>
+                      <type>directory</type>
+                      <src>${dist.generated}/deb</src>
+                      <mapper>
+                        <type>perm</type>
+                        <prefix>/usr/share</prefix>
+                        <user>root</user>
+                        <group>root</group>
+                        <filemode>644</filemode>
+                        <dirmode>755</dirmode>
                       </mapper>
                     </data>
                     <data>

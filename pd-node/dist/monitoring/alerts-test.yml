@@ -16,6 +16,25 @@ tests:
         exp_samples:
           - {labels: '{alertname="PdNoLeader"}', value: 1}
 
+  - name: PdNoLeader (a cluster of the same name in another namespace has a leader)
+    interval: 1m
+    input_series:
+      - series: 'up{job="test-main-pd",cluster="main",instance="main-pd-0"}'
+        values: '1x90'
+      - series: 'up{job="prod-main-pd",cluster="main",instance="main-pd-0"}'
+        values: '1x90'
+      - series: 'service_member_role{job="prod-main-pd",cluster="main",instance="main-pd-0"}'
+        values: '1x90'
+      - series: 'up{job="prod-main-tikv",cluster="main",instance="main-tikv-0"}'
+        values: '0x90'
+      - series: 'up{job="blackbox-pd",instance="pd1"}'
+        values: '0x90'
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 60m
+        exp_samples:
+          - {labels: '{alertname="PdNoLeader",job="test-main-pd"}', value: 1}
+
   - name: PdMemberDown (the only member)
     interval: 1m
     input_series:
@@ -223,7 +242,7 @@ tests:
       - alertname: PdStoreUnreachable
         eval_time: 60m
         exp_alerts:
-          - exp_labels: {cluster: main, store: "4", severity: critical}
+          - exp_labels: {job: pd, cluster: main, store: "4", severity: critical}
             exp_annotations:
               summary: Store 4 of cluster main sends no heartbeats.
               next_step: Run pdctl explain store 4. If most stores are down, see lost-quorum.md.
@@ -271,6 +290,25 @@ tests:
         eval_time: 60m
         exp_samples:
           - {labels: '{alertname="PdSchedulingHalted"}', value: 1}
+
+  - name: PdGcBehind
+    interval: 1m
+    input_series:
+      - series: 'pd_gc_lag_seconds{job="pd",cluster="main",instance="pd1",keyspace="none",holder="ticdc"}'
+        values: '777600x90'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 60m
+        exp_samples:
+          - {labels: '{alertname="PdGcBehind"}', value: 1}
+    alert_rule_test:
+      - alertname: PdGcBehind
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {job: pd, cluster: main, keyspace: none, holder: ticdc, severity: warning}
+            exp_annotations:
+              summary: GC in cluster main (keyspace none) is 9d 0h 0m 0s behind, held by ticdc.
+              next_step: Run pdctl doctor, which names the service, barrier or transaction.
 
   - name: values just inside the limits, and faults that are over, raise nothing
     interval: 1m
@@ -333,6 +371,8 @@ tests:
         values: '7x40 0x50'
       - series: 'pd_cluster_progress{job="pd",cluster="main",instance="pd1",store="4",action="removing"}'
         values: '0+0.01x90'
+      - series: 'pd_gc_lag_seconds{job="pd",cluster="main",instance="pd1",keyspace="none",holder="gc_worker"}'
+        values: '86400x90'
       - series: 'pd_scheduling_allowance_status{job="pd",cluster="main",instance="pd1",kind="halt-scheduling"}'
         values: '0x90'
     promql_expr_test:

@@ -1,10 +1,14 @@
-# Alert rules for the job "pd" of prometheus.yml. The guides that they name are in docs/guides.
+# Alert rules for the job "pd" of prometheus.yml and for tidb-operator's jobs, NAMESPACE-CLUSTER-pd.
+# They group by job and cluster, because two namespaces may have clusters of the same name.
+# The guides that they name are in docs/guides.
 # Test a change with: promtool test rules alerts-test.yml
 groups:
   - name: pd-members
     rules:
       - alert: PdNoLeader
-        expr: count by (cluster) (up{job="pd"}) unless on (cluster) service_member_role{job="pd"} == 1
+        expr: |
+          count by (job, cluster) (up{job=~"pd|.+-.+-pd"})
+          unless on (job, cluster) service_member_role{job=~"pd|.+-.+-pd"} == 1
         for: 1m
         labels:
           severity: critical
@@ -13,7 +17,7 @@ groups:
           next_step: "Run pdctl recover; see lost-quorum.md."
 
       - alert: PdMemberDown
-        expr: up{job="pd"} == 0
+        expr: up{job=~"pd|.+-.+-pd"} == 0
         for: 2m
         labels:
           severity: critical
@@ -22,7 +26,7 @@ groups:
           next_step: "Run pdctl health. If the machine is lost, see replace-a-member.md."
 
       - alert: PdMemberWithoutRaftLeader
-        expr: etcd_server_has_leader{job="pd"} == 0
+        expr: etcd_server_has_leader{job=~"pd|.+-.+-pd"} == 0
         for: 1m
         labels:
           severity: critical
@@ -31,7 +35,7 @@ groups:
           next_step: "Run pdctl health. If most members are down, see lost-quorum.md."
 
       - alert: PdPeerDisconnected
-        expr: etcd_network_active_peers{job="pd"} == 0
+        expr: etcd_network_active_peers{job=~"pd|.+-.+-pd"} == 0
         for: 5m
         labels:
           severity: warning
@@ -40,7 +44,7 @@ groups:
           next_step: "Run pdctl doctor. The logs of both members name a TLS mistake; see tls.md."
 
       - alert: PdFrequentElections
-        expr: max by (cluster) (increase(etcd_server_leader_changes_seen_total{job="pd"}[15m])) > 5
+        expr: max by (job, cluster) (increase(etcd_server_leader_changes_seen_total{job=~"pd|.+-.+-pd"}[15m])) > 5
         labels:
           severity: warning
         annotations:
@@ -48,7 +52,7 @@ groups:
           next_step: "Run pdctl doctor to check the disks and the network; see sizing.md."
 
       - alert: PdLearnerNotPromoted
-        expr: etcd_server_is_learner{job="pd"} == 1
+        expr: etcd_server_is_learner{job=~"pd|.+-.+-pd"} == 1
         for: 30m
         labels:
           severity: warning
@@ -57,7 +61,7 @@ groups:
           next_step: "Run pdctl member promote NAME; see replace-a-member.md."
 
       - alert: PdCertificateExpiresSoon
-        expr: min by (cluster, instance) (pd_tls_certificate_expiry_timestamp_seconds{job="pd"}) - time() < 30 * 86400
+        expr: min by (job, cluster, instance) (pd_tls_certificate_expiry_timestamp_seconds{job=~"pd|.+-.+-pd"}) - time() < 30 * 86400
         labels:
           severity: warning
         annotations:
@@ -66,8 +70,9 @@ groups:
 
       - alert: PdInternalErrors
         expr: |
-          increase(pd_internal_errors_total{job="pd"}[15m]) > 0
-          or (pd_internal_errors_total{job="pd"} unless pd_internal_errors_total{job="pd"} offset 15m)
+          increase(pd_internal_errors_total{job=~"pd|.+-.+-pd"}[15m]) > 0
+          or (pd_internal_errors_total{job=~"pd|.+-.+-pd"}
+            unless pd_internal_errors_total{job=~"pd|.+-.+-pd"} offset 15m)
         labels:
           severity: warning
         annotations:
@@ -75,7 +80,7 @@ groups:
           next_step: "Run pdctl doctor, and report the stack trace from the log of that member."
 
       - alert: PdInvalidRecords
-        expr: pd_invalid_records{job="pd"} > 0
+        expr: pd_invalid_records{job=~"pd|.+-.+-pd"} > 0
         for: 5m
         labels:
           severity: warning
@@ -86,7 +91,7 @@ groups:
   - name: pd-resources
     rules:
       - alert: PdSlowDisk
-        expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket{job="pd"}[5m])) > 0.1
+        expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket{job=~"pd|.+-.+-pd"}[5m])) > 0.1
         for: 10m
         labels:
           severity: warning
@@ -95,7 +100,7 @@ groups:
           next_step: "Give the member a faster disk of its own; see sizing.md."
 
       - alert: PdDiskAlmostFull
-        expr: pd_data_dir_available_bytes{job="pd"} / pd_data_dir_capacity_bytes{job="pd"} < 0.1
+        expr: pd_data_dir_available_bytes{job=~"pd|.+-.+-pd"} / pd_data_dir_capacity_bytes{job=~"pd|.+-.+-pd"} < 0.1
         for: 5m
         labels:
           severity: critical
@@ -104,7 +109,7 @@ groups:
           next_step: "See full-disk.md."
 
       - alert: PdQuotaAlmostFull
-        expr: etcd_mvcc_db_total_size_in_use_in_bytes{job="pd"} / (etcd_server_quota_backend_bytes{job="pd"} > 0) > 0.8
+        expr: etcd_mvcc_db_total_size_in_use_in_bytes{job=~"pd|.+-.+-pd"} / (etcd_server_quota_backend_bytes{job=~"pd|.+-.+-pd"} > 0) > 0.8
         for: 10m
         labels:
           severity: warning
@@ -114,8 +119,8 @@ groups:
 
       - alert: PdHeapAlmostFull
         expr: |
-          min_over_time(jvm_memory_bytes_used{job="pd", area="heap"}[15m])
-          / jvm_memory_bytes_max{job="pd", area="heap"} > 0.85
+          min_over_time(jvm_memory_bytes_used{job=~"pd|.+-.+-pd", area="heap"}[15m])
+          / jvm_memory_bytes_max{job=~"pd|.+-.+-pd", area="heap"} > 0.85
         for: 5m
         labels:
           severity: warning
@@ -124,7 +129,7 @@ groups:
           next_step: "Raise the heap size; see sizing.md."
 
       - alert: PdRegionHeartbeatsShed
-        expr: rate(pd_region_reports_shed_total{job="pd"}[5m]) > 0
+        expr: rate(pd_region_reports_shed_total{job=~"pd|.+-.+-pd"}[5m]) > 0
         for: 15m
         labels:
           severity: warning
@@ -135,7 +140,7 @@ groups:
   - name: pd-timestamps
     rules:
       - alert: PdSlowTimestamps
-        expr: histogram_quantile(0.99, rate(pd_server_handle_tso_duration_seconds_bucket{job="pd"}[5m])) > 0.01
+        expr: histogram_quantile(0.99, rate(pd_server_handle_tso_duration_seconds_bucket{job=~"pd|.+-.+-pd"}[5m])) > 0.01
         for: 10m
         labels:
           severity: warning
@@ -144,7 +149,7 @@ groups:
           next_step: "Run pdctl doctor; see sizing.md."
 
       - alert: PdClockJumpedBack
-        expr: increase(pd_monitor_time_jump_back_total{job="pd"}[15m]) > 0
+        expr: increase(pd_monitor_time_jump_back_total{job=~"pd|.+-.+-pd"}[15m]) > 0
         labels:
           severity: warning
         annotations:
@@ -152,7 +157,7 @@ groups:
           next_step: "See clock-trouble.md."
 
       - alert: PdTimestampsAheadOfClock
-        expr: pd_cluster_tso_gap_millionseconds{job="pd"} < -10000
+        expr: pd_cluster_tso_gap_millionseconds{job=~"pd|.+-.+-pd"} < -10000
         for: 5m
         labels:
           severity: warning
@@ -163,7 +168,7 @@ groups:
   - name: pd-stores
     rules:
       - alert: PdStoreUnreachable
-        expr: max by (cluster, store) (pd_cluster_status{job="pd", type=~"store_(disconnected|unhealth|down)_count"}) == 1
+        expr: max by (job, cluster, store) (pd_cluster_status{job=~"pd|.+-.+-pd", type=~"store_(disconnected|unhealth|down)_count"}) == 1
         for: 2m
         labels:
           severity: critical
@@ -172,7 +177,7 @@ groups:
           next_step: "Run pdctl explain store {{ $labels.store }}. If most stores are down, see lost-quorum.md."
 
       - alert: PdStoreLowSpace
-        expr: pd_cluster_status{job="pd", type="store_low_space_count"} == 1
+        expr: pd_cluster_status{job=~"pd|.+-.+-pd", type="store_low_space_count"} == 1
         for: 5m
         labels:
           severity: warning
@@ -181,7 +186,7 @@ groups:
           next_step: "See full-disk.md."
 
       - alert: PdRegionsLackReplicas
-        expr: sum by (cluster) (pd_regions_status{job="pd", type=~"(miss|down)-peer-region-count"}) > 0
+        expr: sum by (job, cluster) (pd_regions_status{job=~"pd|.+-.+-pd", type=~"(miss|down)-peer-region-count"}) > 0
         for: 45m
         labels:
           severity: warning
@@ -190,7 +195,7 @@ groups:
           next_step: "Run pdctl doctor, which names the cause."
 
       - alert: PdDrainStuck
-        expr: changes(pd_cluster_progress{job="pd", action="removing"}[30m]) == 0
+        expr: changes(pd_cluster_progress{job=~"pd|.+-.+-pd", action="removing"}[30m]) == 0
         for: 15m
         labels:
           severity: warning
@@ -199,10 +204,19 @@ groups:
           next_step: "Run pdctl explain store {{ $labels.store }}; see drain-a-store.md."
 
       - alert: PdSchedulingHalted
-        expr: pd_scheduling_allowance_status{job="pd", kind="halt-scheduling"} == 1
+        expr: pd_scheduling_allowance_status{job=~"pd|.+-.+-pd", kind="halt-scheduling"} == 1
         for: 30m
         labels:
           severity: warning
         annotations:
           summary: "Scheduling is halted in cluster {{ $labels.cluster }}, so lost replicas are not replaced."
           next_step: "When the maintenance is over, run pdctl config set halt-scheduling false."
+
+      - alert: PdGcBehind
+        expr: max by (job, cluster, keyspace, holder) (pd_gc_lag_seconds{job=~"pd|.+-.+-pd"}) > 86400
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "GC in cluster {{ $labels.cluster }} (keyspace {{ $labels.keyspace }}) is {{ $value | humanizeDuration }} behind, held by {{ $labels.holder }}."
+          next_step: "Run pdctl doctor, which names the service, barrier or transaction."

@@ -8,7 +8,7 @@ rule_files:
   - alerts.yml
 
 scrape_configs:
-  # alerts.yml and dashboard.json select the job "pd" and group by the label "cluster".
+  # alerts.yml and dashboard.json select the job "pd" and distinguish clusters by the label "cluster".
   - job_name: pd
     # Without TLS, remove scheme and tls_config.
     scheme: https

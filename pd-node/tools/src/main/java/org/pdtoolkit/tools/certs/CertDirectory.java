@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import org.pdtoolkit.net.tls.PemFile;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFiles;
+import org.pdtoolkit.storage.support.FileAccess;
 import org.pdtoolkit.tools.storage.ExitCode;
 import org.pdtoolkit.tools.storage.OfflineException;
 
@@ -55,9 +56,9 @@ record CertDirectory(Path path) {
     }
 
     /** Loads the CA and checks that it can sign. */
-    Authority authority() {
+    Authority authority() throws IOException {
         for (Path file : List.of(certificateFile(CA), keyFile(CA))) {
-            if (!Files.exists(file)) {
+            if (!FileAccess.exists(file)) {
                 throw refusal(
                         file
                                 + " does not exist; give the directory that has the CA and its key,"

@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import org.pdtoolkit.net.tls.TlsFileException;
+import org.pdtoolkit.storage.support.FileAccess;
 import org.pdtoolkit.tools.storage.ExitCode;
 import org.pdtoolkit.tools.storage.OfflineCommand;
 import org.pdtoolkit.tools.storage.OfflineException;
@@ -35,6 +36,9 @@ abstract class DirectoryCommand extends OfflineCommand {
         try {
             run(new CertDirectory(path), streams().out());
         } catch (TlsFileException e) {
+            if (FileAccess.explain(e).isPresent()) {
+                throw e;
+            }
             throw new OfflineException(ExitCode.DAMAGED, e.getMessage());
         } catch (GeneralSecurityException e) {
             throw new OfflineException(ExitCode.FAILED, e.getMessage());

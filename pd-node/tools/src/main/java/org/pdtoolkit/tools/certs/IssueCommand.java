@@ -79,7 +79,7 @@ abstract class IssueCommand extends DirectoryCommand {
             footer = "Example: pd-node certs add tls --server tikv1=10.0.1.21 --client prometheus")
     static final class Add extends IssueCommand {
         @Override
-        Authority authority(CertDirectory directory, List<Subject> subjects) {
+        Authority authority(CertDirectory directory, List<Subject> subjects) throws IOException {
             if (subjects.isEmpty()) {
                 throw usageError("nothing to add; give --member, --server or --client");
             }

@@ -45,7 +45,8 @@ final class ClusterBootstrap {
             int zones,
             int emptyStores,
             boolean leadersOnFirst,
-            int slowStore) {}
+            int slowStore,
+            KeyFormat keys) {}
 
     private final PdSession pd;
     private final Plan plan;
@@ -135,9 +136,7 @@ final class ClusterBootstrap {
             return "is a tombstone; a new, empty store replaces it";
         }
         requireAccepted(store.number, answer);
-        store.stoppedAt = SimStore.ALIVE;
-        // A region that regains a peer or its quorum sends a heartbeat at once, as in TiKV.
-        world.reportAll();
+        world.restart(store, PdSession.millis());
         return "has restarted";
     }
 
@@ -193,8 +192,8 @@ final class ClusterBootstrap {
             Region.Builder meta =
                     Region.newBuilder()
                             .setId(id++)
-                            .setStartKey(DecimalKeys.boundary(i, count))
-                            .setEndKey(DecimalKeys.boundary(i + 1L, count))
+                            .setStartKey(plan.keys().boundary(i, count))
+                            .setEndKey(plan.keys().boundary(i + 1L, count))
                             .setRegionEpoch(epoch(1L + count, replicas));
             for (int replica = 0; replica < replicas; replica++) {
                 long store = firstStore + holder(i, replica, holders);

@@ -19,6 +19,8 @@ import org.pdtoolkit.wire.metapb.Peer;
 import org.pdtoolkit.wire.metapb.Region;
 import org.pdtoolkit.wire.pdpb.AskBatchSplitRequest;
 import org.pdtoolkit.wire.pdpb.AskBatchSplitResponse;
+import org.pdtoolkit.wire.pdpb.GetGCSafePointRequest;
+import org.pdtoolkit.wire.pdpb.GetGCSafePointResponse;
 import org.pdtoolkit.wire.pdpb.GetMembersRequest;
 import org.pdtoolkit.wire.pdpb.GetMembersResponse;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
@@ -28,6 +30,7 @@ import org.pdtoolkit.wire.pdpb.RegionHeartbeatResponse;
 import org.pdtoolkit.wire.pdpb.ReportBatchSplitRequest;
 import org.pdtoolkit.wire.pdpb.ReportBatchSplitResponse;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
+import org.pdtoolkit.wire.pdpb.ResponseHeader;
 import org.pdtoolkit.wire.pdpb.StoreHeartbeatRequest;
 import org.pdtoolkit.wire.pdpb.StoreHeartbeatResponse;
 import org.pdtoolkit.wire.pdpb.StoreReport;
@@ -47,7 +50,6 @@ final class PdSession implements SimCluster.Pd, AutoCloseable {
 
     private static final long RETRY_MILLIS = 100;
 
-    private static final long DOWN_AFTER_MILLIS = 10_000;
     private static final long BYTES_PER_MIB = 1 << 20;
 
     /** About 10,000 keys per MiB, which assumes 100-byte rows. */
@@ -69,6 +71,14 @@ final class PdSession implements SimCluster.Pd, AutoCloseable {
      */
     private int connection;
 
+    /** The last error response to each request of each store, so that it is logged only once. */
+    private final Map<String, String> errors = new HashMap<>();
+
+    private Consumer<String> errorLog = line -> {};
+
+    /** The first response that would have made TiKV exit, or null. */
+    private StoresException fatal;
+
     PdSession(List<String> urls, MemberChannels channels, Executor owner) {
         this.urls = urls;
         this.channels = channels;
@@ -78,6 +88,18 @@ final class PdSession implements SimCluster.Pd, AutoCloseable {
     void serve(SimCluster served) {
         world = served;
         recovery = new RecoveryExecutor(served);
+    }
+
+    /** Sets the listener for PD's error responses, which TiKV only logs. */
+    void onErrorResponse(Consumer<String> log) {
+        errorLog = log;
+    }
+
+    /** Throws if PD has sent a response that makes TiKV exit. */
+    void throwIfFailed() {
+        if (fatal != null) {
+            throw fatal;
+        }
     }
 
     boolean connected() {
@@ -249,6 +271,11 @@ final class PdSession implements SimCluster.Pd, AutoCloseable {
     private RegionHeartbeatRequest heartbeat(SimRegion region) {
         long seconds = System.currentTimeMillis() / 1_000;
         long now = millis();
+        long since =
+                region.lastHeartbeatSeconds == 0
+                        ? seconds - world.heartbeatSeconds()
+                        : region.lastHeartbeatSeconds;
+        region.lastHeartbeatSeconds = seconds;
         RegionHeartbeatRequest.Builder message =
                 RegionHeartbeatRequest.newBuilder()
                         .setHeader(header)
@@ -260,13 +287,15 @@ final class PdSession implements SimCluster.Pd, AutoCloseable {
                         .setApproximateKeys((long) (region.sizeMib * KEYS_PER_MIB))
                         .setBytesWritten((long) (region.written * BYTES_PER_MIB))
                         .setKeysWritten((long) (region.written * KEYS_PER_MIB))
+                        .setBytesRead((long) (region.read * BYTES_PER_MIB))
+                        .setKeysRead((long) (region.read * KEYS_PER_MIB))
                         .setInterval(
                                 TimeInterval.newBuilder()
-                                        .setStartTimestamp(seconds - 60)
+                                        .setStartTimestamp(since)
                                         .setEndTimestamp(seconds));
         for (Peer peer : region.peers()) {
             SimStore store = world.store(peer.getStoreId());
-            if (!store.alive() && now - store.stoppedAt > DOWN_AFTER_MILLIS) {
+            if (world.isDown(store, now)) {
                 message.addDownPeers(
                         PeerStats.newBuilder()
                                 .setPeer(peer)
@@ -276,7 +305,7 @@ final class PdSession implements SimCluster.Pd, AutoCloseable {
         return message.build();
     }
 
-    /** Sends a store heartbeat for every running store. */
+    /** Sends a store heartbeat and polls the GC safe point for every running store. */
     void reportStores() {
         if (leader == null) {
             return;
@@ -299,11 +328,13 @@ final class PdSession implements SimCluster.Pd, AutoCloseable {
             StoreStats stats =
                     StoreStats.newBuilder()
                             .setStoreId(store.id)
+                            .setStartTime((int) store.startSeconds)
                             .setCapacity(store.capacityMib * BYTES_PER_MIB)
                             .setAvailable(
                                     store.full ? 0 : (store.capacityMib - used) * BYTES_PER_MIB)
                             .setUsedSize(used * BYTES_PER_MIB)
                             .setRegionCount((int) sums[0])
+                            .setIsBusy(millis() < store.busyUntil)
                             .setSlowScore(store.slow || store.slowByFile ? 100 : 1)
                             .setBytesWritten((long) (store.written * BYTES_PER_MIB))
                             .setKeysWritten((long) (store.written * KEYS_PER_MIB))
@@ -318,7 +349,47 @@ final class PdSession implements SimCluster.Pd, AutoCloseable {
             store.written = 0;
             store.lastHeartbeatSeconds = seconds;
             send(store, StoreHeartbeatRequest.newBuilder().setStats(stats));
+            pollSafePoint(store);
         }
+    }
+
+    /** Requests the GC safe point. Like TiKV, a store has at most one request in flight. */
+    private void pollSafePoint(SimStore store) {
+        if (store.pollingSafePoint) {
+            return;
+        }
+        store.pollingSafePoint = true;
+        asyncStub()
+                .getGCSafePoint(
+                        GetGCSafePointRequest.newBuilder().setHeader(header).build(),
+                        new UnaryObserver<GetGCSafePointResponse>(
+                                response -> onSafePoint(store, response),
+                                () -> store.pollingSafePoint = false));
+    }
+
+    private void onSafePoint(SimStore store, GetGCSafePointResponse response) {
+        store.pollingSafePoint = false;
+        if (store.alive() && succeeded(store, "GetGCSafePoint", response.getHeader())) {
+            try {
+                store.onSafePoint(response.getSafePoint());
+            } catch (StoresException decreased) {
+                fatal = decreased;
+            }
+        }
+    }
+
+    /** Returns whether a response has no error, and logs an error that differs from the last. */
+    private boolean succeeded(SimStore store, String method, ResponseHeader response) {
+        String request = "store " + store.number + ": " + method;
+        if (!response.hasError()) {
+            errors.remove(request);
+            return true;
+        }
+        String message = response.getError().getMessage();
+        if (!message.equals(errors.put(request, message))) {
+            errorLog.accept(request + " failed: " + message);
+        }
+        return false;
     }
 
     private void send(SimStore store, StoreHeartbeatRequest.Builder heartbeat) {
@@ -334,6 +405,9 @@ final class PdSession implements SimCluster.Pd, AutoCloseable {
      * and sends the store report immediately, because PD waits for the reports of all stores.
      */
     private void onStoreHeartbeatResponse(SimStore store, StoreHeartbeatResponse answer) {
+        if (!succeeded(store, "StoreHeartbeat", answer.getHeader())) {
+            return;
+        }
         store.acknowledged = true;
         if (!answer.hasRecoveryPlan() || !store.alive()) {
             return;
@@ -343,7 +417,10 @@ final class PdSession implements SimCluster.Pd, AutoCloseable {
             send(
                     store,
                     StoreHeartbeatRequest.newBuilder()
-                            .setStats(StoreStats.newBuilder().setStoreId(store.id))
+                            .setStats(
+                                    StoreStats.newBuilder()
+                                            .setStoreId(store.id)
+                                            .setStartTime((int) store.startSeconds))
                             .setStoreReport(report));
         }
     }

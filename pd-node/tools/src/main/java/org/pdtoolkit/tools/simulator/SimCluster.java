@@ -29,7 +29,11 @@ import org.pdtoolkit.wire.pdpb.SplitID;
  * <p>Used only on the simulator thread.
  */
 final class SimCluster {
-    private static final long REPORT_MILLIS = 60_000;
+    /** The default of TiKV's {@code pd-heartbeat-tick-interval}. */
+    static final int REGION_HEARTBEAT_SECONDS = 60;
+
+    /** The default of {@code --down-after}. TiKV's {@code max-peer-down-duration} is 600 s. */
+    static final int DOWN_AFTER_SECONDS = 10;
 
     /**
      * The delay between the heartbeats of two regions with consecutive ids. The value is chosen so
@@ -39,6 +43,10 @@ final class SimCluster {
 
     private static final long UNREPORTED = Long.MIN_VALUE / 2;
     private static final long ELECTION_MILLIS = 10_000;
+
+    /** The time that a restarted store needs before its peers receive entries. */
+    private static final long STARTUP_MILLIS = 1_000;
+
     private static final long SPLIT_RETRY_MILLIS = 5_000;
 
     /**
@@ -46,7 +54,7 @@ final class SimCluster {
      */
     private static final long FORCED_MILLIS = 60_000;
 
-    /** The rate at which a store receives snapshots. */
+    /** The rate at which a store receives snapshots and missed entries. */
     private static final double SNAPSHOT_MIB_PER_MILLI = 0.1;
 
     /** A tick visits at least this many regions, so every region of a small cluster. */
@@ -60,8 +68,19 @@ final class SimCluster {
      *
      * @param splitMib the size above which a region requests a split
      * @param writeMibPerSecond the total write rate over all regions
+     * @param heartbeatSeconds the interval between two heartbeats of an unchanged region
+     * @param downAfterSeconds the time after which leaders report a stopped store's peers as down
      */
-    record Load(double splitMib, double writeMibPerSecond) {}
+    record Load(
+            double splitMib, double writeMibPerSecond, int heartbeatSeconds, int downAfterSeconds) {
+        Load(double splitMib, double writeMibPerSecond) {
+            this(splitMib, writeMibPerSecond, REGION_HEARTBEAT_SECONDS, DOWN_AFTER_SECONDS);
+        }
+
+        long heartbeatMillis() {
+            return heartbeatSeconds * 1_000L;
+        }
+    }
 
     /** Sends requests to PD. Responses arrive as calls to the methods of {@link SimCluster}. */
     interface Pd {
@@ -106,6 +125,10 @@ final class SimCluster {
     SimCluster(Load load, Pd pd) {
         this.load = load;
         this.pd = pd;
+    }
+
+    int heartbeatSeconds() {
+        return load.heartbeatSeconds();
     }
 
     void add(SimStore store) {
@@ -168,9 +191,69 @@ final class SimCluster {
         return text.append(']').toString();
     }
 
-    /** Schedules a heartbeat for every region, so that a new PD leader learns about all of them. */
+    /** Schedules a heartbeat for every region, as after the first election of its leader. */
     void reportAll() {
         regions.values().forEach(this::reportSoon);
+    }
+
+    /**
+     * Restarts the heartbeat timers of the regions that the store leads. TiKV reports no region on
+     * reconnecting to PD: an idle leader only starts its timer, unless the timer is running.
+     */
+    void reconnected(SimStore store, long now) {
+        if (now >= store.regionTimersEnd) {
+            store.regionTimersEnd = now + load.heartbeatMillis();
+        }
+    }
+
+    /** Stops a store, and returns the number of regions that it led. */
+    int stop(SimStore store, long now) {
+        store.stoppedAt = now;
+        store.lastStop = now;
+        int led = 0;
+        for (SimRegion region : regions.values()) {
+            Peer peer = region.peerOnStore(store.id);
+            if (peer != null) {
+                led += region.leader().getId() == peer.getId() ? 1 : 0;
+                region.stop(peer);
+                countQuorumLoss(region);
+            }
+        }
+        return led;
+    }
+
+    /**
+     * Starts a stopped store, whose peers then catch up one after the other. As in TiKV, a region
+     * reports at once only if it had no quorum or its leader had reported the peer as down.
+     */
+    void restart(SimStore store, long now) {
+        boolean down = isDown(store, now);
+        store.restart();
+        double caughtUpAt = now + STARTUP_MILLIS;
+        for (SimRegion region : regions.values()) {
+            Peer peer = region.peerOnStore(store.id);
+            if (peer != null) {
+                caughtUpAt += region.missedMib(peer) / SNAPSHOT_MIB_PER_MILLI;
+                region.resume(peer, (long) caughtUpAt);
+                due.add(region);
+                if (down || region.withoutQuorum) {
+                    reportSoon(region);
+                }
+            }
+        }
+        store.busyUntil = (long) caughtUpAt;
+    }
+
+    /** Returns whether leaders report the store's peers as down. */
+    boolean isDown(SimStore store, long now) {
+        return !store.alive() && now - store.stoppedAt > load.downAfterSeconds() * 1_000L;
+    }
+
+    private void countQuorumLoss(SimRegion region) {
+        boolean lost =
+                !region.majority(peer -> isPeerAlive(region, peer) && !region.isBehind(peer));
+        stats.quorumLosses += lost && !region.withoutQuorum ? 1 : 0;
+        region.withoutQuorum = lost;
     }
 
     private void reportSoon(SimRegion region) {
@@ -211,7 +294,7 @@ final class SimCluster {
         for (SimRegion region : batch) {
             // Skip a region that has been merged or lost since it was queued.
             if (regions.containsKey(region.id)) {
-                visit(region, losses, now);
+                visit(region, losses || region.leaderless, now);
             }
         }
     }
@@ -223,6 +306,9 @@ final class SimCluster {
         if (region.hasPending()) {
             due.add(region);
         }
+        if (losses || region.withoutQuorum) {
+            countQuorumLoss(region);
+        }
         if (region.forced && now - region.forcedAt >= FORCED_MILLIS) {
             release(region, now);
         }
@@ -231,7 +317,7 @@ final class SimCluster {
         } else if (!region.forced) {
             return;
         }
-        if (changed || heartbeatSlot(region, now) != heartbeatSlot(region, region.reportedAt)) {
+        if (changed || isHeartbeatDue(region, now)) {
             report(region, now);
         }
     }
@@ -253,6 +339,7 @@ final class SimCluster {
     /** Returns whether the region has a live, regularly elected leader and a quorum. */
     boolean isAvailable(SimRegion region) {
         return !region.forced
+                && !region.leaderless
                 && isPeerAlive(region, region.leader())
                 && region.majority(peer -> isPeerAlive(region, peer));
     }
@@ -282,12 +369,18 @@ final class SimCluster {
         peersDeleted = true;
     }
 
+    private boolean isHeartbeatDue(SimRegion region, long now) {
+        return region.reportedAt == UNREPORTED
+                || (heartbeatSlot(region, now) != heartbeatSlot(region, region.reportedAt)
+                        && now >= stores.get(region.leader().getStoreId()).regionTimersEnd);
+    }
+
     /**
-     * Returns the number of the one-minute heartbeat period that contains {@code time}. The periods
-     * of each region start at a different offset, so that heartbeats do not arrive in bursts.
+     * Returns the number of the heartbeat period that contains {@code time}. The periods of each
+     * region start at a different offset, so that heartbeats do not arrive in bursts.
      */
-    private static long heartbeatSlot(SimRegion region, long time) {
-        return Math.floorDiv(time - region.id * REPORTS_APART_MILLIS, REPORT_MILLIS);
+    private long heartbeatSlot(SimRegion region, long time) {
+        return Math.floorDiv(time - region.id * REPORTS_APART_MILLIS, load.heartbeatMillis());
     }
 
     /** Sends a region heartbeat, or schedules a retry for the next tick if it cannot be sent. */
@@ -295,6 +388,7 @@ final class SimCluster {
         if (pd.report(region)) {
             region.reportedAt = now;
             region.written = 0;
+            region.read = 0;
         } else {
             reportSoon(region);
             stats.sendFailedAt = now;
@@ -306,12 +400,15 @@ final class SimCluster {
      * whether the leader changed.
      */
     private boolean elect(SimRegion region, long now) {
-        if (isPeerAlive(region, region.leader())) {
+        if (!region.leaderless && isPeerAlive(region, region.leader())) {
             return false;
         }
         region.forced = false;
         SimStore store = stores.get(region.leader().getStoreId());
         if (!store.alive() && now - store.stoppedAt < ELECTION_MILLIS) {
+            return false;
+        }
+        if (region.leaderless && now - store.lastStop < ELECTION_MILLIS) {
             return false;
         }
         List<Peer> pending = region.pending();
@@ -364,7 +461,7 @@ final class SimCluster {
         if (target == null
                 || !SimRegion.votes(target)
                 || target.getRole() == PeerRole.DemotingVoter
-                || region.pending().contains(target)
+                || region.isBehind(target)
                 || !stores.get(target.getStoreId()).alive()
                 || target.getId() == region.leader().getId()) {
             return false;
@@ -428,11 +525,34 @@ final class SimCluster {
         return region.peers().stream().map(Peer::getStoreId).sorted().toList();
     }
 
-    /** Splits the region that contains the key in the middle, whatever its size. */
-    void splitRegionAt(ByteString key) {
-        Map.Entry<ByteString, SimRegion> entry = byStart.floorEntry(key);
-        if (entry != null && !entry.getValue().splitting && isAvailable(entry.getValue())) {
-            split(entry.getValue(), List.of());
+    /** Returns the region at a position from 0 to 1 in the key space, or null if unavailable. */
+    private SimRegion availableAt(double position) {
+        Map.Entry<ByteString, SimRegion> entry =
+                byStart.isEmpty()
+                        ? null
+                        : byStart.floorEntry(KeyFormat.of(byStart.lastKey()).at(position));
+        return entry != null && isAvailable(entry.getValue()) ? entry.getValue() : null;
+    }
+
+    /** Splits the region at a position from 0 to 1 in the middle, whatever its size. */
+    void splitRegionAt(double position) {
+        SimRegion region = availableAt(position);
+        if (region != null && !region.splitting) {
+            split(region, List.of());
+        }
+    }
+
+    /** Applies the load of hot spots since the last tick. Call this before {@link #tick}. */
+    void applyLoad(List<HotSpots.Spot> spots, long now) {
+        double seconds = lastTick == 0 ? 0 : (now - lastTick) / 1_000.0;
+        for (HotSpots.Spot spot : spots) {
+            SimRegion region = availableAt(spot.position());
+            if (region != null) {
+                double mib = spot.writeMib() * seconds;
+                region.update(mib);
+                region.peers().forEach(peer -> stores.get(peer.getStoreId()).written += mib);
+                region.read += spot.readMib() * seconds;
+            }
         }
     }
 
@@ -444,7 +564,7 @@ final class SimCluster {
             }
         }
         if (asked.isEmpty()) {
-            ByteString middle = DecimalKeys.between(region.startKey, region.endKey);
+            ByteString middle = KeyFormat.between(region.startKey, region.endKey);
             if (!middle.isEmpty() && inside(region, middle)) {
                 keys.add(middle);
             }
@@ -523,6 +643,10 @@ final class SimCluster {
                 leader = peer.getId();
             }
         }
-        return new SimRegion(meta.build(), leader, 0);
+        SimRegion part = new SimRegion(meta.build(), leader, 0);
+        for (int i = 0; i < peers.size(); i++) {
+            part.inheritLag(meta.getPeers(i), whole, peers.get(i));
+        }
+        return part;
     }
 }

@@ -21,6 +21,18 @@ final class SimRegion {
     /** The initial log index of a TiKV region. */
     private static final double FIRST_ENTRIES = 5;
 
+    /** TiKV's {@code raft-log-gc-count-limit}: the entries that a leader keeps for a follower. */
+    private static final double KEPT_ENTRIES = 72 * ENTRIES_PER_MIB;
+
+    /**
+     * The state of a peer whose store has stopped, until the peer has caught up again.
+     *
+     * @param term the region's term at the stop
+     * @param entries the length of the region's log at the stop
+     * @param endsAt the time at which the peer has caught up; the maximum while it is stopped
+     */
+    private record Lag(long term, double entries, long endsAt) {}
+
     final long id;
     ByteString startKey;
     ByteString endKey;
@@ -34,6 +46,12 @@ final class SimRegion {
 
     /** MiB written since the last heartbeat. */
     double written;
+
+    /** MiB read since the last heartbeat. */
+    double read;
+
+    /** The Unix time of the last heartbeat, or 0 before the first. */
+    long lastHeartbeatSeconds;
 
     /** The cluster's MiB per unit of heat when this region last received its share of writes. */
     double grownTo;
@@ -54,12 +72,20 @@ final class SimRegion {
 
     long forcedAt;
 
+    /** True from the stop of the leader's store to the next election, even if it restarts. */
+    boolean leaderless;
+
+    /** True while the voters that run and have caught up are not a majority. */
+    boolean withoutQuorum;
+
     private final List<Peer> peers = new ArrayList<>();
     private long leaderPeerId;
     private double entries = FIRST_ENTRIES;
 
     /** The time at which each pending peer catches up, by peer id. */
     private final Map<Long, Long> catchingUp = new HashMap<>(0);
+
+    private final Map<Long, Lag> lags = new HashMap<>(0);
 
     /**
      * The ids of peers that their stores have deleted but that are still in the region's
@@ -111,13 +137,19 @@ final class SimRegion {
 
     void lead(long peerId) {
         leaderPeerId = peerId;
+        leaderless = false;
         term++;
         entries++;
     }
 
     void write(double mib) {
-        written += mib;
+        update(mib);
         sizeMib += mib;
+    }
+
+    /** Writes to existing rows, which leaves the size unchanged. */
+    void update(double mib) {
+        written += mib;
         entries += mib * ENTRIES_PER_MIB;
     }
 
@@ -135,6 +167,7 @@ final class SimRegion {
     void remove(Peer peer) {
         peers.removeIf(other -> other.getId() == peer.getId());
         catchingUp.remove(peer.getId());
+        lags.remove(peer.getId());
         deletedPeers.remove(peer.getId());
         entries++;
     }
@@ -156,20 +189,73 @@ final class SimRegion {
         entries++;
     }
 
-    List<Peer> pending() {
-        return peers.stream().filter(peer -> catchingUp.containsKey(peer.getId())).toList();
+    /** Records that the peer's store has stopped, so that the peer misses all later entries. */
+    void stop(Peer peer) {
+        Lag earlier = lags.getOrDefault(peer.getId(), new Lag(term, entries, 0));
+        lags.put(peer.getId(), new Lag(earlier.term, earlier.entries, Long.MAX_VALUE));
+        leaderless |= peer.getId() == leaderPeerId;
     }
 
+    /** Returns the MiB that the peer has missed since its store stopped. */
+    double missedMib(Peer peer) {
+        Lag lag = lags.get(peer.getId());
+        return lag == null ? 0 : (entries - lag.entries) / ENTRIES_PER_MIB;
+    }
+
+    /** Sets the time at which a peer on a restarted store has caught up. */
+    void resume(Peer peer, long caughtUpAt) {
+        lags.computeIfPresent(
+                peer.getId(), (key, lag) -> new Lag(lag.term, lag.entries, caughtUpAt));
+        catchingUp.replace(peer.getId(), Long.MAX_VALUE, caughtUpAt);
+    }
+
+    /** Makes a peer of a new region lag if the peer that it was split from lags. */
+    void inheritLag(Peer peer, SimRegion whole, Peer origin) {
+        Lag lag = whole.lags.get(origin.getId());
+        if (lag != null) {
+            lags.put(peer.getId(), new Lag(term - 1, entries, lag.endsAt));
+        }
+    }
+
+    /** Returns whether the peer lacks entries, whether or not the leader reports it as pending. */
+    boolean isBehind(Peer peer) {
+        return catchingUp.containsKey(peer.getId()) || lags.containsKey(peer.getId());
+    }
+
+    /** Returns the peers that the leader reports as pending. */
+    List<Peer> pending() {
+        return peers.stream().filter(peer -> isPending(peer.getId())).toList();
+    }
+
+    /**
+     * As in TiKV, a peer on a stopped store is pending only if the leader has truncated entries
+     * that the peer needs, or is new and has never heard from the peer.
+     */
+    private boolean isPending(long peerId) {
+        Lag lag = lags.get(peerId);
+        return catchingUp.containsKey(peerId)
+                || (lag != null && (lag.term != term || entries - lag.entries > KEPT_ENTRIES));
+    }
+
+    /** Returns whether a peer is catching up. */
     boolean hasPending() {
-        return !catchingUp.isEmpty();
+        return !catchingUp.isEmpty()
+                || (!lags.isEmpty()
+                        && lags.values().stream().anyMatch(lag -> lag.endsAt != Long.MAX_VALUE));
     }
 
     /**
      * Clears the pending state of the peers that have caught up by {@code now}. Returns whether
-     * there were any.
+     * there were any, which TiKV reports at once.
      */
     boolean caughtUp(long now) {
-        return !catchingUp.isEmpty() && catchingUp.values().removeIf(at -> at <= now);
+        if (catchingUp.isEmpty() && lags.isEmpty()) {
+            return false;
+        }
+        int before = pending().size();
+        catchingUp.values().removeIf(at -> at <= now);
+        lags.values().removeIf(lag -> lag.endsAt <= now);
+        return pending().size() < before;
     }
 
     /**

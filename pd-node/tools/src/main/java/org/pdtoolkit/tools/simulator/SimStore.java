@@ -1,5 +1,6 @@
 package org.pdtoolkit.tools.simulator;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -29,6 +30,12 @@ final class SimStore {
     /** The time at which the store stopped, or {@link #ALIVE} while it runs. */
     long stoppedAt = ALIVE;
 
+    /** The time at which the store last stopped, which a restart keeps. */
+    long lastStop;
+
+    /** The time until which the restarted store applies missed entries and reports itself busy. */
+    long busyUntil = Long.MIN_VALUE;
+
     boolean slow;
 
     /** True while the file store-N.slow exists. */
@@ -37,7 +44,7 @@ final class SimStore {
     /** True while the file store-N.full exists: other files take up all free disk space. */
     boolean full;
 
-    /** True once PD has responded to a heartbeat and therefore shows the store as up. */
+    /** True once PD has accepted a heartbeat and therefore shows the store as up. */
     boolean acknowledged;
 
     /** True if the store is a tombstone, whose data is lost. */
@@ -52,6 +59,18 @@ final class SimStore {
     /** The time at which the store can start receiving the next snapshot. */
     long snapshotsUntil;
 
+    /** The time at which the region heartbeat timers that began with a reconnect expire. */
+    long regionTimersEnd = Long.MIN_VALUE;
+
+    /** The Unix time at which the store last started. */
+    long startSeconds = System.currentTimeMillis() / 1_000;
+
+    /** True while a request for the GC safe point is in flight. */
+    boolean pollingSafePoint;
+
+    /** The highest GC safe point received since the store started. TiKV does not persist it. */
+    private long safePoint;
+
     SimStore(long id, int number, long capacityMib) {
         this.id = id;
         this.number = number;
@@ -62,6 +81,40 @@ final class SimStore {
     void readFaults(Path dir) {
         slowByFile = Files.exists(dir.resolve("store-" + number + ".slow"));
         full = Files.exists(dir.resolve("store-" + number + ".full"));
+    }
+
+    /** Returns whether the file store-N.restart exists, and deletes it. */
+    boolean takeRestartRequest(Path dir) {
+        Path file = dir.resolve("store-" + number + ".restart");
+        try {
+            return Files.exists(file) && Files.deleteIfExists(file);
+        } catch (IOException e) {
+            throw new StoresException("cannot delete " + file + "; make the directory writable");
+        }
+    }
+
+    void restart() {
+        stoppedAt = ALIVE;
+        startSeconds = System.currentTimeMillis() / 1_000;
+        safePoint = 0;
+    }
+
+    /**
+     * Takes the GC safe point from a response of PD.
+     *
+     * @throws StoresException if the safe point has decreased, on which TiKV panics
+     */
+    void onSafePoint(long received) {
+        if (Long.compareUnsigned(received, safePoint) < 0) {
+            throw new StoresException(
+                    ("store %d received the GC safe point %s, which is below its current safe"
+                                    + " point %s. TiKV panics on this")
+                            .formatted(
+                                    number,
+                                    Long.toUnsignedString(received),
+                                    Long.toUnsignedString(safePoint)));
+        }
+        safePoint = received;
     }
 
     boolean alive() {

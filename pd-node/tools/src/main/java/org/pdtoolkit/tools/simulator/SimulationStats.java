@@ -16,6 +16,9 @@ final class SimulationStats {
     long splits;
     long merges;
 
+    /** How often a region has lost the majority of voters that run and have caught up. */
+    long quorumLosses;
+
     /** The time of the last change, or of the start of the run. */
     long changedAt;
 
@@ -26,11 +29,13 @@ final class SimulationStats {
     public String toString() {
         return String.format(
                 Locale.ROOT,
-                "%d leader transfers, %d peers added, %d peers removed, %d splits, %d merges",
+                "%d leader transfers, %d peers added, %d peers removed, %d splits, %d merges,"
+                        + " %d quorum losses",
                 leadersMoved,
                 peersAdded,
                 peersRemoved,
                 splits,
-                merges);
+                merges,
+                quorumLosses);
     }
 }

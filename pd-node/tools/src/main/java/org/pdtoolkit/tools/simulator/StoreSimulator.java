@@ -28,6 +28,9 @@ public final class StoreSimulator implements AutoCloseable {
     private static final long PROGRESS_MILLIS = 10_000;
     private static final long RECONNECT_MILLIS = 500;
 
+    /** The shortest stop. A start time has whole seconds, and must change with each restart. */
+    private static final long STOPPED_MILLIS_MIN = 1_000;
+
     /**
      * The options of {@code pd-node stores}.
      *
@@ -62,6 +65,7 @@ public final class StoreSimulator implements AutoCloseable {
     private final PrintStream out;
     private final PdSession pd;
     private final SimCluster cluster;
+    private final HotSpots hotSpots;
     private volatile Future<?> ticks;
 
     /**
@@ -76,6 +80,7 @@ public final class StoreSimulator implements AutoCloseable {
     private long nextProgress;
     private long nextConnect;
     private String lastProgress = "";
+    private long printedLosses;
 
     StoreSimulator(List<String> urls, Optional<TlsFiles> tls, Options options, PrintStream out) {
         plan = options.plan();
@@ -85,7 +90,11 @@ public final class StoreSimulator implements AutoCloseable {
         this.out = out;
         pd = new PdSession(urls, new MemberChannels(tls), thread::execute);
         cluster = new SimCluster(options.load(), pd);
+        hotSpots = new HotSpots(plan.keys() == KeyFormat.TIDB);
         pd.serve(cluster);
+        if (untilQuiet == 0) {
+            pd.onErrorResponse(out::println);
+        }
     }
 
     /**
@@ -105,7 +114,8 @@ public final class StoreSimulator implements AutoCloseable {
                         3,
                         0,
                         false,
-                        0);
+                        0,
+                        KeyFormat.DECIMAL);
         Options options = new Options(plan, new SimCluster.Load(96, 1), 10, null, 0);
         StoreSimulator simulator = new StoreSimulator(urls, Optional.empty(), options, out);
         simulator.cluster.onNewId(ids);
@@ -147,11 +157,12 @@ public final class StoreSimulator implements AutoCloseable {
      * @param position selects the region: 0 is the start of the key space, and 1 its end
      */
     public void split(double position) {
-        int parts = 1_000_000_000;
-        thread.execute(
-                () ->
-                        cluster.splitRegionAt(
-                                DecimalKeys.boundary((long) (position * parts), parts)));
+        thread.execute(() -> cluster.splitRegionAt(position));
+    }
+
+    /** Adds 8 MiB/s of writes at a position from 0 to 1, instead of at the previous position. */
+    public void moveHotSpot(double position) {
+        thread.execute(() -> hotSpots.moveWrites(position));
     }
 
     /** Makes the stores ignore PD's commands, or obey them again. Heartbeats continue. */
@@ -201,6 +212,7 @@ public final class StoreSimulator implements AutoCloseable {
     }
 
     private void tick() {
+        pd.throwIfFailed();
         long now = PdSession.millis();
         if (!pd.connected()) {
             if (now < nextConnect) {
@@ -211,7 +223,7 @@ public final class StoreSimulator implements AutoCloseable {
             if (!pd.connected()) {
                 return;
             }
-            begin();
+            onConnected(now);
         }
         if (now >= nextBeat) {
             nextBeat = now + heartbeatSeconds * 1_000L;
@@ -222,9 +234,11 @@ public final class StoreSimulator implements AutoCloseable {
             printProgress();
         }
         if (allRegistered) {
-            stopAndStart(now);
+            applyFiles(now);
         }
+        cluster.applyLoad(hotSpots.at(now - began), now);
         cluster.tick(now);
+        printQuorumLosses();
         if (!allRegistered && cluster.allReported()) {
             allRegistered = true;
             began = now;
@@ -241,31 +255,46 @@ public final class StoreSimulator implements AutoCloseable {
         }
     }
 
-    private void begin() {
-        if (bootstrap == null) {
-            ClusterBootstrap first = new ClusterBootstrap(pd, plan);
-            first.populate(cluster);
-            cluster.regions().forEach(cluster::announceIds);
-            bootstrap = first;
+    /** Starts the stores. Running stores neither register again nor report their regions. */
+    private void onConnected(long now) {
+        if (bootstrap != null) {
+            cluster.stores().forEach(store -> cluster.reconnected(store, now));
+            return;
         }
-        pd.reportStores();
+        ClusterBootstrap first = new ClusterBootstrap(pd, plan);
+        first.populate(cluster);
+        cluster.regions().forEach(cluster::announceIds);
+        bootstrap = first;
         cluster.reportAll();
     }
 
-    private void stopAndStart(long now) {
+    private void applyFiles(long now) {
         if (dir == null) {
             return;
         }
+        hotSpots.readFiles(dir, out::println);
         for (SimStore store : cluster.stores()) {
             store.readFaults(dir);
             boolean stopped = Files.exists(dir.resolve("store-" + store.number + ".stopped"));
-            if (stopped && store.alive()) {
-                store.stoppedAt = now;
-                pd.forget(store.id);
-                out.println("store " + store.number + " has stopped");
-            } else if (!stopped && !store.alive() && pd.connected()) {
+            boolean restart = store.takeRestartRequest(dir);
+            if (store.alive()) {
+                if (stopped || restart) {
+                    int led = cluster.stop(store, now);
+                    pd.forget(store.id);
+                    out.println("store " + store.number + " has stopped; leaders lost: " + led);
+                }
+            } else if (!stopped && now - store.stoppedAt >= STOPPED_MILLIS_MIN && pd.connected()) {
                 start(store);
             }
+        }
+    }
+
+    private void printQuorumLosses() {
+        if (untilQuiet == 0 && cluster.stats.quorumLosses > printedLosses) {
+            out.println(
+                    "regions that have lost their quorum: "
+                            + (cluster.stats.quorumLosses - printedLosses));
+            printedLosses = cluster.stats.quorumLosses;
         }
     }
 
@@ -292,7 +321,7 @@ public final class StoreSimulator implements AutoCloseable {
                 Locale.ROOT,
                 "{\"seconds\":%.1f,\"regions\":%d,\"commands\":%d,\"leaders_moved\":%d,"
                         + "\"peers_added\":%d,\"peers_removed\":%d,\"splits\":%d,"
-                        + "\"merges\":%d,\"stores\":%s}",
+                        + "\"merges\":%d,\"quorum_losses\":%d,\"stores\":%s}",
                 (tally.changedAt - began) / 1_000.0,
                 cluster.regions().size(),
                 tally.commands,
@@ -301,6 +330,7 @@ public final class StoreSimulator implements AutoCloseable {
                 tally.peersRemoved,
                 tally.splits,
                 tally.merges,
+                tally.quorumLosses,
                 cluster.distributionJson());
     }
 

@@ -2,12 +2,14 @@ package org.pdtoolkit.tools.simulator;
 
 import io.grpc.StatusRuntimeException;
 import java.io.PrintStream;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFileException;
 import org.pdtoolkit.net.tls.TlsFiles;
+import org.pdtoolkit.storage.support.FileAccess;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -20,11 +22,13 @@ import picocli.CommandLine.ParameterException;
         description = {
             "Runs simulated TiKV stores against pd-node or pd-server. Their regions hold"
                     + " no data, but they send heartbeats, grow, split, merge, and execute PD's"
-                    + " commands.",
+                    + " commands. Like TiKV, they exit if the GC safe point decreases.",
             "To simulate a power failure of store N, create the file DIR/store-N.stopped."
-                    + " Delete the file to restart the store. Likewise, store-N.slow makes the"
-                    + " store"
-                    + " report a slow disk, and store-N.full a full one."
+                    + " Delete the file to start the store again. To restart the store in one"
+                    + " step, create store-N.restart. Likewise, store-N.slow makes the store"
+                    + " report a slow disk, and store-N.full a full one.",
+            "To add 8 MiB/s of writes or reads to one region, write its position in the key"
+                    + " space, from 0 to 1, to DIR/hot-write or DIR/hot-read."
         },
         footer = "Example: pd-node stores --pd http://127.0.0.1:2379 --stores 4 --regions 100")
 public final class StoresCommand implements Runnable {
@@ -92,6 +96,15 @@ public final class StoresCommand implements Runnable {
     private double writeMib;
 
     @Option(
+            names = "--workload",
+            paramLabel = "NAME",
+            defaultValue = "uniform",
+            description =
+                    "uniform, or tidb for five TiDB tables with moving hot spots"
+                            + " (default: ${DEFAULT-VALUE}).")
+    private String workload;
+
+    @Option(
             names = "--capacity-gib",
             description =
                     "Capacity of each store in GiB (default: 100, or twice its initial"
@@ -122,13 +135,33 @@ public final class StoresCommand implements Runnable {
             names = "--heartbeat",
             paramLabel = "SECONDS",
             defaultValue = "10",
-            description = "Store heartbeat interval (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Interval of store heartbeats and GC safe point requests"
+                            + " (default: ${DEFAULT-VALUE}).")
     private int heartbeatSeconds;
+
+    @Option(
+            names = "--region-heartbeat",
+            paramLabel = "SECONDS",
+            defaultValue = "" + SimCluster.REGION_HEARTBEAT_SECONDS,
+            description =
+                    "Heartbeat interval of an unchanged region, and the delay of its first"
+                            + " heartbeat to a new PD leader (default: ${DEFAULT-VALUE}).")
+    private int regionHeartbeatSeconds;
+
+    @Option(
+            names = "--down-after",
+            paramLabel = "SECONDS",
+            defaultValue = "" + SimCluster.DOWN_AFTER_SECONDS,
+            description =
+                    "Time after which leaders report the peers of a stopped store as down"
+                            + " (default: ${DEFAULT-VALUE}; TiKV takes 600).")
+    private int downAfterSeconds;
 
     @Option(
             names = "--dir",
             paramLabel = "DIR",
-            description = "Directory to watch for store-N.* files.")
+            description = "Directory to watch for store-N.* and hot-* files.")
     private Path dir;
 
     @Option(
@@ -161,6 +194,7 @@ public final class StoresCommand implements Runnable {
      */
     public static int run(String[] args, PrintStream out, PrintStream err) {
         CommandLine line = new CommandLine(new StoresCommand(out));
+        line.setErr(new PrintWriter(err, true));
         line.setExecutionExceptionHandler(
                 (failure, command, parsed) -> {
                     err.println("pd-node stores: " + message(failure));
@@ -191,6 +225,16 @@ public final class StoresCommand implements Runnable {
                 heartbeatSeconds >= 1,
                 "invalid --heartbeat " + heartbeatSeconds + ": expected at least 1");
         check(
+                regionHeartbeatSeconds >= 1,
+                "invalid --region-heartbeat " + regionHeartbeatSeconds + ": expected at least 1");
+        check(
+                downAfterSeconds >= 1,
+                "invalid --down-after " + downAfterSeconds + ": expected at least 1");
+        check(
+                workload.equals("uniform") || workload.equals("tidb"),
+                "invalid --workload '" + workload + "': expected uniform or tidb");
+        check(zones >= 0, "invalid --zones " + zones + ": expected at least 0");
+        check(
                 regionMib >= 0 && splitMib > 0 && writeMib >= 0,
                 "--split-mib must be positive; --region-mib and --write-mib must not be negative");
         check(
@@ -209,8 +253,10 @@ public final class StoresCommand implements Runnable {
                         zones,
                         empty,
                         leadersOnFirst,
-                        slow);
-        SimCluster.Load load = new SimCluster.Load(splitMib, writeMib);
+                        slow,
+                        workload.equals("tidb") ? KeyFormat.TIDB : KeyFormat.DECIMAL);
+        SimCluster.Load load =
+                new SimCluster.Load(splitMib, writeMib, regionHeartbeatSeconds, downAfterSeconds);
         StoreSimulator.Options options =
                 new StoreSimulator.Options(plan, load, heartbeatSeconds, dir, untilQuiet);
         try (StoreSimulator simulator = new StoreSimulator(urls, tls(), options, out)) {
@@ -228,7 +274,8 @@ public final class StoresCommand implements Runnable {
         try {
             TlsContexts.check(files);
         } catch (TlsFileException e) {
-            throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+            throw new ParameterException(
+                    spec.commandLine(), FileAccess.explain(e).orElse(e.getMessage()), e);
         }
         return Optional.of(files);
     }

@@ -1,27 +1,29 @@
 package org.pdtoolkit.tools.snapshot;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyValue;
+import org.pdtoolkit.kv.mvcc.StoredHistory;
 import org.pdtoolkit.placement.keys.KeyPath;
+import org.pdtoolkit.storage.OrderedStore.Pair;
 
 /**
- * The latest versions of the few PD records that a translation reads, and its pending writes. Reads
- * do not see the pending writes. Not thread-safe.
+ * The latest versions of the few PD records that the tools read, and the pending writes. Reads do
+ * not see the pending writes. Not thread-safe.
  */
 final class PdRecords {
-    /** The path prefixes of the records to keep. Rules, keyspaces and regions can be numerous. */
+    /** The path prefixes of the records to keep. Rules and regions can be numerous. */
     private static final List<String> KEPT = keptPaths(new KeyPath(0));
 
     private final TreeMap<Bytes, KeyValue> live = new TreeMap<>();
     private final TreeMap<Bytes, Optional<Put>> writes = new TreeMap<>();
 
-    record Put(Bytes value, long lease) {}
+    private record Put(Bytes value, long lease) {}
 
     private static List<String> keptPaths(KeyPath keys) {
         return Stream.of(
@@ -30,8 +32,15 @@ final class PdRecords {
                         keys.of(KeyPath.SCHEDULER_CONFIGS),
                         keys.of(KeyPath.AUDIT_HEAD),
                         keys.of(KeyPath.AUDIT_LOG),
+                        keys.of(KeyPath.STORE_MAINTENANCE),
                         keys.of(KeyPath.MAINTENANCE_TASK),
                         keys.of(KeyPath.PD_SERVER_MAINTENANCE_TASK),
+                        keys.of(KeyPath.KEYSPACE_ALLOC_ID),
+                        keys.of(KeyPath.KEYSPACE_METAS),
+                        keys.of(KeyPath.KEYSPACE_GC_SAFE_POINTS),
+                        keys.of(KeyPath.GC_SAFE_POINT),
+                        keys.of(KeyPath.RECOVERY),
+                        keys.allocId(),
                         keys.leader(),
                         keys.timestamp(),
                         keys.members(),
@@ -50,6 +59,13 @@ final class PdRecords {
             live.remove(change.key());
         } else if (isKept(change.key())) {
             live.put(change.key(), change);
+        }
+    }
+
+    /** Applies the next record of the history, and decodes its value only if it is kept. */
+    void observe(Pair record) {
+        if (isKept(StoredHistory.change(record).key())) {
+            observe(StoredHistory.changeWithValue(record));
         }
     }
 
@@ -125,8 +141,21 @@ final class PdRecords {
         under(prefix).forEach(record -> delete(record.key()));
     }
 
-    /** Returns the pending writes by key. An empty value is a deletion. */
-    SortedMap<Bytes, Optional<Put>> writes() {
-        return writes;
+    /** Returns the pending writes as the changes of one transaction. */
+    List<KeyValue> changes(long revision) {
+        List<KeyValue> changes = new ArrayList<>();
+        writes.forEach(
+                (key, write) ->
+                        changes.add(
+                                write.map(put -> change(key, put, revision))
+                                        .orElse(EtcdHistoryDecoder.deletion(key, revision))));
+        return changes;
+    }
+
+    private KeyValue change(Bytes key, Put put, long revision) {
+        KeyValue old = get(key);
+        long created = old == null ? revision : old.createRevision();
+        long version = old == null ? 1 : old.version() + 1;
+        return new KeyValue(key, put.value(), created, revision, version, put.lease());
     }
 }

@@ -5,9 +5,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.mvcc.StoredHistory;
 import org.pdtoolkit.member.content.ContentSink;
+import org.pdtoolkit.member.content.RestoredHistory;
 import org.pdtoolkit.member.start.BootstrapState;
 import org.pdtoolkit.storage.AppliedState;
 import org.pdtoolkit.storage.LogRecord;
@@ -25,7 +25,7 @@ final class RestoreTransformer implements ContentSink {
     private final ContentSink target;
     private final BootstrapState group;
     private final long bump;
-    private final RestoreMargins margins;
+    private final PendingRecovery recovery;
 
     /**
      * The new cluster's {@link Space#META} key-value pairs that are still to be written. They are
@@ -49,9 +49,9 @@ final class RestoreTransformer implements ContentSink {
      *     compacted, and 0 leaves both unchanged
      */
     RestoreTransformer(
-            ContentSink target, BootstrapState group, long bump, RestoreMargins margins) {
-        this.margins = margins;
-        this.target = target;
+            ContentSink target, BootstrapState group, long bump, PendingRecovery recovery) {
+        this.recovery = recovery;
+        this.target = new RestoredHistory(target);
         this.group = group;
         this.bump = bump;
         this.newMetaPairs = new TreeMap<>(group.memberRecords());
@@ -84,9 +84,9 @@ final class RestoreTransformer implements ContentSink {
         }
         last = space;
         if (space == Space.HISTORY) {
-            KeyValue change = StoredHistory.change(pair);
-            revision = change.modRevision();
-            target.pair(space, margins.apply(change.key(), pair));
+            revision = StoredHistory.change(pair).modRevision();
+            recovery.observe(pair);
+            target.pair(space, pair);
             return;
         } else if (BootstrapState.isMembership(space, pair.key())) {
             return;
@@ -110,6 +110,11 @@ final class RestoreTransformer implements ContentSink {
     }
 
     private void endHistory() throws IOException {
+        Optional<Pair> pending = recovery.record(revision);
+        if (pending.isPresent()) {
+            target.pair(Space.HISTORY, pending.get());
+            revision++;
+        }
         if (bump == 0) {
             return;
         }

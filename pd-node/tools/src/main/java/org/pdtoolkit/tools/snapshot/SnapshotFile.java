@@ -12,6 +12,7 @@ import java.util.Arrays;
 import org.pdtoolkit.member.content.ContentFormat;
 import org.pdtoolkit.member.content.ContentSink;
 import org.pdtoolkit.member.content.SnapshotFormat;
+import org.pdtoolkit.storage.support.FileAccess;
 import org.pdtoolkit.tools.bbolt.BoltFormat;
 import org.pdtoolkit.tools.storage.ContentDecoder;
 import org.pdtoolkit.tools.storage.ExitCode;
@@ -43,6 +44,12 @@ record SnapshotFile(Path path, long bytes, boolean bbolt, boolean hasDigest) {
      * @throws OfflineException if the file is not a valid snapshot
      */
     static SnapshotFile open(Path path, DigestCheck check) throws IOException {
+        FileAccess.requireReadable(path);
+        if (Files.exists(path) && !Files.isRegularFile(path) && !Files.isDirectory(path)) {
+            throw new OfflineException(
+                    ExitCode.USAGE,
+                    path + ": a snapshot cannot be read from a pipe. Save it to a file first");
+        }
         if (!Files.isRegularFile(path)) {
             throw new OfflineException(
                     ExitCode.USAGE,

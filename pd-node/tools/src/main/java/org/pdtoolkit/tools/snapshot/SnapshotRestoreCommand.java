@@ -5,6 +5,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.pdtoolkit.config.ConfigLoader;
@@ -16,7 +18,8 @@ import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.member.start.BootstrapState;
 import org.pdtoolkit.member.start.InitialCluster;
 import org.pdtoolkit.member.start.NodeStartException;
-import org.pdtoolkit.placement.PdRestore;
+import org.pdtoolkit.placement.RecoveryMargins;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.tools.snapshot.SnapshotFile.DigestCheck;
 import org.pdtoolkit.tools.storage.BackendOptions;
 import org.pdtoolkit.tools.storage.ExitCode;
@@ -37,10 +40,11 @@ import picocli.CommandLine.Parameters;
         name = "restore",
         description = {
             "Builds the data directory for one member of a new cluster with the keys,"
-                    + " leases, users, roles and alarms of a snapshot. The directory appears only"
-                    + " after it has been verified, so an interrupted restore leaves none.",
+                    + " leases, users, roles and alarms of a snapshot. No member starts on"
+                    + " the directory until it is complete and verified. An interrupted restore"
+                    + " can be run again.",
             "Stop all members of the old cluster first. Run this command once for each"
-                    + " new member, with the same FILE, --id-margin, --timestamp-margin,"
+                    + " new member, with the same FILE, margins,"
                     + " --initial-cluster and --initial-cluster-token. Then start each member with"
                     + " the --name and cluster flags that you gave here."
         },
@@ -60,7 +64,9 @@ final class SnapshotRestoreCommand extends ProgressCommand {
             names = "--data-dir",
             paramLabel = "DIR",
             required = true,
-            description = "Data directory to create. Must be absent or empty.")
+            description =
+                    "Data directory to create or fill. Must be absent, or empty except for"
+                            + " lost+found.")
     private Path directory;
 
     @Option(
@@ -107,6 +113,7 @@ final class SnapshotRestoreCommand extends ProgressCommand {
             description =
                     "Add N to the latest revision, so that the new cluster does not"
                             + " reuse revisions that the old cluster issued after the snapshot."
+                            + " Needed only with --etcd-only; PD skips revisions by itself."
                             + " Requires --mark-compacted.")
     private Long bump;
 
@@ -122,21 +129,27 @@ final class SnapshotRestoreCommand extends ProgressCommand {
             names = "--id-margin",
             paramLabel = "N",
             description =
-                    "Skip N store, region and peer ids, and N keyspace ids but at most 100000. N"
-                            + " must exceed the number of ids that the old cluster allocated after"
-                            + " the snapshot. Use 0 if clients could no longer reach it. Default:"
-                            + " 1000000000.")
-    private long idMargin = PdRestore.ID_MARGIN;
+                    "Skip at least N store, region and peer ids. By default, ids continue at a"
+                            + " value that follows the clock.")
+    private Long idMargin;
+
+    @Option(
+            names = "--keyspace-id-margin",
+            paramLabel = "N",
+            description =
+                    "Skip at least N keyspace ids, instead of 100000. More are skipped for the age"
+                            + " of the snapshot if enough are left.")
+    private Long keyspaceIdMargin;
 
     @Option(
             names = "--timestamp-margin",
             paramLabel = "SECONDS",
             description =
-                    "Start new timestamps at least this many seconds after the"
-                            + " snapshot's last timestamp, even if the system clock is earlier."
-                            + " Use 0 if clients could no longer reach the old cluster. Default:"
-                            + " 600.")
-    private long timestampMarginSeconds = PdRestore.TIMESTAMP_MARGIN_SECONDS;
+                    "Continue timestamps at least this many seconds after the snapshot's and"
+                            + " after the clock. They always continue at least 600 s ahead."
+                            + " Together, --id-margin 0 and --timestamp-margin 0 declare that the"
+                            + " snapshot has every write of the old cluster: nothing is skipped.")
+    private Long timestampMarginSeconds;
 
     @Option(
             names = "--skip-hash-check",
@@ -151,9 +164,7 @@ final class SnapshotRestoreCommand extends ProgressCommand {
             throw usageError(
                     "--bump-revision N (at least 1) and --mark-compacted must be used together");
         }
-        requireRange("--id-margin", idMargin, RestoreMargins.IDS_MAX);
-        requireRange("--timestamp-margin", timestampMarginSeconds, RestoreMargins.SECONDS_MAX);
-        RestoreMargins margins = new RestoreMargins(idMargin, timestampMarginSeconds);
+        PendingRecovery recovery = new PendingRecovery(margins());
         InitialCluster members = initialCluster();
         BootstrapState group = group(members);
         SnapshotFile snapshot =
@@ -168,7 +179,7 @@ final class SnapshotRestoreCommand extends ProgressCommand {
                         ContentSink all = ContentSink.all(sink, encoder, progress);
                         ContentSink member =
                                 new RestoreTransformer(
-                                        all, group, bump == null ? 0 : bump, margins);
+                                        all, group, bump == null ? 0 : bump, recovery);
                         if (snapshot.bbolt()) {
                             EtcdSnapshotReader etcd = new EtcdSnapshotReader(snapshot);
                             FromPdServer translation =
@@ -177,6 +188,7 @@ final class SnapshotRestoreCommand extends ProgressCommand {
                         } else {
                             snapshot.read(member);
                         }
+                        recovery.requireGuarantee(System.currentTimeMillis());
                         return encoder.sha256();
                     });
         }
@@ -187,7 +199,7 @@ final class SnapshotRestoreCommand extends ProgressCommand {
                             + " PD_NODE_JAVA_OPTS='-Xmx...'");
         }
         warnings.forEach(warning -> streams().err().println("warning: " + warning));
-        printResult(group, snapshot);
+        printResult(group, snapshot, recovery);
         return ExitCode.OK.number();
     }
 
@@ -205,7 +217,9 @@ final class SnapshotRestoreCommand extends ProgressCommand {
         return ids;
     }
 
-    private void printResult(BootstrapState group, SnapshotFile snapshot) {
+    private void printResult(
+            BootstrapState group, SnapshotFile snapshot, PendingRecovery recovery) {
+        boolean recovering = recovery.due();
         streams()
                 .out()
                 .println(
@@ -224,14 +238,22 @@ final class SnapshotRestoreCommand extends ProgressCommand {
         streams()
                 .out()
                 .println(
-                        "new ids skip "
-                                + idMargin
-                                + " (keyspace ids at most "
-                                + Math.min(idMargin, PdRestore.KEYSPACE_ID_MARGIN)
-                                + "), and new timestamps start at least "
-                                + timestampMarginSeconds
-                                + " s after the snapshot's; the stores will report their"
-                                + " regions again");
+                        recovering
+                                ? "the first leader will continue ids, timestamps and revisions"
+                                        + " ahead of its clock, so check the clocks of all members;"
+                                        + " the stores will report their regions again"
+                                : "no ids or timestamps are skipped");
+        if (recovering && keyspaceIdMargin == null) {
+            streams()
+                    .out()
+                    .println(
+                            "decide before you start: if keyspaces were created after an earlier"
+                                    + " restore or force-new-cluster that this snapshot predates,"
+                                    + " their ids can repeat. In that case, empty the directory"
+                                    + " and restore every member with --keyspace-id-margin N: the"
+                                    + " highest keyspace id ever issued minus "
+                                    + recovery.keyspaceId());
+        }
         streams()
                 .out()
                 .println(
@@ -241,10 +263,32 @@ final class SnapshotRestoreCommand extends ProgressCommand {
                                 + backend);
     }
 
-    private void requireRange(String flag, long value, long max) {
-        if (value < 0 || value > max) {
+    /** Returns the margins, or empty if the flags declare that no write was lost. */
+    private Optional<RecoveryMargins> margins() {
+        RecoveryMargins defaults = RecoveryMargins.DEFAULT;
+        RecoveryMargins margins =
+                new RecoveryMargins(
+                        margin("--id-margin", idMargin, RecoveryMargins.IDS_MAX)
+                                .orElse(defaults.ids()),
+                        margin("--keyspace-id-margin", keyspaceIdMargin, KeyPath.KEYSPACE_ID_MAX)
+                                .orElse(defaults.keyspaceIds()),
+                        margin(
+                                        "--timestamp-margin",
+                                        timestampMarginSeconds,
+                                        RecoveryMargins.SECONDS_MAX)
+                                .orElse(defaults.timestampSeconds()));
+        boolean lossless =
+                Objects.equals(idMargin, 0L)
+                        && Objects.equals(timestampMarginSeconds, 0L)
+                        && margins.keyspaceIds() <= 0;
+        return lossless ? Optional.empty() : Optional.of(margins);
+    }
+
+    private Optional<Long> margin(String flag, Long value, long max) {
+        if (value != null && (value < 0 || value > max)) {
             throw usageError("invalid " + flag + " " + value + ": expected 0 to " + max);
         }
+        return Optional.ofNullable(value);
     }
 
     /**

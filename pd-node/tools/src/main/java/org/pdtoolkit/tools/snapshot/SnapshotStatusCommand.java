@@ -7,6 +7,9 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Map;
+import org.pdtoolkit.kv.group.History;
+import org.pdtoolkit.member.group.HistoryFormat;
 import org.pdtoolkit.tools.snapshot.SnapshotFile.DigestCheck;
 import org.pdtoolkit.tools.storage.ExitCode;
 import org.pdtoolkit.tools.storage.FormatOption;
@@ -24,7 +27,7 @@ import picocli.CommandLine.Parameters;
         name = "status",
         description =
                 "Verifies a whole snapshot and shows its hash, latest revision, number"
-                        + " of keys and size.",
+                        + " of keys and size, and the PD cluster id and history if it has them.",
         footer = "Example: pd-node snapshot status backup.db --format json")
 final class SnapshotStatusCommand extends OfflineCommand {
     @Parameters(paramLabel = "FILE", description = "Snapshot of pd-node, pd-server or etcd.")
@@ -55,12 +58,26 @@ final class SnapshotStatusCommand extends OfflineCommand {
 
     private static String table(SnapshotSummary seen, int hash, long size) {
         return String.format(
-                Locale.ROOT,
-                "HASH      REVISION    KEYS        SIZE%n%08x  %-10d  %-10d  %s%n",
-                hash,
-                seen.revision(),
-                seen.keys(),
-                ByteSize.formatRounded(size));
+                        Locale.ROOT,
+                        "HASH      REVISION    KEYS        SIZE%n%08x  %-10d  %-10d  %s%n",
+                        hash,
+                        seen.revision(),
+                        seen.keys(),
+                        ByteSize.formatRounded(size))
+                + identity(seen);
+    }
+
+    private static String identity(SnapshotSummary seen) {
+        StringBuilder lines = new StringBuilder();
+        if (seen.clusterId() != 0) {
+            lines.append("cluster id: ").append(Long.toUnsignedString(seen.clusterId()));
+            lines.append(System.lineSeparator());
+        }
+        if (seen.history().hasBegun()) {
+            lines.append("history: ").append(HistoryFormat.describe(seen.history()));
+            lines.append(System.lineSeparator());
+        }
+        return lines.toString();
     }
 
     private static String json(SnapshotSummary seen, int hash, long size, String version)
@@ -73,6 +90,17 @@ final class SnapshotStatusCommand extends OfflineCommand {
             json.writeNumberField("totalKey", seen.keys());
             json.writeNumberField("totalSize", size);
             json.writeStringField("version", version);
+            if (seen.clusterId() != 0) {
+                json.writeStringField("clusterId", Long.toUnsignedString(seen.clusterId()));
+            }
+            History history = seen.history();
+            if (history.hasBegun()) {
+                json.writeObjectFieldStart("history");
+                for (Map.Entry<String, String> field : HistoryFormat.fields(history)) {
+                    json.writeStringField(field.getKey(), field.getValue());
+                }
+                json.writeEndObject();
+            }
             json.writeEndObject();
         }
         return text + System.lineSeparator();

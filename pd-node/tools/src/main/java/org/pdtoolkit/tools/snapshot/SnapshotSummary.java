@@ -6,9 +6,12 @@ import java.util.Set;
 import java.util.zip.CRC32C;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyValue;
+import org.pdtoolkit.kv.group.History;
 import org.pdtoolkit.kv.mvcc.StoredHistory;
 import org.pdtoolkit.member.content.ContentSink;
 import org.pdtoolkit.member.content.StateChecksum;
+import org.pdtoolkit.member.group.Lineage;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.storage.AppliedState;
 import org.pdtoolkit.storage.LogRecord;
 import org.pdtoolkit.storage.OrderedStore.Pair;
@@ -36,6 +39,8 @@ final class SnapshotSummary implements ContentSink {
     private long keyBytes;
 
     private long count;
+    private long clusterId;
+    private History history = History.NONE;
     private long revision = StoredHistory.FIRST_REVISION;
 
     private SnapshotSummary(long budgetBytes, int part, int parts) {
@@ -78,6 +83,16 @@ final class SnapshotSummary implements ContentSink {
         return count;
     }
 
+    /** Returns PD's unsigned cluster id, or 0 if the snapshot has none. */
+    long clusterId() {
+        return clusterId;
+    }
+
+    /** Returns the history of the data. It has not begun in files of etcd and of release 0.3.0. */
+    History history() {
+        return history;
+    }
+
     @Override
     public void log(LogHead head) {
         SnapshotSummary.requireSnapshot(head);
@@ -117,6 +132,12 @@ final class SnapshotSummary implements ContentSink {
             if (parts == 1 || partOf(change.key()) == part) {
                 track(change);
             }
+            if (change.key().equals(KeyPath.CLUSTER_ID)) {
+                Bytes id = StoredHistory.value(pair);
+                clusterId = id.size() == Long.BYTES ? id.toLong() : 0;
+            }
+        } else if (Lineage.isRecord(space, pair.key())) {
+            history = Lineage.decode(pair.value()).history();
         }
     }
 

@@ -3,14 +3,19 @@ package org.pdtoolkit.tools.snapshot;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.gc.GcHold;
+import org.pdtoolkit.cluster.gc.GcScope;
+import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
 import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.LenientJson;
 import org.pdtoolkit.cluster.record.StoreLimitConfig;
 import org.pdtoolkit.cluster.settings.ConfigView;
 import org.pdtoolkit.cluster.settings.TemporarySettings;
+import org.pdtoolkit.cluster.store.MaintenanceRecords;
 import org.pdtoolkit.cluster.store.StoreRecords;
 import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.machine.KvLimits;
@@ -19,7 +24,9 @@ import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
 import org.pdtoolkit.tools.storage.ExitCode;
 import org.pdtoolkit.tools.storage.OfflineException;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.JsonTree;
+import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
 
 /** Translates pd-node's records for pd-server, and deletes those that only pd-node uses. */
 record ToPdServer(Consumer<String> warnings) implements TranslatingSink.Translation {
@@ -46,6 +53,7 @@ record ToPdServer(Consumer<String> warnings) implements TranslatingSink.Translat
                             + " pd-server cannot finish; nothing was written. Save the snapshot"
                             + " again once pd-node has a leader");
         }
+        dropRecovery(records, keys);
         if (meta.auth().enabled()) {
             warnings.accept(
                     "authentication is enabled, and pd-server cannot log in to its etcd: run"
@@ -55,6 +63,7 @@ record ToPdServer(Consumer<String> warnings) implements TranslatingSink.Translat
         translateTemporarySettings(records, keys, meta.leases());
         unwrapRangeJobs(records, keys);
         endLocalTso(records, keys);
+        dropStoreMaintenance(records, keys);
         records.move(
                 keys.of(KeyPath.MAINTENANCE_TASK), keys.of(KeyPath.PD_SERVER_MAINTENANCE_TASK));
         if (records.under(keys.members()).stream()
@@ -71,6 +80,47 @@ record ToPdServer(Consumer<String> warnings) implements TranslatingSink.Translat
         records.deleteUnder(keys.elections());
         records.delete(keys.recordFence());
         records.deleteUnder(keys.journal());
+    }
+
+    /** pd-server neither raises the limits after a recovery nor withholds the GC safe point. */
+    private static void dropRecovery(PdRecords records, KeyPath keys) {
+        if (records.get(keys.of(KeyPath.RECOVERY_PENDING)) != null) {
+            throw new OfflineException(
+                    ExitCode.FAILED,
+                    "the snapshot was saved after a restore, before a leader had raised the id and"
+                            + " timestamp limits; nothing was written. Save the snapshot again"
+                            + " once pd-node has a leader");
+        }
+        if (records.get(keys.of(KeyPath.RECOVERED)) != null) {
+            requireNoHold(records, keys, GcScope.SHARED);
+            for (KeyValue record : records.under(keys.of(KeyPath.KEYSPACE_METAS))) {
+                KeyspaceDirectory.readable(keys.path(record.key()), record.value())
+                        .filter(keyspace -> keyspace.getState() == KeyspaceState.ENABLED)
+                        .filter(KeyspaceDirectory::managesOwnGc)
+                        .map(keyspace -> new GcScope(keyspace.getId(), keyspace.getName()))
+                        .ifPresent(scope -> requireNoHold(records, keys, scope));
+            }
+        }
+        records.deleteUnder(keys.of(KeyPath.RECOVERY));
+    }
+
+    private static void requireNoHold(PdRecords records, KeyPath keys, GcScope scope) {
+        try {
+            if (GcHold.inForce(scope, path -> records.get(keys.of(path))).isEmpty()) {
+                return;
+            }
+        } catch (ApiException unreadable) {
+            throw new OfflineException(
+                    ExitCode.DAMAGED, "nothing was written: " + unreadable.getMessage());
+        }
+        throw new OfflineException(
+                ExitCode.FAILED,
+                "the GC safe point"
+                        + (scope.shared() ? "" : " of keyspace " + scope.keyspaceId())
+                        + " is withheld after a restore or force-new-cluster. pd-server would serve"
+                        + " it, and TiKV panics on a lower value than it has seen; nothing was"
+                        + " written. Save the snapshot again once the hold has ended; 'pdctl"
+                        + " gc-state hold' shows how to end it");
     }
 
     /** Stores every effective setting and store limit, so that no default of pd-server applies. */
@@ -120,6 +170,22 @@ record ToPdServer(Consumer<String> warnings) implements TranslatingSink.Translat
             }
         }
         records.delete(key);
+    }
+
+    /** pd-server has no store maintenance, and a leader eviction in its place would not expire. */
+    private void dropStoreMaintenance(PdRecords records, KeyPath keys) {
+        Map<String, Bytes> stored = new TreeMap<>();
+        for (KeyValue record : records.under(keys.of(KeyPath.STORE_MAINTENANCE))) {
+            stored.put(keys.path(record.key()), record.value());
+        }
+        for (long id : MaintenanceRecords.decodeAll(stored).keySet()) {
+            warnings.accept(
+                    "the maintenance of store "
+                            + Long.toUnsignedString(id)
+                            + " is dropped: pd-server will give the store leaders, and replace its"
+                            + " peers if it stays down. Begin it again once pd-server runs");
+        }
+        records.deleteUnder(keys.of(KeyPath.STORE_MAINTENANCE));
     }
 
     /** pd-server stores the jobs as a bare array. */

@@ -1,9 +1,6 @@
 package org.pdtoolkit.tools.snapshot;
 
 import java.io.IOException;
-import java.util.Map;
-import java.util.Optional;
-import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.machine.StoredMeta;
 import org.pdtoolkit.kv.mvcc.StoredHistory;
@@ -47,26 +44,9 @@ final class TranslatingSink implements KvSink {
     @Override
     public void end(StoredMeta meta) throws IOException {
         translation.apply(records, meta);
-        long next = revision + 1;
         int sub = 0;
-        for (Map.Entry<Bytes, Optional<PdRecords.Put>> write : records.writes().entrySet()) {
-            Bytes key = write.getKey();
-            KeyValue old = records.get(key);
-            long created = old == null ? next : old.createRevision();
-            long version = old == null ? 1 : old.version() + 1;
-            target.change(
-                    write.getValue()
-                            .map(
-                                    put ->
-                                            new KeyValue(
-                                                    key,
-                                                    put.value(),
-                                                    created,
-                                                    next,
-                                                    version,
-                                                    put.lease()))
-                            .orElse(EtcdHistoryDecoder.deletion(key, next)),
-                    sub++);
+        for (KeyValue change : records.changes(revision + 1)) {
+            target.change(change, sub++);
         }
         target.end(meta);
     }

@@ -1,14 +1,20 @@
 package org.pdtoolkit.tools.storage;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
+import org.pdtoolkit.cluster.history.FileHistory;
+import org.pdtoolkit.cluster.region.LegacyHotRegionFiles;
 import org.pdtoolkit.member.content.ContentEncoder;
 import org.pdtoolkit.member.content.ContentSink;
 import org.pdtoolkit.member.start.ForcedCluster;
+import org.pdtoolkit.member.start.RemovalMarker;
 import org.pdtoolkit.member.start.RepairState;
 import org.pdtoolkit.storage.support.DurableFiles;
+import org.pdtoolkit.storage.support.FileAccess;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -42,7 +48,7 @@ final class ConvertCommand extends ProgressCommand {
             names = {"-o", "--output"},
             paramLabel = "NEWDIR",
             required = true,
-            description = "Data directory to create. Must be absent or empty.")
+            description = "Data directory to create. Absent, or empty except for lost+found.")
     private Path output;
 
     @Override
@@ -51,9 +57,8 @@ final class ConvertCommand extends ProgressCommand {
         if (from != null && !from.equals(backend)) {
             throw usageError(directory + ": its backend is '" + backend + "', not '" + from + "'");
         }
-        if (output.toAbsolutePath()
-                .normalize()
-                .startsWith(directory.toAbsolutePath().normalize())) {
+        Path existing = FileAccess.nearestExisting(output.toAbsolutePath().normalize());
+        if (Files.exists(existing) && existing.toRealPath().startsWith(directory.toRealPath())) {
             throw usageError("the new data directory must not be inside " + directory);
         }
         Progress progress = progress();
@@ -69,17 +74,20 @@ final class ConvertCommand extends ProgressCommand {
                                                 ContentSink.all(sink, encoder, progress)));
                                 return encoder.sha256();
                             });
-            // Copy the files that record the progress of force-new-cluster and of a repair.
+            // Copy the files that record force-new-cluster, a removal and a repair.
             for (String name :
                     List.of(
                             ForcedCluster.MARKER,
-                            ForcedCluster.MARGINS_PENDING,
+                            RemovalMarker.FILE,
+                            RemovalMarker.OUTLIVED_FILE,
                             RepairState.FILE)) {
                 if (Files.exists(directory.resolve(name))) {
                     DurableFiles.replace(
                             output.resolve(name), Files.readAllBytes(directory.resolve(name)));
                 }
             }
+            copyHistory(FileHistory.DIRECTORY);
+            copyHistory(LegacyHotRegionFiles.DIRECTORY);
             streams()
                     .out()
                     .println(
@@ -96,5 +104,30 @@ final class ConvertCommand extends ProgressCommand {
         }
         streams().out().println(String.format(NEXT_STEP, output, made.backend()));
         return ExitCode.OK.number();
+    }
+
+    /** Copies a directory of the event history. The member works without it, so this only warns. */
+    private void copyHistory(String name) {
+        if (!Files.isDirectory(directory.resolve(name))) {
+            return;
+        }
+        try {
+            Path from = directory.resolve(name).toRealPath();
+            try (Stream<Path> files = Files.walk(from)) {
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
+                    Path copy = output.resolve(name).resolve(from.relativize(file));
+                    DurableFiles.createDirectories(copy.getParent());
+                    Files.copy(file, copy);
+                }
+            }
+        } catch (IOException | UncheckedIOException e) {
+            streams()
+                    .err()
+                    .println(
+                            "warning: the copy has only a part of "
+                                    + directory.resolve(name)
+                                    + ": "
+                                    + e);
+        }
     }
 }

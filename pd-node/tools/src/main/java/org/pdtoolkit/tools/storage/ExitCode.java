@@ -3,7 +3,7 @@ package org.pdtoolkit.tools.storage;
 /** The exit codes of the offline tools. Scripts depend on the numbers, so they must not change. */
 public enum ExitCode {
     OK(0, "Success. For verify, no damage was found."),
-    FAILED(1, "An I/O error occurred, or the disk is full."),
+    FAILED(1, "An I/O error occurred, permission was denied, or the disk is full or read-only."),
     USAGE(
             2,
             "Invalid arguments, the source is not a data directory, or the target already exists."),

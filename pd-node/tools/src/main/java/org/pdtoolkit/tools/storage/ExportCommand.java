@@ -3,9 +3,11 @@ package org.pdtoolkit.tools.storage;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.pdtoolkit.member.content.ContentEncoder;
 import org.pdtoolkit.member.content.ContentSink;
+import org.pdtoolkit.member.start.RemovalMarker;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -43,6 +45,15 @@ final class ExportCommand extends ProgressCommand {
     public Integer call() throws IOException {
         Progress progress = progress();
         try (SourceDirectory source = SourceDirectory.open(directory)) {
+            if (Files.exists(directory.resolve(RemovalMarker.FILE))) {
+                streams()
+                        .err()
+                        .println(
+                                "warning: this member was removed or superseded, and"
+                                        + " the export "
+                                        + "does not record that; start an imported copy only "
+                                        + "after all other members have stopped");
+            }
             if (output.equals(STANDARD_OUTPUT)) {
                 PrintStream out = streams().out();
                 ContentEncoder encoder = new ContentEncoder(new CheckedOutput(out));

@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.pdtoolkit.member.content.ContentSink;
+import org.pdtoolkit.storage.support.FileAccess;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -16,9 +17,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "import",
         description =
-                "Builds a new data directory from an export. The directory appears only"
-                        + " after its content has been verified against the digest and read back,"
-                        + " so an interrupted import leaves none.",
+                "Builds a new data directory from an export. A member can start on it only"
+                        + " after its content has been verified against the digest and read back."
+                        + " If the command is interrupted, run it again.",
         footer = {
             "Example: pd-node storage import pd1.export --data-dir /var/lib/pd-node/new"
                     + " --to file"
@@ -36,7 +37,7 @@ final class ImportCommand extends ProgressCommand {
             names = "--data-dir",
             paramLabel = "DIR",
             required = true,
-            description = "Data directory to create. Must be absent or empty.")
+            description = "Data directory to create. Absent, or empty except for lost+found.")
     private Path directory;
 
     @Mixin private NewStorageOptions made;
@@ -47,6 +48,7 @@ final class ImportCommand extends ProgressCommand {
             return build("standard input", streams().in());
         }
         Path path = Path.of(file);
+        FileAccess.requireReadable(path);
         if (!Files.exists(path) || Files.isDirectory(path)) {
             throw usageError(file + ": no such file");
         }

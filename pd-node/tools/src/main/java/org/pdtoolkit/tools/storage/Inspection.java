@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.pdtoolkit.kv.group.History;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.member.StoredGroup;
 import org.pdtoolkit.member.disk.ConfStateCodec;
@@ -28,12 +29,15 @@ import org.pdtoolkit.storage.Storage;
  * The facts that {@code inspect} collects from a data directory.
  *
  * @param name the member's name, or an empty string if it has not published one
+ * @param removed whether the member has stored or applied its own removal
  * @param members the members and their roles as of the applied index
  */
 record Inspection(
         SourceDirectory source,
         Optional<ClusterIdentity> identity,
         String name,
+        History history,
+        boolean removed,
         Log log,
         AppliedState applied,
         List<MemberRole> members,
@@ -106,9 +110,24 @@ record Inspection(
         Map<Space, SpaceStats> spaces = new EnumMap<>(Space.class);
         List<Member> members;
         AppliedState applied;
+        History history = History.NONE;
+        boolean removed = false;
         try (OrderedStore.View view = storage.ordered().view()) {
             applied = view.applied();
             members = decodeOrNote(() -> StoredGroup.members(view), List.of(), notes);
+            if (identity.isPresent()) {
+                ClusterIdentity self = identity.get();
+                history =
+                        decodeOrNote(
+                                () -> StoredGroup.history(view, storage.log(), self),
+                                history,
+                                notes);
+                removed =
+                        decodeOrNote(
+                                () -> StoredGroup.isRemoved(view, source.path(), self.memberId()),
+                                false,
+                                notes);
+            }
             for (Space space : Space.values()) {
                 SpaceStats tally = new SpaceStats();
                 Iterator<OrderedStore.Pair> pairs = view.scan(space, null, null);
@@ -132,6 +151,8 @@ record Inspection(
                 source,
                 identity,
                 name,
+                history,
+                removed,
                 Log.of(storage.log()),
                 applied,
                 parts(members, group),
@@ -147,7 +168,9 @@ record Inspection(
         try {
             return reading.get();
         } catch (IllegalArgumentException e) {
-            notes.add(e.getMessage());
+            if (!notes.contains(e.getMessage())) {
+                notes.add(e.getMessage());
+            }
             return otherwise;
         }
     }

@@ -9,6 +9,7 @@ import java.math.BigInteger;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.pdtoolkit.member.group.HistoryFormat;
 import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.tools.storage.Inspection.MemberRole;
 import org.pdtoolkit.units.ByteSize;
@@ -35,6 +36,10 @@ final class InspectionFormatter {
             row(text, "cluster", id(result.identity().get().clusterId()));
             String name = result.name().isEmpty() ? "" : ", name " + result.name();
             row(text, "member", id(result.identity().get().memberId()) + name);
+            row(text, "history", HistoryFormat.describe(result.history()));
+            if (result.removed()) {
+                row(text, "removed", "yes: this member no longer serves");
+            }
         } else {
             row(text, "member", "none: the storage is not initialized");
         }
@@ -199,6 +204,12 @@ final class InspectionFormatter {
         id(json, "cluster_id", result.identity().get().clusterId());
         id(json, "member_id", result.identity().get().memberId());
         json.writeStringField("name", result.name());
+        json.writeObjectFieldStart("history");
+        for (Map.Entry<String, String> field : HistoryFormat.fields(result.history())) {
+            json.writeStringField(field.getKey(), field.getValue());
+        }
+        json.writeEndObject();
+        json.writeBooleanField("removed", result.removed());
         json.writeEndObject();
     }
 

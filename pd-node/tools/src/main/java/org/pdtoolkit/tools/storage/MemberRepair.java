@@ -13,6 +13,7 @@ import java.util.Optional;
 import org.pdtoolkit.config.ConfigLoader;
 import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.config.NodeConfig;
+import org.pdtoolkit.kv.group.History;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.member.peer.PeerHttpClient.Listing;
 import org.pdtoolkit.member.start.ClusterIdentity;
@@ -34,11 +35,11 @@ final class MemberRepair {
                     .withZone(ZoneOffset.UTC);
 
     private final RepairDirectory data;
-    private final RepairClient client;
+    private final RepairTarget client;
     private final NodeConfig config;
     private final PrintStream steps;
 
-    MemberRepair(RepairDirectory data, RepairClient client, NodeConfig config, PrintStream steps) {
+    MemberRepair(RepairDirectory data, RepairTarget client, NodeConfig config, PrintStream steps) {
         this.data = data;
         this.client = client;
         this.config = config;
@@ -58,7 +59,13 @@ final class MemberRepair {
             requireStopped();
             Listing cluster = client.connect(endpoints, found.members());
             Optional<Member> old = client.ownEntry(cluster);
-            requireSameNode(found.identity(), cluster, old);
+            History history = client.history();
+            if (history.origin() == History.Origin.RESTORE && old.isPresent()) {
+                // A restore may change the ids, so other ids do not point to a wrong argument.
+                requireSameHistory(found, history, old);
+            }
+            requireSameNode(found, cluster, old);
+            requireSameHistory(found, history, old);
             boolean current =
                     old.isPresent()
                             && found.identity()
@@ -130,9 +137,25 @@ final class MemberRepair {
         }
     }
 
+    private void requireSameHistory(
+            RepairDirectory.Condition found, History history, Optional<Member> old) {
+        boolean resumed = data.earlierRepair().isPresent();
+        Optional<String> problem = RepairEvidence.objection(found, history, old, resumed);
+        if (problem.isPresent()) {
+            throw new OfflineException(
+                    ExitCode.USAGE,
+                    problem.get()
+                            + ". Nothing was changed, because this may be the last copy. Run"
+                            + " 'pdctl recover'. To give up the data, move it out of "
+                            + data.path()
+                            + " and repeat this command");
+        }
+    }
+
     /** Checks that the directory, the configuration and the cluster belong together. */
     private void requireSameNode(
-            Optional<ClusterIdentity> stored, Listing cluster, Optional<Member> old) {
+            RepairDirectory.Condition found, Listing cluster, Optional<Member> old) {
+        Optional<ClusterIdentity> stored = found.identity();
         if (stored.isPresent() && stored.get().clusterId() != cluster.clusterId()) {
             throw refusal(
                     "the data belongs to cluster "
@@ -152,7 +175,10 @@ final class MemberRepair {
                                 + ", but the configuration has "
                                 + client.ownPeerUrls());
             }
-            if (hasUrls && stored.isPresent() && !ownsData && !member.name().isEmpty()) {
+            // A start with an empty directory derives the id of the initial member from the flags,
+            // although an earlier repair has replaced that member.
+            boolean foreign = stored.isPresent() && !ownsData && !found.isBlank();
+            if (hasUrls && foreign && !member.name().isEmpty()) {
                 throw refusal(
                         "the configuration has the peer URLs of member "
                                 + describe(member)

@@ -1,8 +1,9 @@
 package org.pdtoolkit.tools.storage;
 
 import java.io.IOException;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -21,27 +22,37 @@ import org.pdtoolkit.storage.RegionStore;
 import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.support.DurableFiles;
+import org.pdtoolkit.storage.support.FileAccess;
 
 /**
- * Builds a data directory in a staging directory, verifies it, and renames it atomically.
+ * Builds a data directory in a staging directory, verifies it, and then puts it in place.
+ *
+ * <p>A directory that does not exist appears by one rename. One that exists may be a mount point,
+ * or lie in a parent that is not writable, so it is filled from within:
  *
  * <pre>
- * DIR.importing/
- *   IMPORTING      locked while the command runs
- *   data/          the storage; renamed to DIR at the end
+ * DIR.importing/    DIR/
+ *   IMPORTING         IMPORTING    locked while the command runs; no member starts beside it
+ *   data/             importing/   the storage
  * </pre>
  *
- * The next command for the same directory deletes the leftovers of a killed command. Not
- * thread-safe.
+ * Before files move into DIR, their names are written to the marker. The next command for the same
+ * directory deletes the leftovers of a killed command, and nothing else. Not thread-safe.
  */
 public final class NewDirectory implements AutoCloseable {
-    private static final String MARK = "IMPORTING";
-    private static final String DATA = "data";
+    private static final String MARK = EtcdLayout.IMPORTING;
+    private static final String LOST_AND_FOUND = "lost+found";
+    private static final String DATA_BESIDE = "data";
+    private static final String DATA_WITHIN = "importing";
 
     private final Path target;
+
+    /** The directory of the marker: {@link #target} itself if that exists. */
     private final Path stagingDir;
+
     private final FileChannel lockFile;
     private final StorageChoice choice;
+    private boolean finished;
 
     private NewDirectory(Path target, Path staging, FileChannel mark, StorageChoice choice) {
         this.target = target;
@@ -72,43 +83,107 @@ public final class NewDirectory implements AutoCloseable {
                             + "'; available backends: "
                             + found);
         }
-        Path target = requireNew(path);
-        Path staging = target.resolveSibling(target.getFileName() + ".importing");
-        requireOnlyImportFiles(staging);
+        Path target = Files.exists(path) ? path.toRealPath() : path.toAbsolutePath().normalize();
+        Path staging = target;
+        if (!Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
+            staging = target.resolveSibling(target.getFileName() + ".importing");
+            requireOnlyImportFiles(staging);
+        } else if (Files.isSymbolicLink(target)) {
+            // A link that toRealPath has not resolved is broken. This call throws and explains it.
+            FileAccess.requireWritableDirectory(target);
+        } else if (!Files.isRegularFile(target.resolve(MARK), LinkOption.NOFOLLOW_LINKS)) {
+            requireOnly(target, List.of());
+        }
+        FileAccess.requireWritableDirectory(staging);
         DurableFiles.createDirectories(staging);
         FileChannel mark =
                 DurableFiles.open(
-                        staging.resolve(MARK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        FileLock lock = null;
+                        staging.resolve(MARK),
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.READ,
+                        StandardOpenOption.WRITE);
+        NewDirectory directory = null;
         try {
-            lock = mark.tryLock();
-            if (lock == null) {
+            if (mark.tryLock() == null) {
                 throw new OfflineException(
                         ExitCode.IN_USE,
                         staging + ": another import into " + target + " is in progress");
             }
-            delete(staging.resolve(DATA));
-            return new NewDirectory(target, staging, mark, choice);
+            DurableFiles.syncDirectory(staging);
+            NewDirectory locked = new NewDirectory(target, staging, mark, choice);
+            locked.takeOver();
+            directory = locked;
+            return directory;
         } finally {
-            if (lock == null) {
+            if (directory == null) {
                 mark.close();
             }
         }
     }
 
-    private static Path requireNew(Path path) throws IOException {
-        Path target = Files.exists(path) ? path.toRealPath() : path.toAbsolutePath().normalize();
-        if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
-            boolean empty = Files.isDirectory(target) && names(target).isEmpty();
-            if (!empty || target.getParent() == null) {
-                throw new OfflineException(
-                        ExitCode.USAGE,
-                        path
-                                + ": not an empty directory; nothing was written. Choose one that"
-                                + " does not exist yet");
+    private boolean fillsTarget() {
+        return stagingDir.equals(target);
+    }
+
+    private Path data() {
+        return stagingDir.resolve(fillsTarget() ? DATA_WITHIN : DATA_BESIDE);
+    }
+
+    /** Deletes the leftovers of a killed command, unless the directory holds anything else. */
+    private void takeOver() throws IOException {
+        if (fillsTarget()) {
+            List<String> moved = movedNames();
+            if (moved.isEmpty()
+                    && !Files.exists(data())
+                    && !others(target, List.of(MARK)).isEmpty()) {
+                // Another command filled the directory before this one created the marker.
+                Files.deleteIfExists(target.resolve(MARK));
             }
+            requireOnly(
+                    target, Stream.concat(moved.stream(), Stream.of(MARK, DATA_WITHIN)).toList());
         }
-        return target;
+        deleteUnfinished();
+    }
+
+    private void deleteUnfinished() throws IOException {
+        if (fillsTarget()) {
+            List<String> moved = movedNames();
+            for (String name : others(target, List.of(MARK))) {
+                if (moved.contains(name)) {
+                    delete(target.resolve(name));
+                }
+            }
+            DurableFiles.syncDirectory(target);
+            lockFile.truncate(0);
+        }
+        delete(data());
+    }
+
+    private List<String> movedNames() throws IOException {
+        // Closing the stream would close the channel, and release the lock.
+        byte[] list = Channels.newInputStream(lockFile.position(0)).readAllBytes();
+        return new String(list, StandardCharsets.UTF_8).lines().toList();
+    }
+
+    private static List<String> others(Path directory, List<String> allowed) throws IOException {
+        return names(directory).stream()
+                .filter(name -> !name.equals(LOST_AND_FOUND) && !allowed.contains(name))
+                .sorted()
+                .toList();
+    }
+
+    private static void requireOnly(Path directory, List<String> allowed) throws IOException {
+        boolean isDirectory = Files.isDirectory(directory);
+        List<String> others = isDirectory ? others(directory, allowed) : List.of();
+        if (!isDirectory || !others.isEmpty()) {
+            throw new OfflineException(
+                    ExitCode.USAGE,
+                    directory
+                            + ": not an empty directory"
+                            + (isDirectory ? " (it has " + others.get(0) + ")" : "")
+                            + "; nothing was written. Move away everything except lost+found, or"
+                            + " choose another directory");
+        }
     }
 
     /**
@@ -121,7 +196,7 @@ public final class NewDirectory implements AutoCloseable {
         }
         boolean ours =
                 Files.isDirectory(staging, LinkOption.NOFOLLOW_LINKS)
-                        && Set.of(MARK, DATA).containsAll(names(staging));
+                        && Set.of(MARK, DATA_BESIDE).containsAll(names(staging));
         if (!ours) {
             throw new OfflineException(
                     ExitCode.USAGE,
@@ -138,13 +213,13 @@ public final class NewDirectory implements AutoCloseable {
     }
 
     /**
-     * Builds the storage, verifies it by reading it back, and renames it to the target.
+     * Builds the storage, verifies it by reading it back, and moves it to the target.
      *
      * @return the digest of the stored data
      * @throws OfflineException if the data read back differs from the data written
      */
     public String build(Filler filler) throws IOException {
-        Path data = stagingDir.resolve(DATA);
+        Path data = data();
         String given;
         String kept;
         try (Storage storage = openNew(data)) {
@@ -170,13 +245,36 @@ public final class NewDirectory implements AutoCloseable {
                             + readBack.sha256()
                             + " instead of "
                             + kept
-                            + "); the directory was not created. Check the disk and the kernel"
+                            + "); nothing was kept. Check the disk and the kernel"
                             + " log");
         }
         EtcdLayout.mark(data);
-        DurableFiles.rename(data, target);
-        DurableFiles.syncDirectory(target.getParent());
+        if (fillsTarget()) {
+            moveIn(data);
+        } else {
+            DurableFiles.rename(data, target);
+            DurableFiles.syncDirectory(target.getParent());
+        }
         return given;
+    }
+
+    /** Moves the storage's files into the target. Deleting the marker completes the directory. */
+    private void moveIn(Path data) throws IOException {
+        requireOnly(target, List.of(MARK, DATA_WITHIN));
+        List<String> names = names(data);
+        Channels.newOutputStream(lockFile.position(0))
+                .write(String.join("\n", names).getBytes(StandardCharsets.UTF_8));
+        lockFile.force(true);
+        for (String name : names) {
+            DurableFiles.rename(data.resolve(name), target.resolve(name));
+        }
+        Files.delete(data);
+        DurableFiles.syncDirectory(target);
+        Files.delete(target.resolve(MARK));
+        finished = true;
+        DurableFiles.syncDirectory(target);
+        // A command that has already opened the marker must not take the files for leftovers.
+        lockFile.truncate(0);
     }
 
     private Storage openNew(Path data) {
@@ -191,7 +289,12 @@ public final class NewDirectory implements AutoCloseable {
     @Override
     public void close() throws IOException {
         try (lockFile) {
-            delete(stagingDir);
+            if (!fillsTarget()) {
+                delete(stagingDir);
+            } else if (!finished) {
+                deleteUnfinished();
+                Files.delete(target.resolve(MARK));
+            }
         }
     }
 

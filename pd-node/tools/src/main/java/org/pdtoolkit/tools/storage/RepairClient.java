@@ -7,25 +7,36 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
 import java.net.URI;
+import java.net.URL;
+import java.nio.charset.StandardCharsets;
+import java.time.DateTimeException;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
+import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.config.TlsSettings;
+import org.pdtoolkit.kv.group.History;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.member.peer.PeerHttpClient;
 import org.pdtoolkit.member.peer.PeerHttpClient.Listing;
 import org.pdtoolkit.net.grpc.MemberChannels;
 import org.pdtoolkit.net.tls.TlsContexts;
-import org.pdtoolkit.wire.etcdserverpb.AuthGrpc;
-import org.pdtoolkit.wire.etcdserverpb.AuthenticateRequest;
+import org.pdtoolkit.wire.JsonTree;
 import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
 import org.pdtoolkit.wire.etcdserverpb.MemberAddRequest;
 import org.pdtoolkit.wire.etcdserverpb.MemberListRequest;
@@ -36,7 +47,7 @@ import org.pdtoolkit.wire.etcdserverpb.MemberRemoveRequest;
  * The steps of a repair that call the other members. Connects with the node's own certificates, as
  * {@code --join} does. Not thread-safe.
  */
-final class RepairClient implements AutoCloseable {
+final class RepairClient implements RepairTarget, AutoCloseable {
     private static final int PEER_TIMEOUT_MILLIS = 3_000;
     private static final int CALL_SECONDS = 15;
 
@@ -44,29 +55,38 @@ final class RepairClient implements AutoCloseable {
     private static final int RETRY_SECONDS = 30;
 
     private static final int PAUSE_MILLIS = 500;
+    private static final int IDENTITY_BYTES_MAX = 1 << 20;
+    private static final Metadata.Key<String> AUTHORIZATION =
+            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
     private final NodeConfig config;
-    private final Optional<Login> login;
     private final PrintStream progress;
     private final MemberChannels channels;
     private final Metadata headers = new Metadata();
     private String endpoint;
 
-    record Login(String user, String password) {}
+    record Login(String user, String password) {
+        /** Returns Basic credentials, which work whether or not etcd's authentication is on. */
+        String basic() {
+            byte[] pair = (user + ":" + password).getBytes(StandardCharsets.UTF_8);
+            return "Basic " + Base64.getEncoder().encodeToString(pair);
+        }
+    }
 
     RepairClient(NodeConfig config, Optional<Login> login, PrintStream progress) {
         this.config = config;
-        this.login = login;
+        login.ifPresent(given -> headers.put(AUTHORIZATION, given.basic()));
         this.progress = progress;
         this.channels = new MemberChannels(TlsSettings.toClientPorts(config));
     }
 
-    List<String> ownPeerUrls() {
+    @Override
+    public List<String> ownPeerUrls() {
         return config.advertisePeerUrls().stream().map(URI::toString).toList();
     }
 
-    /** Returns the member that has one of this node's peer URLs. */
-    Optional<Member> ownEntry(Listing cluster) {
+    @Override
+    public Optional<Member> ownEntry(Listing cluster) {
         Set<String> own = NodeConfig.resolved(new TreeSet<>(ownPeerUrls()));
         return cluster.members().stream()
                 .filter(
@@ -76,19 +96,15 @@ final class RepairClient implements AutoCloseable {
                 .findFirst();
     }
 
-    /** Returns one of this node's peer URLs at which a member responds. */
-    Optional<String> runningAt() {
+    @Override
+    public Optional<String> runningAt() {
         return ownPeerUrls().stream()
                 .filter(url -> !askPeer(url, new ArrayList<>()).isEmpty())
                 .findFirst();
     }
 
     private List<Member> askPeer(String url, List<String> failures) {
-        SSLSocketFactory tls =
-                TlsSettings.peers(config)
-                        .filter(files -> url.startsWith("https:"))
-                        .map(files -> TlsContexts.jdkClient(files).getSocketFactory())
-                        .orElse(null);
+        SSLSocketFactory tls = url.startsWith("https:") ? peerTls() : null;
         try {
             return PeerHttpClient.members(URI.create(url), tls, PEER_TIMEOUT_MILLIS).members();
         } catch (IOException e) {
@@ -97,19 +113,26 @@ final class RepairClient implements AutoCloseable {
         }
     }
 
-    /**
-     * Finds a member that serves a linearizable read, which proves a quorum, and uses it for all
-     * later calls.
-     *
-     * @param given client URLs to try; if empty, the configuration and {@code stored} supply them
-     */
-    Listing connect(List<String> given, List<Member> stored) {
+    private SSLSocketFactory peerTls() {
+        return TlsSettings.peers(config)
+                .map(files -> TlsContexts.jdkClient(files).getSocketFactory())
+                .orElse(null);
+    }
+
+    private Listing requirePdNode(Listing cluster) {
+        if (PeerHttpClient.runsEtcd(cluster, peerTls(), PEER_TIMEOUT_MILLIS)) {
+            throw new OfflineException(ExitCode.USAGE, PeerHttpClient.ETCD_REFUSAL);
+        }
+        return cluster;
+    }
+
+    @Override
+    public Listing connect(List<String> given, List<Member> stored) {
         List<String> failures = new ArrayList<>();
         for (String url : given.isEmpty() ? knownEndpoints(stored, failures) : given) {
             endpoint = url;
             try {
-                login.ifPresent(this::authenticate);
-                return members();
+                return requirePdNode(members());
             } catch (StatusRuntimeException e) {
                 if (isAccessDenied(e)) {
                     throw refused("list the members", e);
@@ -138,6 +161,10 @@ final class RepairClient implements AutoCloseable {
                 .flatMap(List::stream)
                 .filter(url -> !ownPeerUrls().contains(url))
                 .forEach(url -> members.addAll(askPeer(url, failures)));
+        // A join URL may be a peer URL. If not, the caller reports its failure as a client URL.
+        config.join()
+                .orElse(List.of())
+                .forEach(url -> members.addAll(askPeer(url.toString(), new ArrayList<>())));
         members.addAll(stored);
         Set<String> urls = new LinkedHashSet<>();
         config.join().orElse(List.of()).forEach(url -> urls.add(url.toString()));
@@ -146,18 +173,50 @@ final class RepairClient implements AutoCloseable {
         return List.copyOf(urls);
     }
 
-    private void authenticate(Login as) {
-        AuthenticateRequest request =
-                AuthenticateRequest.newBuilder()
-                        .setName(as.user())
-                        .setPassword(as.password())
-                        .build();
-        String token =
-                AuthGrpc.newBlockingStub(channels.to(endpoint))
-                        .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
-                        .authenticate(request)
-                        .getToken();
-        headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
+    /** pd-node 0.3.0 and members with etcd-only have no identity route. */
+    @Override
+    public History history() {
+        try {
+            HttpURLConnection call = identityCall();
+            try {
+                int status = call.getResponseCode();
+                if (status == HttpURLConnection.HTTP_NOT_FOUND
+                        || status == HttpURLConnection.HTTP_NOT_IMPLEMENTED) {
+                    return History.NONE;
+                }
+                byte[] body = call.getInputStream().readNBytes(IDENTITY_BYTES_MAX);
+                if (JsonTree.parse(Bytes.wrap(body)) instanceof Map<?, ?> identity
+                        && identity.get("history") instanceof Map<?, ?> fields) {
+                    return new History(
+                            Long.parseUnsignedLong(String.valueOf(fields.get("id"))),
+                            Long.parseUnsignedLong(String.valueOf(fields.get("predecessor"))),
+                            History.Origin.valueOf(
+                                    String.valueOf(fields.get("origin")).toUpperCase(Locale.ROOT)),
+                            Instant.parse(String.valueOf(fields.get("started"))).toEpochMilli());
+                }
+                throw new IOException("the response has no history");
+            } finally {
+                call.disconnect();
+            }
+        } catch (IOException | IllegalArgumentException | DateTimeException e) {
+            throw refused("read the history", Status.UNAVAILABLE.withCause(e).asRuntimeException());
+        }
+    }
+
+    private HttpURLConnection identityCall() throws IOException {
+        URL url = URI.create(endpoint).resolve("/pd/api/v1/admin/identity").toURL();
+        HttpURLConnection call = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
+        call.setConnectTimeout(PEER_TIMEOUT_MILLIS);
+        call.setReadTimeout((int) TimeUnit.SECONDS.toMillis(CALL_SECONDS));
+        if (headers.containsKey(AUTHORIZATION)) {
+            call.setRequestProperty("Authorization", headers.get(AUTHORIZATION));
+        }
+        if (call instanceof HttpsURLConnection secure) {
+            TlsSettings.toClientPorts(config)
+                    .map(files -> TlsContexts.jdkClient(files).getSocketFactory())
+                    .ifPresent(secure::setSSLSocketFactory);
+        }
+        return call;
     }
 
     private ClusterGrpc.ClusterBlockingStub stub() {
@@ -183,8 +242,8 @@ final class RepairClient implements AutoCloseable {
         return new Listing(response.getHeader().getClusterId(), members);
     }
 
-    /** Removes a member, and returns only when a linearizable read no longer lists it. */
-    void remove(long id) throws InterruptedException {
+    @Override
+    public void remove(long id) throws InterruptedException {
         MemberRemoveRequest request = MemberRemoveRequest.newBuilder().setID(id).build();
         retry(
                 "remove member " + Long.toHexString(id),
@@ -198,13 +257,8 @@ final class RepairClient implements AutoCloseable {
                 });
     }
 
-    /**
-     * Adds this node as a learner, so that the quorum does not depend on it before it has the data.
-     *
-     * @param voter whether to add a voter if the cluster has no room for another learner
-     * @return the members, including the new one
-     */
-    Listing add(boolean voter) throws InterruptedException {
+    @Override
+    public Listing add(boolean voter) throws InterruptedException {
         return retry(
                 "add this node",
                 () -> {
@@ -262,8 +316,8 @@ final class RepairClient implements AutoCloseable {
     private OfflineException refused(String action, StatusRuntimeException failure) {
         String next =
                 isAccessDenied(failure)
-                        ? "If authentication is enabled, give --user and --password-file of an"
-                                + " etcd user with the root role"
+                        ? "Give --user and --password-file of an etcd user that has the admin role"
+                                + " if roles are on, and etcd's root role if authentication is on"
                         : "Check the cluster with 'pdctl doctor', then run this command again";
         return new OfflineException(
                 ExitCode.NO_QUORUM,

@@ -16,6 +16,7 @@ import org.pdtoolkit.config.ConfigLoader;
 import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.kv.group.MemberUrl;
+import org.pdtoolkit.storage.support.FileAccess;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -30,6 +31,8 @@ import picocli.CommandLine.Parameters;
                     + " it again under a new id. Then start the node with its usual"
                     + " configuration: it copies the data from the leader as a learner and"
                     + " becomes a voter again by itself.",
+            "Refuses to replace data if the other members belong to another history, unless they"
+                    + " were started from this one with --force-new-cluster.",
             "Nothing is deleted. If the command is interrupted, run it again."
         },
         footer = {
@@ -68,7 +71,9 @@ final class RepairCommand extends ProgressCommand {
     @Option(
             names = "--user",
             paramLabel = "NAME",
-            description = "An etcd user with the root role, if authentication is enabled.")
+            description =
+                    "An etcd user. Needed if etcd's authentication is enabled (a root user), or if"
+                            + " roles are on without client certificates (an admin).")
     private String user;
 
     @Option(
@@ -138,7 +143,7 @@ final class RepairCommand extends ProgressCommand {
         // typo, so the configuration must name it.
         Map<String, String> environment = new HashMap<>(System.getenv());
         Path real = RepairDirectory.resolved(directory);
-        if (Files.exists(directory)) {
+        if (FileAccess.exists(directory)) {
             environment.putIfAbsent("PD_NODE_DEFAULT_DATA_DIR", real.toString());
         }
         String name = String.valueOf(directory.toAbsolutePath().normalize().getFileName());

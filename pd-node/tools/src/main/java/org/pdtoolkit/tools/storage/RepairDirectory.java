@@ -9,9 +9,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.pdtoolkit.cluster.history.FileHistory;
 import org.pdtoolkit.config.ConfigKey;
 import org.pdtoolkit.config.ConfigSchema;
 import org.pdtoolkit.config.NodeConfig;
+import org.pdtoolkit.kv.group.History;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.member.StoredGroup;
 import org.pdtoolkit.member.content.ContentSink;
@@ -25,6 +27,7 @@ import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.support.DataDirectory;
 import org.pdtoolkit.storage.support.DurableFiles;
+import org.pdtoolkit.storage.support.FileAccess;
 import org.pdtoolkit.storage.support.StorageFormat;
 
 /**
@@ -35,10 +38,16 @@ import org.pdtoolkit.storage.support.StorageFormat;
  */
 final class RepairDirectory {
     private static final String LOCK = "LOCK";
+    private static final String NO_DATA = "the directory holds no data";
 
-    /** Entries that are not part of a member's data. */
+    /** Entries that are not part of a member's data. The event history outlives a repair. */
     private static final Set<String> KEPT =
-            Set.of(LOCK, "lost+found", RepairState.FILE, RepairState.FILE + DurableFiles.TEMPORARY);
+            Set.of(
+                    LOCK,
+                    "lost+found",
+                    FileHistory.DIRECTORY,
+                    RepairState.FILE,
+                    RepairState.FILE + DurableFiles.TEMPORARY);
 
     private final Path path;
     private final NodeConfig config;
@@ -49,17 +58,34 @@ final class RepairDirectory {
      * @param problem why the data is unusable; empty if it is intact
      * @param identity empty if it is missing or unreadable
      * @param members the stored member list, if it is readable
+     * @param history {@link History#NONE} if it is unreadable
+     * @param hasData false if there is nothing to lose
      */
     record Condition(
-            Optional<String> problem, Optional<ClusterIdentity> identity, List<Member> members) {
+            Optional<String> problem,
+            Optional<ClusterIdentity> identity,
+            List<Member> members,
+            History history,
+            boolean hasData) {
         boolean wasLearner() {
             return identity.isPresent()
                     && members.stream()
                             .anyMatch(m -> m.id() == identity.get().memberId() && m.learner());
         }
 
+        /** Returns whether the directory holds at most the start of a bootstrap. */
+        boolean isBlank() {
+            return !hasData || (problem.isEmpty() && history.equals(History.NONE));
+        }
+
         static Condition unusable(String problem) {
-            return new Condition(Optional.of(problem), Optional.empty(), List.of());
+            return new Condition(
+                    Optional.of(problem), Optional.empty(), List.of(), History.NONE, true);
+        }
+
+        static Condition empty() {
+            return new Condition(
+                    Optional.of(NO_DATA), Optional.empty(), List.of(), History.NONE, false);
         }
     }
 
@@ -85,17 +111,23 @@ final class RepairDirectory {
      */
     Condition examine(boolean force, Progress progress) throws IOException {
         requireOwner();
+        if (Files.isDirectory(path)) {
+            FileAccess.requireWritableDirectory(path);
+        }
         Optional<RepairState> state;
         try {
             state = RepairState.read(path);
         } catch (IOException e) {
+            if (FileAccess.explain(e).isPresent()) {
+                throw e;
+            }
             return Condition.unusable(e.getMessage());
         }
         if (state.isPresent() && state.get().phase() == RepairState.Phase.REPLACING) {
             return Condition.unusable("an earlier repair was interrupted");
         }
         if (!Files.exists(path) || (Files.isDirectory(path) && dataEntries().isEmpty())) {
-            return Condition.unusable("the directory holds no data");
+            return Condition.empty();
         }
         try (SourceDirectory source = SourceDirectory.open(path)) {
             boolean joining = state.flatMap(RepairState::joining).isPresent();
@@ -103,6 +135,10 @@ final class RepairDirectory {
         } catch (StorageException.Corrupt e) {
             return Condition.unusable(withoutAdvice(e));
         } catch (StorageException.Failed e) {
+            // A wrong permission is not damage, even with --force.
+            if (FileAccess.explain(e).isPresent()) {
+                throw e;
+            }
             if (!force) {
                 throw new OfflineException(
                         ExitCode.FAILED,
@@ -122,11 +158,15 @@ final class RepairDirectory {
             throws IOException {
         Optional<ClusterIdentity> identity = Optional.empty();
         List<Member> members = List.of();
+        History history = History.NONE;
         Optional<String> problem;
         try {
             identity = StoredGroup.identity(storage.log());
             try (OrderedStore.View view = storage.ordered().view()) {
                 members = StoredGroup.members(view);
+                if (identity.isPresent()) {
+                    history = StoredGroup.history(view, storage.log(), identity.get());
+                }
             }
             Verification verification = new Verification();
             ContentSource.read(storage, ContentSink.all(verification, progress));
@@ -135,10 +175,11 @@ final class RepairDirectory {
         } catch (StorageException.Corrupt | IllegalArgumentException e) {
             problem = Optional.of(withoutAdvice(e));
         }
-        if (problem.isEmpty() && !joining && storage.log().lastIndex() == 0) {
-            problem = Optional.of("the directory holds no data");
+        boolean hasData = problem.isPresent() || storage.log().lastIndex() > 0;
+        if (!hasData && !joining) {
+            problem = Optional.of(NO_DATA);
         }
-        return new Condition(problem, identity, members);
+        return new Condition(problem, identity, members, history, hasData);
     }
 
     /** Returns the first sentence of the message. The rest would advise running this command. */

@@ -6,7 +6,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.pdtoolkit.member.disk.StorageChoice;
+import org.pdtoolkit.member.start.EtcdLayout;
 import org.pdtoolkit.storage.Storage;
+import org.pdtoolkit.storage.support.FileAccess;
 import org.pdtoolkit.storage.support.StorageFormat;
 
 /**
@@ -38,11 +40,18 @@ record SourceDirectory(Path path, String backend, Optional<StorageFormat> format
      * Returns the name of the backend that created the directory, without locking or changing it.
      */
     static String backendOf(Path path) throws IOException {
-        if (!Files.exists(path)) {
+        if (!FileAccess.exists(path)) {
             throw none(path, "no such directory");
         }
         if (!Files.isDirectory(path)) {
             throw none(path, "not a directory");
+        }
+        if (Files.exists(path.resolve(EtcdLayout.IMPORTING))) {
+            throw new OfflineException(
+                    ExitCode.USAGE,
+                    path
+                            + ": a restore, import or conversion into it has not finished. Run that"
+                            + " command again");
         }
         Optional<StorageFormat> format = StorageFormat.of(path);
         if (format.isPresent()) {

@@ -5,7 +5,9 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.file.FileSystemException;
+import java.util.Optional;
 import org.pdtoolkit.storage.StorageException;
+import org.pdtoolkit.storage.support.FileAccess;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -73,6 +75,10 @@ public abstract class ToolCommand implements Runnable {
     }
 
     private static String message(Exception e) {
+        Optional<String> mistake = FileAccess.explain(e);
+        if (mistake.isPresent()) {
+            return mistake.get();
+        }
         if (e instanceof FileSystemException file) {
             String reason =
                     file.getReason() == null ? e.getClass().getSimpleName() : file.getReason();

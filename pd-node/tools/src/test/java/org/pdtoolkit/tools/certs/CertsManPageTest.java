@@ -55,9 +55,9 @@ class CertsManPageTest extends CommandManPage {
         entry("NAME\\-key.pem", "Its key: ECDSA P\\-256 in unencrypted PKCS #8, with mode 0600.");
         line(".SH EXIT STATUS");
         entry("0", "Success.");
-        entry("1", "An I/O error occurred, or the disk is full.");
+        entry("1", "An I/O error occurred, permission was denied, or the disk is full.");
         entry("2", "Invalid arguments, a file already exists, or the CA cannot sign.");
-        entry("3", "A certificate or key is unreadable, or the CA's key does not match.");
+        entry("3", "A certificate or key is missing or malformed, or the CA's key does not match.");
         line(".SH SEE ALSO");
         line(".BR pd-node (8),");
         line(".BR pdctl (1),");

@@ -44,7 +44,7 @@ import org.pdtoolkit.wire.pdpb.ResponseHeader;
 @Tag("slow")
 class ClusterBootstrapTest {
     private static final ClusterBootstrap.Plan PLAN =
-            new ClusterBootstrap.Plan(4, 10, 3, 64, 1_000, 0, 0, false, 0);
+            new ClusterBootstrap.Plan(4, 10, 3, 64, 1_000, 0, 0, false, 0, KeyFormat.DECIMAL);
 
     private static final CompletionStage<HttpReply> NO_PAGE =
             CompletableFuture.completedStage(HttpReply.empty(404));

@@ -5,12 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.wire.eraftpb.ConfChangeType;
@@ -54,6 +59,45 @@ class SimClusterTest {
     void fourStores() {
         for (int store = 1; store <= 4; store++) {
             world.add(new SimStore(store, store, 100_000));
+        }
+    }
+
+    @Test
+    void aHotSpotLoadsOnlyItsRegionWhichDoesNotGrow() {
+        SimRegion low = region(1, "", "k500000000000", 10);
+        SimRegion high = region(2, "k500000000000", "", 10);
+        world.add(low);
+        world.add(high);
+        world.tick(1_000);
+        world.applyLoad(List.of(new HotSpots.Spot(0.75, 8, 3)), 3_000);
+        assertEquals(List.of(0.0, 0.0), List.of(low.written, low.read));
+        assertEquals(List.of(16.0, 6.0, 10.0), List.of(high.written, high.read, high.sizeMib));
+    }
+
+    @Test
+    void aFileMovesTheHotSpotAndAnInvalidOneIsReportedOnce(@TempDir Path dir) throws IOException {
+        HotSpots spots = new HotSpots(false);
+        List<String> warnings = new ArrayList<>();
+        for (String text : List.of("0.1", "\ufeff0.25\r\n", "", "1.5", "1.5")) {
+            Files.writeString(dir.resolve("hot-write"), text);
+            spots.readFiles(dir, warnings::add);
+        }
+        assertEquals(List.of(new HotSpots.Spot(0.25, 8, 0)), spots.at(0));
+        assertEquals(1, warnings.size(), warnings.toString());
+        Files.delete(dir.resolve("hot-write"));
+        spots.readFiles(dir, warnings::add);
+        assertEquals(List.of(), spots.at(0));
+    }
+
+    @Test
+    void tidbKeysAscendAndEveryRangeCanBeSplit() {
+        Comparator<ByteString> order = ByteString.unsignedLexicographicalComparator();
+        for (int i = 0; i < 39; i++) {
+            ByteString start = KeyFormat.TIDB.boundary(i, 40);
+            ByteString end = KeyFormat.TIDB.boundary(i + 1, 40);
+            ByteString middle = KeyFormat.between(start, end);
+            assertEquals(KeyFormat.TIDB.boundary(2 * i + 1, 80), middle);
+            assertTrue(order.compare(start, middle) < 0 && order.compare(middle, end) < 0);
         }
     }
 
@@ -200,6 +244,57 @@ class SimClusterTest {
     }
 
     @Test
+    void aQuickRestartStillCostsAnElection() {
+        SimRegion region = region(1, "", "", 10);
+        assertEquals(1, world.stop(world.store(1), 1_000));
+        world.restart(world.store(1), 2_000);
+
+        world.tick(10_999);
+        assertFalse(world.isAvailable(region));
+        world.tick(11_000);
+        assertTrue(world.isAvailable(region));
+        assertEquals(7, region.term);
+        assertEquals(0, world.stats.quorumLosses);
+    }
+
+    @Test
+    void aStoppedPeerIsPendingOnlyAfterALeaderChangeOrALongLag() {
+        SimRegion moved = region(1, "", "a", 10);
+        SimRegion written = region(2, "a", "", 10);
+        world.stop(world.store(3), 1_000);
+        written.write(70);
+        assertEquals(List.of(), moved.pending());
+        assertEquals(List.of(), written.pending());
+
+        moved.lead(12);
+        written.write(10);
+        assertEquals(List.of(moved.peerOnStore(3)), moved.pending());
+        assertEquals(List.of(written.peerOnStore(3)), written.pending());
+
+        world.restart(world.store(3), 2_000);
+        assertEquals(3_800, world.store(3).busyUntil, 1, "1 s to start, and 80 MiB at 100 MiB/s");
+        world.tick(3_700);
+        assertEquals(List.of(1L), pd.reported);
+        world.tick(3_801);
+        assertEquals(List.of(1L, 2L), pd.reported);
+        assertEquals(List.of(), written.pending());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2500, 1", "3500, 0"})
+    void stoppingASecondStoreBeforeTheFirstHasCaughtUpCostsTheQuorum(long at, long losses) {
+        region(1, "", "", 10);
+        world.stop(world.store(2), 1_000);
+        world.restart(world.store(2), 2_000);
+        world.tick(at);
+
+        world.stop(world.store(3), at);
+        world.tick(at + 100);
+
+        assertEquals(losses, world.stats.quorumLosses);
+    }
+
+    @Test
     void unsentHeartbeatIsRetried() {
         region(1, "", "", 10);
         world.store(1).stoppedAt = 1_000;
@@ -234,6 +329,24 @@ class SimClusterTest {
     }
 
     @Test
+    void reconnectOnlyRestartsTheHeartbeatTimers() {
+        SimRegion changed = region(1, "", "a", 10);
+        region(2, "a", "", 10);
+        world.reportAll();
+        world.tick(1_000_000);
+        pd.reported.clear();
+
+        world.reconnected(world.store(1), 1_050_000);
+        world.reconnected(world.store(1), 1_100_000);
+        world.execute(order(changed).setChangePeerV2(changes("remove2")).build(), 1_100_000);
+        world.tick(1_109_999);
+        assertEquals(List.of(1L), pd.reported);
+
+        world.tick(1_110_000);
+        assertTrue(pd.reported.contains(2L), "a running timer is not restarted");
+    }
+
+    @Test
     void whatPdHasChangedIsReportedAtOnce() {
         SimRegion region = region(1, "", "", 10);
         world.execute(order(region).setChangePeerV2(changes("remove2")).build(), 0);
@@ -263,8 +376,13 @@ class SimClusterTest {
         SimCluster busy = new SimCluster(new SimCluster.Load(96, 100), pd);
         world.stores().forEach(busy::add);
         for (int i = 0; i < count; i++) {
-            String start = DecimalKeys.boundary(i, count).toStringUtf8();
-            busy.add(region(i + 1, start, DecimalKeys.boundary(i + 1, count).toStringUtf8(), 0));
+            String start = KeyFormat.DECIMAL.boundary(i, count).toStringUtf8();
+            busy.add(
+                    region(
+                            i + 1,
+                            start,
+                            KeyFormat.DECIMAL.boundary(i + 1, count).toStringUtf8(),
+                            0));
         }
         for (long now = 100; now <= 1_000; now += 100) {
             busy.tick(now);
@@ -284,7 +402,7 @@ class SimClusterTest {
         List<Long> ids = new ArrayList<>();
         world.onNewId(ids::add);
         SimRegion region = region(1, "", "", 10);
-        world.splitRegionAt(ByteString.copyFromUtf8("x"));
+        world.splitRegionAt(1);
         SplitID granted =
                 SplitID.newBuilder()
                         .setNewRegionId(20)

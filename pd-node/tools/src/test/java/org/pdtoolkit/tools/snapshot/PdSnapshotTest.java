@@ -33,7 +33,7 @@ class PdSnapshotTest {
                 Tool.snapshot("status", Snapshots.shared("pd-snapshot.db"), "--format=json");
         assertEquals(
                 "{\"hash\":3408145247,\"revision\":77,\"totalKey\":46,\"totalSize\":151584,"
-                        + "\"version\":\"3.5.0\"}",
+                        + "\"version\":\"3.5.0\",\"clusterId\":\"7723449679147399478\"}",
                 status.out().strip());
     }
 

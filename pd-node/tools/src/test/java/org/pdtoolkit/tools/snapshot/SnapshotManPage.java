@@ -26,32 +26,38 @@ public final class SnapshotManPage extends CommandManPage {
                         + " running node. It contains all keys with their history, and the leases,"
                         + " users, roles and alarms, at one point in time. The node continues to"
                         + " serve requests while the snapshot is saved.",
-                "A restored cluster is a new cluster with new cluster and member ids."
-                        + " Writes made after the snapshot are lost, and their revisions are"
-                        + " reused unless you give \\fB\\-\\-bump\\-revision\\fR. A snapshot"
+                "A restored cluster has a new Raft cluster id and new member ids. It keeps PD's"
+                        + " cluster id, by which the stores recognize it."
+                        + " Writes made after the snapshot are lost. A snapshot"
                         + " contains no region metadata; the stores report their regions again in"
                         + " heartbeats.",
-                "The stores hold ids that were allocated after the snapshot, so the restore skips"
-                        + " \\fB\\-\\-id\\-margin\\fR ids. The leader also never allocates"
-                        + " at or below an id that it has seen in a heartbeat. If it sees one"
-                        + " beyond the margin, it logs a warning: ids allocated until then may be"
-                        + " duplicates.",
-                "Timestamps continue from the clock, or from the snapshot's last timestamp plus"
-                        + " \\fB\\-\\-timestamp\\-margin\\fR if that is later. They repeat only if"
-                        + " both are behind the old cluster's last timestamp. If the new machines'"
-                        + " clocks are behind the old ones, or timestamps were moved ahead with"
-                        + " reset\\-ts, set the margin above the age of the snapshot plus any such"
-                        + " move. Timestamps that are ahead of the clock run 10% slow until it has"
-                        + " caught up.",
-                "Settings, placement rules, keyspaces, GC safe points and store states"
+                "Before a restored PD cluster serves, its first leader moves timestamps to 600 s"
+                        + " ahead of its clock, and ids and revisions to a value that follows from"
+                        + " that time. It skips 100000 keyspace ids, and more for an older"
+                        + " snapshot. It compacts the history, so every earlier watch ends with an"
+                        + " error. Timestamps then run 10% slow until the clock has caught up.",
+                "Nothing repeats if a snapshot is restored again, as long as the clocks are right."
+                        + " After a newer snapshot, keyspace ids may need a margin."
+                        + " \\fBrestore\\fR exits with 2 and names"
+                        + " the margin to give if the clock is behind the snapshot, or if too few"
+                        + " keyspace ids are left for its age. It cannot see what happened after"
+                        + " the snapshot: give a margin if timestamps or ids were moved ahead"
+                        + " since, by reset\\-ts, base\\-alloc\\-id or the margin of another"
+                        + " restore. Give \\fB\\-\\-keyspace\\-id\\-margin\\fR if keyspaces were"
+                        + " created after restoring an older snapshot than this one.",
+                "With \\fB\\-\\-etcd\\-only\\fR, or without PD's records in the snapshot, nothing"
+                        + " is skipped. As in etcd, revisions are then reused unless you give"
+                        + " \\fB\\-\\-bump\\-revision\\fR.",
+                "Settings, placement rules, keyspaces and store states"
                         + " return to their values in the snapshot. Before stores and clients"
                         + " connect, redo the changes made after the snapshot: update rules and"
                         + " settings, set GC barriers, and recreate keyspaces with their old ids."
-                        + " A snapshot of pd-server, or of a build up to 79709c9, has no keyspace"
-                        + " id to add the margin to unless a keyspace had been created. A new"
-                        + " keyspace could then get the id, and the data, of a lost one."
+                        + " PD withholds the GC safe point from the stores until GC has passed the"
+                        + " restore; see \\fBpdctl gc\\-state hold\\fR."
                         + " Restart the stores that joined after the snapshot, so that they"
-                        + " register again.");
+                        + " register again.",
+                "The data directory may be a mount point. An existing directory is filled in place,"
+                        + " and holds the file IMPORTING until it is complete.");
         line(".SH COMMANDS");
         commands.forEach(this::command);
         otherServers();
@@ -76,12 +82,13 @@ public final class SnapshotManPage extends CommandManPage {
                 "\\fBstatus\\fR and \\fBrestore\\fR also read the snapshots of pd\\-server and of"
                         + " etcd 3.4 and later, and recognise the format by its content. They keep"
                         + " the history with its revisions, the compact revision, the leases with"
-                        + " their ids, users, roles, alarms and PD's cluster id, so watches and"
-                        + " sessions continue. Each lease starts again with its full TTL."
+                        + " their ids, users, roles, alarms and PD's cluster id, so sessions"
+                        + " continue. Each lease starts again with its full TTL."
                         + " \\fBconvert\\fR is the way back.",
                 "To move a running cluster, save the snapshot after clients can no longer reach"
                         + " it, and restore with \\fB\\-\\-id\\-margin 0 \\-\\-timestamp\\-margin"
-                        + " 0\\fR. The stored limits are then exact. The default margin would move"
+                        + " 0\\fR. The stored limits are then exact, and watches continue."
+                        + " The default would move"
                         + " timestamps ten minutes ahead, which expires the locks of running"
                         + " transactions.",
                 "A copy of member/snap/db has no digest and may lack the latest writes."
@@ -117,7 +124,7 @@ public final class SnapshotManPage extends CommandManPage {
                 "Local TSO",
                 "\\fBconvert\\fR raises the global timestamp limit to the highest local one.");
         item(
-                "Audit log, election history, leader key",
+                "Audit log, election history, leader key, records of recoveries",
                 "\\fBconvert\\fR deletes them. Their earlier versions stay in the history until"
                         + " it is compacted.");
         item(

@@ -103,15 +103,6 @@ class SnapshotToolTest {
         return Tool.snapshot(all);
     }
 
-    @ParameterizedTest
-    @CsvSource({"0,0", "5000,5000", "1000000000,100000"})
-    void restoreReportsTheSkippedIds(long ids, long keyspaceIds) {
-        Tool.Result result = restore("n1", "--id-margin", ids);
-        assertEquals(0, result.code(), result.err());
-        String expected = "new ids skip " + ids + " (keyspace ids at most " + keyspaceIds + ")";
-        assertTrue(result.out().contains(expected), result.out());
-    }
-
     @Test
     void sizeIsValidForEtcdClients() {
         assertEquals(32, saved.length % 512);

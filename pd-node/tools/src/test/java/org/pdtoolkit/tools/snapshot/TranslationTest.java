@@ -25,8 +25,11 @@ import org.pdtoolkit.cluster.settings.TemporarySettings.Entry;
 import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.machine.Command;
+import org.pdtoolkit.placement.Recovery;
+import org.pdtoolkit.placement.RecoveryMargins;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.tools.storage.Tool;
+import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
 import org.pdtoolkit.wire.metapb.Store;
 import org.pdtoolkit.wire.metapb.StoreLabel;
 
@@ -55,6 +58,45 @@ class TranslationTest {
 
     private Path convert() throws IOException {
         return snapshots.convert(snapshots.save(commands));
+    }
+
+    private Tool.Result tryConvert(Path output) throws IOException {
+        return Tool.snapshot("convert", snapshots.save(commands), "--to=etcd", "--output", output);
+    }
+
+    @Test
+    void pdServerGetsNoSafePointThatIsWithheld() throws IOException {
+        KeyspaceMeta tenant =
+                KeyspaceMeta.newBuilder()
+                        .setId(4)
+                        .setName("tenant")
+                        .putConfig("gc_management_type", "keyspace_level")
+                        .build();
+        commands.add(
+                Snapshots.put(
+                        KEYS.of(KeyPath.keyspaceMetaPath(4)), Bytes.wrap(tenant.toByteArray())));
+        Recovery first = new Recovery(Recovery.Cause.RESTORE, 1, NOW_MILLIS, 0, 0, 0, 100);
+        put(KEYS.of(KeyPath.RECOVERED), first.encode().toUtf8());
+        long end = NOW_MILLIS << 18;
+        put(KEYS.of(KeyPath.GC_SAFE_POINT), Long.toHexString(end - 1));
+        assertRefused("the GC safe point is withheld");
+        put(KEYS.of(KeyPath.GC_SAFE_POINT), Long.toHexString(end));
+        assertRefused("of keyspace 4 is withheld");
+        put(KEYS.of(KeyPath.gcSafePointPath(4)), "{\"safe_point\":" + end + "}");
+        assertEquals(0, tryConvert(directory.resolve("advanced")).code());
+
+        Recovery second = new Recovery(Recovery.Cause.FORCED, 2, NOW_MILLIS + 1, 0, 0, 0, 200);
+        put(KEYS.of(KeyPath.RECOVERED), second.encode().toUtf8());
+        put(KEYS.of(KeyPath.GC_HOLD_RELEASED), first.encode().toUtf8());
+        assertRefused("the GC safe point is withheld");
+        put(KEYS.of(KeyPath.GC_HOLD_RELEASED), second.encode().toUtf8());
+        assertNull(latest(convert()).apply(KEYS.of(KeyPath.RECOVERED)));
+    }
+
+    @Test
+    void pdServerGetsNoLimitsThatAreStillToBeRaised() throws IOException {
+        put(KEYS.of(KeyPath.RECOVERY_PENDING), RecoveryMargins.DEFAULT.encode().toUtf8());
+        assertRefused("before a leader had raised");
     }
 
     private static Function<Bytes, KeyValue> latest(Path file) throws IOException {
@@ -130,6 +172,17 @@ class TranslationTest {
         Function<Bytes, KeyValue> back = latest(restore(converted));
         assertEquals("task", back.apply(KEYS.of("maintenance/task")).value().toUtf8());
         assertNull(back.apply(KEYS.of("maintenance/maintenance_lock")));
+    }
+
+    @Test
+    void storeMaintenanceIsDroppedWithAWarning() throws IOException {
+        Bytes key = KEYS.of(KeyPath.storeMaintenancePath(4));
+        put(key, "{\"since_ms\":1,\"expires_ms\":2,\"who\":\"a\",\"start_timestamp\":0}");
+        Path output = directory.resolve("maintenance.db");
+
+        String warnings = tryConvert(output).err();
+        assertTrue(warnings.contains("the maintenance of store 4 is dropped"), warnings);
+        assertNull(latest(output).apply(key));
     }
 
     @Test

@@ -71,7 +71,12 @@ public class CommandManPage {
         }
         command.positionalParameters().stream()
                 .filter(ArgSpec::isMultiValue)
-                .forEach(p -> words.append(" [\\-\\- " + italic(p.paramLabel()) + "...]"));
+                .map(
+                        p ->
+                                p.hideParamSyntax()
+                                        ? italic(p.paramLabel())
+                                        : "[\\-\\- " + italic(p.paramLabel()) + "...]")
+                .forEach(shown -> words.append(' ').append(shown));
         line(words.toString());
         line(".br");
     }

@@ -46,7 +46,7 @@ class StorageCommandTest {
         Files.writeString(odd.resolve("mine"), "keep");
     }
 
-    private static void fill(Storage storage) {
+    static void fill(Storage storage) {
         storage.log().initialize(IDENTITY);
         storage.log().append(new HardState(1, 7, 0), List.of(new LogRecord(1, 1, 0, Bytes.EMPTY)));
     }
