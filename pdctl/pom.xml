@@ -7,7 +7,7 @@
   <parent>
     <groupId>org.pdtoolkit</groupId>
     <artifactId>pd-toolkit</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.4.0</version>
     <relativePath>../pom.xml</relativePath>
   </parent>
 
@@ -50,6 +50,17 @@
     <dependency>
       <groupId>net.thisptr</groupId>
       <artifactId>jackson-jq</artifactId>
+    </dependency>
+    <!-- Evaluates quorums and placement for pd-server, which has no endpoints for that. -->
+    <dependency>
+      <groupId>org.pdtoolkit</groupId>
+      <artifactId>pd-schedule</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.pdtoolkit</groupId>
+      <artifactId>pd-units</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <!-- Only the HPACK codec is used, for gRPC. Jetty's and Netty's pull in logging and I/O stacks. -->
     <dependency>

@@ -7,7 +7,7 @@ function __pdctl
     set -l before (commandline -opc)
     for word in $before[2..-1]
         if test -n "$skip"
-            contains -- $skip -u --pd --context --cacert --cert --key; and set -a connect $skip $word
+            contains -- $skip -u --pd --context --bundle --cacert --cert --key; and set -a connect $skip $word
             set skip ''
             continue
         end

@@ -7,12 +7,13 @@
 #   bash migrate.sh discard    if the new members cannot start, return to the old members' data
 #
 # After an interruption, run 'move' or 'back': either one first completes or undoes the
-# interrupted move. Progress and snapshots are kept in the directory migrate.sh.state.
+# interrupted move, on the hosts that it can reach. Progress and snapshots are kept in the
+# directory migrate.sh.state.
 #
 # This machine needs pdctl, pd-node and, for 'back', etcdutl. The hosts need sudo without a password.
 #   MIGRATE_SSH    the ssh command, such as "ssh -l tidb -i key"
 #   MIGRATE_HEAP   pd-node's heap, such as 8GiB, if it is not half of the smallest host's memory
-#   MIGRATE_WAIT   how long to wait for the members to start, default 2m
+#   MIGRATE_WAIT   how long to wait for the members to start and for the routes, default 2m
 # shellcheck disable=SC2154,SC2317
 set -euo pipefail
 
@@ -30,7 +31,12 @@ member() {
 
 work=$(readlink -f "${BASH_SOURCE[0]}").state
 read -r -a ssh <<<"${MIGRATE_SSH:-ssh}"
+# Without these, a dead host would hold up the others for minutes. Options in MIGRATE_SSH win.
+[[ ${ssh[0]##*/} != ssh ]] || ssh+=(-o ConnectTimeout=5 -o ServerAliveInterval=2 -o ServerAliveCountMax=3)
 wait_limit=${MIGRATE_WAIT:-2m}
+
+# The names of the members, by index, whose hosts this run has given up on.
+missing=()
 
 log() { printf 'migrate: %s\n' "$*" >&2; }
 
@@ -119,6 +125,25 @@ host_stop() {
     systemctl reset-failed "$1" 2>/dev/null || true
 }
 
+# Stops a new member and puts its data aside again: host_withdraw UNIT DATA_DIR OLD_DATA_DIR TOKEN.
+# Does nothing once the old data is back in use, because TiUP has one unit and directory for both.
+host_withdraw() {
+    [[ -e $(readlink -m "$3").before-$4 ]] || return 0
+    host_stop "$1"
+    host_retire "$2" "$4"
+}
+
+# Writes DATA_DIR.SUFFIX to standard output: host_send DATA_DIR SUFFIX.
+host_send() { tar -cf - -C "$(readlink -m "$1").$2" .; }
+
+# Copies a file in one step, if it exists: host_copy FROM TO.
+host_copy() {
+    [[ -e $1 ]] || return 0
+    cp -p "$1" "$2.$$"
+    sync "$2.$$"
+    mv -T "$2.$$" "$2"
+}
+
 # Fails if anything listens on a client URL.
 host_require_closed() {
     local address=${1#*://}
@@ -152,10 +177,19 @@ host_configure() {
     sudo -u pd-node pd-node --config "$file" --config-check >/dev/null
 }
 
-# Checks TiUP's configuration file with the installed program: host_check_tiup BIN_DIR.
+# Checks TiUP's configuration file with a program: host_check_tiup BIN_DIR [PROGRAM_DIR].
 host_check_tiup() {
     cd "$1/.."
-    sudo -u "$(stat -c %U bin)" bin/pd-server --config-check --config=conf/pd.toml >/dev/null
+    sudo -u "$(stat -c %U bin)" "${2:-bin}/pd-server" --config-check --config=conf/pd.toml >/dev/null
+}
+
+# Runs the package on standard input without installing it: host_try_package BIN_DIR.
+host_try_package() {
+    trial=$(mktemp -d "$1/../migrate-trial.XXXXXX")
+    trap 'rm -rf "$trial"' EXIT
+    chmod 755 "$trial"
+    tar -xzf - --no-same-owner -C "$trial"
+    host_check_tiup "$1" "$trial" || die "the package does not run on this host, or rejects conf/pd.toml"
 }
 
 # ---- The deployment. In these functions, $1 is a member's index and $2 a program ----
@@ -194,19 +228,51 @@ prepare_host() {
         on "$1" host_reserve "$(data_of "$@")" pd-node: -- host_configure "${names[$1]}" "${details[$1]}"
     elif [[ $deployment == systemd ]]; then
         on "$1" host_reserve "$(data_of "$@")" -- systemctl cat "$(unit_of "$@")" >/dev/null
+    elif [[ $deployment == tiup ]]; then
+        on "$1" host_try_package "${details[$1]}" <"$(package_of "$2")"
     fi
+}
+
+package_of() {
+    if [[ $1 == pd-node ]]; then echo "$tiup_package"; else echo "$work/pd-server.tar.gz"; fi
+}
+
+# Checks that TiUP knows the cluster by this name. If TiUP lists no members, a patch with the
+# running program changes nothing, and fails with the error that a move would get.
+check_tiup_cluster() {
+    [[ $deployment == tiup ]] || return 0
+    local listed index
+    command -v tiup >/dev/null || die "tiup is not on the PATH; run this script on TiUP's control machine"
+    listed=$(tiup cluster display "$tiup_cluster" -R pd 2>/dev/null </dev/null |
+        sed 's/\x1b\[[0-9;]*m//g' | awk '$2 == "pd" { print $1 }') || true
+    if [[ -z $listed ]]; then
+        patch_tiup "$source" || die "TiUP cannot patch the cluster $tiup_cluster; see 'tiup cluster list'"
+        return
+    fi
+    # TiUP lists a member by its ssh host, which can differ from the advertised one.
+    for index in "${!names[@]}"; do
+        grep -qxF -e "${urls[index]#*://}" -e "${hosts[index]}:${urls[index]##*:}" <<<"$listed" ||
+            die "TiUP's cluster $tiup_cluster has the members ${listed//$'\n'/ }, but not ${urls[index]#*://}"
+    done
+}
+
+patch_tiup() {
+    tiup cluster patch "$tiup_cluster" "$(package_of "$1")" -R pd --offline "${@:2}" --yes >&2 </dev/null
 }
 
 # With TiUP, both programs share one unit, and a patch selects the program for the next start.
 # Each refuses the other's data directory, so a restart in between is harmless.
-select_program() {
+# A patch needs every host, so each host keeps a copy of the running program for an undo.
+select_target() {
     [[ $deployment == tiup ]] || return 0
-    local package=$work/pd-server.tar.gz
-    [[ $1 == pd-server ]] || package=$tiup_package
-    tiup cluster patch "$tiup_cluster" "$package" -R pd --offline --overwrite --yes >&2 </dev/null
+    each keep_program
+    patch_tiup "$target" --overwrite
     each check_tiup
 }
 
+keep_program() { on "$1" host_copy "${details[$1]}/pd-server" "${details[$1]}/pd-server.before-$token"; }
+restore_program() { on "$1" host_copy "${details[$1]}/pd-server.before-$token" "${details[$1]}/pd-server"; }
+drop_program() { on "$1" rm -f "${details[$1]}/pd-server.before-$token"; }
 check_tiup() { on "$1" host_check_tiup "${details[$1]}"; }
 
 # Saves TiUP's pd-server as a package for the way back.
@@ -229,28 +295,85 @@ start_unit() { on "$1" host_activate "$(data_of "$@")" "$3" -- systemctl start "
 
 # ---- The steps ----
 
-ctl() {
-    local IFS=,
-    pdctl -u "${urls[*]}" ${pdctl_flags[@]+"${pdctl_flags[@]}"} "$@"
+# Adds the time since the previous step of the pause to the list in laps: lap STEP.
+lap() {
+    local now
+    now=$(date +%s%3N)
+    [[ -n $paused ]] || return 0
+    laps+=", $1 $((now - ${lapped:-$paused}))"
+    lapped=$now
 }
 
-# Runs a function for some members in parallel: some "INDEX..." FUNCTION ARGUMENT...
-some() {
-    local index job jobs=() failed=0
+# Prints the indexes of the members that are not missing.
+present() {
+    local index
+    for index in "${!names[@]}"; do
+        [[ -n ${missing[index]:-} ]] || echo "$index"
+    done
+}
+
+ctl() {
+    local index list=''
+    for index in "${!names[@]}"; do
+        [[ -n ${missing[index]:-} ]] || list+=,${urls[index]}
+    done
+    pdctl -u "${list#,}" ${pdctl_flags[@]+"${pdctl_flags[@]}"} "$@"
+}
+
+# Runs a function for some members in parallel, and sets failed to their exit codes by index:
+# parallel "INDEX..." FUNCTION ARGUMENT...
+parallel() {
+    local index jobs=()
+    failed=()
     for index in $1; do
         "$2" "$index" "${@:3}" </dev/null &
-        jobs+=("$!")
+        jobs[index]=$!
     done
-    for job in ${jobs[@]+"${jobs[@]}"}; do
-        wait "$job" || failed=1
+    for index in $1; do
+        wait "${jobs[index]}" || failed[index]=$?
     done
-    ((failed == 0)) || die "the step $2 failed"
+}
+
+# Like parallel, but every member must succeed. 255 is ssh's own exit code.
+some() {
+    local index which=''
+    parallel "$@"
+    for index in "${!failed[@]}"; do
+        which+=" ${names[index]}"
+        ((failed[index] != 255)) || missing[index]=${names[index]}
+    done
+    [[ -z $which ]] || die "the step $2 failed for$which"
 }
 
 each() { some "${!names[*]}" "$@"; }
 
+# Runs a function for the members that are not missing. Those that fail are missing from then on.
+attempt() {
+    local index
+    parallel "$(present)" "$@"
+    for index in "${!failed[@]}"; do
+        log "the step $1 failed for ${names[index]}"
+        missing[index]=${names[index]}
+    done
+}
+
+# Like attempt, but a quorum must remain.
+quorum() {
+    attempt "$@"
+    ((${#missing[@]} * 2 < ${#names[@]})) || die "no quorum is left without ${missing[*]}"
+}
+
+# Ends the run if a host has missed steps. The phase stays, so that the next run repeats them.
+require_every_host() {
+    ((${#missing[@]} > 0)) || return 0
+    log "$1 serves the cluster without ${missing[*]}, whose host is unreachable or has failed a step"
+    die "when the host is back, run this script again. If it is lost for good, run" \
+        "'pdctl member delete name NAME', delete its member line in this script, and run the script again"
+}
+
 # Records the phase, before its first action. In 'stopping' and 'discarding', the source's data is
-# valid, so the move is undone. In 'starting' and 'verifying', the target may have served.
+# valid, so the move is undone. In 'starting' and 'verifying', the target may have served. In
+# 'completing', the move has been verified, but a host has missed steps.
 enter() {
     echo "$1 $source $target $token" >"$work/phase.new"
     sync "$work/phase.new"
@@ -261,6 +384,7 @@ enter() {
 
 leave() {
     rm "$work/phase"
+    rm -rf "$work/build" "$work/evidence" "$work/regions"
     phase=''
 }
 
@@ -279,7 +403,7 @@ read_leader() {
 }
 
 # Builds one member's data directory on this machine: build INDEX SNAPSHOT.
-# A fenced snapshot holds the last id and timestamp limits, so it needs no margins.
+# A fenced snapshot holds every write. Margins of 0 tell pd-node that nothing was lost.
 build() {
     local index cluster='' flags
     for index in "${!names[@]}"; do
@@ -315,7 +439,53 @@ replace() {
 }
 
 remove_incoming() { on "$1" host_remove "$(data_of "$1" "$target")" "$token"; }
-retire_target() { on "$1" host_retire "$(data_of "$1" "$target")" "discarded-$token"; }
+
+withdraw() {
+    on "$1" host_withdraw "$(unit_of "$1" "$target")" "$(data_of "$1" "$target")" \
+        "$(data_of "$1" "$source")" "$token"
+}
+
+# Fetches a withdrawn member's data. It is inspected here, because the program may not run there.
+fetch_evidence() {
+    local copy=$work/evidence/${names[$1]}
+    mkdir "$copy.part"
+    on "$1" host_send "$(data_of "$1" "$target")" "$token" | tar -xf - -C "$copy.part"
+    mv "$copy.part" "$copy"
+    [[ $target == pd-node ]] || return 0
+    pd-node storage inspect "$copy" --format json >"$copy.out"
+    mv "$copy.out" "$copy.json"
+}
+
+save_regions() {
+    quietly regions ctl migrate save-regions "$work/regions.part"
+    sync "$work/regions.part"
+    mv "$work/regions.part" "$work/regions"
+}
+
+# Waits until a program serves, and gives it the saved regions. Sets routed if no route is missing.
+await_service() {
+    local code=0
+    ctl migrate load-regions "$work/regions" --wait "$wait_limit" >/dev/null || code=$?
+    ((code == 0 || code == 9)) || die "cannot confirm that $1 serves the cluster"
+    ((code != 0)) || routed=$(date +%s%3N)
+}
+
+await_members() {
+    ((${#missing[@]} > 0)) || quietly wait ctl wait ready --members "${#names[@]}" --limit "$wait_limit"
+}
+
+# Priorities are stored by member id, and a restore assigns new ids. Those of missing members stay.
+set_priorities() {
+    local name priority
+    while read -r name priority; do
+        if [[ " ${missing[*]:-} " == *" $name "* ]]; then
+            echo "$name $priority"
+        elif [[ " ${names[*]} " == *" $name "* ]]; then
+            quietly priority ctl member leader_priority "$name" "$priority" </dev/null
+        fi
+    done <"$work/priorities" >"$work/priorities.new"
+    mv "$work/priorities.new" "$work/priorities"
+}
 
 rehearse() {
     source=$serving target=pd-node token=$(date -u +%Y%m%dT%H%M%S)-$RANDOM
@@ -328,10 +498,12 @@ rehearse() {
     rm -f "$work"/heap.*
     each check_host "$source"
     ctl migrate check --heap "${MIGRATE_HEAP:-$(sort -n "$work"/heap.* | head -n 1)MiB}" -o table
-    each prepare_host "$target"
     save_pd_server
+    check_tiup_cluster
+    each prepare_host "$target"
     log "trying a restore for $target"
     quietly record ctl migrate record "$work/rehearsal.json"
+    save_regions
     quietly save ctl snapshot save "$work/rehearsal.snapshot"
     convert "$work/rehearsal.snapshot"
     build 0 "$work/rehearsal.snapshot"
@@ -348,6 +520,7 @@ fence() {
         ((index == leader || count-- <= 0)) || spare+=" $index"
     done
     some "$spare" stop_unit "$source"
+    save_regions
     read_leader
     for index in "${!names[@]}"; do
         [[ $index == "$leader" || "$spare " == *" $index "* ]] || rest+=" $index"
@@ -355,13 +528,17 @@ fence() {
     log "pausing the service"
     paused=$(date +%s%3N)
     some "$rest" stop_unit "$source"
+    lap 'stop the followers'
     quietly save ctl -u "${urls[leader]}" snapshot save "$work/$token.snapshot" --fenced-term "$term"
+    lap snapshot
     some "$leader" stop_unit "$source"
+    lap 'stop the leader'
 }
 
 switch() {
+    printf '%s\n' "${names[@]}" >"$work/members"
     enter stopping
-    select_program "$target"
+    select_target
     each disable_unit "$source"
     ctl member -o raw --jq '.members[] | select(.leader_priority) | "\(.name) \(.leader_priority)"' \
         >"$work/priorities"
@@ -369,51 +546,79 @@ switch() {
     fence
     convert "$work/$token.snapshot"
     each replace
+    lap restore
     enter starting
     finish
 }
 
 finish() {
-    local name priority code=0
+    local routed='' code=0
     log "starting $target"
-    each start_unit "$target" "$token"
-    quietly wait ctl wait ready --members "${#names[@]}" --limit "$wait_limit"
-    log "$target serves the cluster${paused:+; all members were ready $(($(date +%s%3N) - paused)) ms after the pause began}"
-    enter verifying
-    each enable_unit "$target"
-    # Priorities are stored by member id, and a restore assigns new ids.
-    while read -r name priority; do
-        quietly priority ctl member leader_priority "$name" "$priority" </dev/null
-    done <"$work/priorities"
-    rm -rf "$work/build"
-    ctl migrate verify "$work/$token.json" --wait "$wait_limit" -o table || code=$?
+    quorum start_unit "$target" "$token"
+    lap start
+    if [[ $phase != completing ]]; then
+        await_service "$target"
+        lap 'election and routes'
+        log "$target serves the cluster"
+        enter verifying
+    fi
+    quorum enable_unit "$target"
+    [[ $deployment != tiup ]] || quorum drop_program
+    await_members
+    set_priorities
+    if [[ $phase == verifying ]]; then
+        ctl migrate verify "$work/$token.json" --wait "$wait_limit" -o table || code=$?
+        ((code != 0)) || enter completing
+    fi
+    require_every_host "$target"
     leave
     ((code == 0)) || die "$target serves the cluster, but 'pdctl migrate verify $work/$token.json' failed"
+    [[ -z $paused ]] || log "a new client could not work for $((${routed:-$(date +%s%3N)} - paused)) ms"
+    [[ -z $paused ]] || log "steps of the pause, in ms: ${laps#, }"
     log "done; the old data is kept in directories that end with .before-$token, but must not be started again"
 }
 
 undo() {
+    local routed=''
     log "undoing the move to $target"
-    if [[ $phase == discarding ]]; then
-        each stop_unit "$target"
-        each disable_unit "$target"
-        each retire_target
-        enter stopping
+    [[ $phase != discarding ]] || attempt withdraw
+    [[ $phase != discarding ]] || attempt disable_unit "$target"
+    [[ $deployment != tiup ]] || attempt restore_program
+    attempt enable_unit "$source"
+    quorum start_unit "$source" "before-$token"
+    await_service "$source"
+    attempt remove_incoming
+    require_every_host "$source"
+    if [[ $deployment == tiup ]]; then
+        # TiUP keeps the last patch for members that are added later.
+        patch_tiup "$source" --overwrite || die "$source serves the cluster, but 'tiup cluster patch' failed"
+        each drop_program
     fi
-    select_program "$source"
-    each start_unit "$source" "before-$token"
-    each enable_unit "$source"
-    each remove_incoming
-    quietly wait ctl wait ready --members "${#names[@]}" --limit "$wait_limit"
+    await_members
     leave
     log "$source serves the cluster again"
 }
 
+# Returns to the old data if the new members' data shows that they never had a leader. That data is
+# put aside first, so that the answer cannot change afterwards.
 discard() {
-    [[ $phase == starting || $phase == discarding ]] ||
-        die "'discard' applies only while the members of a move have failed to start; use 'move' or 'back'"
-    ! ctl migrate leader >/dev/null 2>&1 || die "$target has a leader, so it may have served; use 'move' or 'back'"
-    enter discarding
+    local members
+    if [[ $phase == starting ]]; then
+        ! ctl migrate leader >/dev/null 2>&1 || die "$target has a leader, so it may have served; use 'move' or 'back'"
+        log "stopping the new members to read their data"
+        rm -rf "$work/evidence"
+        mkdir "$work/evidence"
+        attempt withdraw
+        parallel "$(present)" fetch_evidence
+        mapfile -t members <"$work/members"
+        if ! ctl migrate check-discard "$work/evidence" "${members[@]}" -o table; then
+            attempt start_unit "$target" "$token"
+            die "nothing was discarded"
+        fi
+        enter discarding
+    fi
+    [[ $phase == discarding ]] ||
+        die "'discard' applies only until the new members of a move have served; use 'move' or 'back'"
     undo
 }
 
@@ -426,10 +631,10 @@ on_exit() {
     if [[ $phase == stopping && $undo_on_exit == true ]]; then
         undo
     elif [[ $phase == starting ]]; then
-        log "$target has not started; read its logs, fix the cause and run this command again." \
-            "If it cannot start and has never had a leader, 'discard' returns to $source."
+        log "the move is incomplete, and $target may have served; read its logs, fix the cause and run" \
+            "'move' or 'back'. If its data shows that it never had a leader, 'discard' returns to $source."
     elif [[ -n $phase ]]; then
-        log "the move is incomplete; run this command again"
+        log "steps are left to do; run this script again"
     fi
     exit "$code"
 }
@@ -444,7 +649,7 @@ main() {
     (umask 077 && mkdir -p "$work")
     exec {migration_lock}>"$work/lock"
     flock -n "$migration_lock" || die "this script is already running"
-    phase='' paused='' undo_on_exit=false
+    phase='' paused='' laps='' undo_on_exit=false
     [[ ! -e $work/phase ]] || read -r phase source target token <"$work/phase"
     trap on_exit EXIT
     trap 'exit 130' INT TERM HUP
@@ -455,7 +660,7 @@ main() {
             ;;
         rehearse:?*) die "a move was interrupted; use 'move' or 'back'" ;;
         *:stopping | *:discarding) undo ;;
-        *:starting | *:verifying) finish ;;
+        *:starting | *:verifying | *:completing) finish ;;
     esac
     read_leader
     if [[ $1 == rehearse ]]; then

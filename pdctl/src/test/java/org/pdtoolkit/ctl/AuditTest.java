@@ -49,6 +49,16 @@ class AuditTest {
     }
 
     @Test
+    void withoutALeaderAMemberShowsItsOwnRecords() {
+        String query = AUDIT + "1&before=1235";
+        pd.on(query, 503, "[PD:apiutil:ErrRedirectNoLeader]redirect finds no leader")
+                .on(query + "&serializable=true", 200, "[" + RECORD + "]");
+        Cli cli = run("--timeout 2s audit show 1234");
+        assertTrue(cli.out().contains("batch: 4 -> null"), cli.err());
+        assertTrue(cli.err().contains("the newest records may be missing"), cli.err());
+    }
+
+    @Test
     void missingRecordIsNotFound() {
         pd.on(AUDIT + "1&before=2001", 200, "[" + RECORD + "]");
         assertEquals(3, run("audit show 2000").exit());

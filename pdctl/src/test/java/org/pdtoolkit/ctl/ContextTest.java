@@ -9,6 +9,7 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,7 +29,6 @@ class ContextTest {
 
     @BeforeEach
     void serve() throws IOException {
-        osaka.on("GET /pd/api/v1/members", 200, Bodies.members("pd1"));
         tokyo.on("GET /pd/api/v1/cluster", 200, "tokyo");
         osaka.on("GET /pd/api/v1/cluster", 200, "osaka");
         other.on("GET /pd/api/v1/cluster", 200, "other");
@@ -113,6 +113,75 @@ class ContextTest {
         assertEquals(2, run("", "context add kyoto").exit());
     }
 
+    private static void serveCluster(PdServer server, String id, String memberUrl) {
+        String members = "{'header':{'cluster_id':%s},'members':[{'client_urls':['%s']}]}";
+        server.on(
+                "GET /pd/api/v1/members", 200, members.formatted(id, memberUrl).replace('\'', '"'));
+        server.on("DELETE /pd/api/v1/stores/remove-tombstone", 200, "\"done\"");
+        server.on("GET /pd/api/v1/stores", 200, "{\"count\":0,\"stores\":[]}");
+    }
+
+    /** OSAKA is the address of the protected context, and OTHER another way into its cluster. */
+    @ParameterizedTest
+    @CsvSource(
+            useHeadersInDisplayName = true,
+            delimiter = '|',
+            textBlock =
+                    """
+                    ENVIRONMENT                 | FLAGS
+                    PD_ADDR=OSAKA,127.0.0.1:1   | --debug
+                    PD_ADDR=OTHER               | --debug
+                    PD_ADDR=OTHER               | -u OSAKA/
+                    ''                          | -u 127.0.0.1:1,OTHER
+                    ''                          | -u LOCALHOST
+                    ''                          | --context tokyo -u OTHER
+                    """)
+    void confirmationFollowsTheCluster(String environment, String flags) throws IOException {
+        serveCluster(osaka, "18446744073709551615", osaka.url());
+        serveCluster(other, "18446744073709551615", osaka.url());
+        serveCluster(tokyo, "7", tokyo.url());
+        assertEquals(0, run("", "-u " + osaka.url() + " context add prod --confirm always").exit());
+        Path file = home.resolve(".config/pdctl/config.toml");
+        String withId = Files.readString(file);
+        assertTrue(withId.endsWith("cluster-id = \"18446744073709551615\"\n"), withId);
+        String line =
+                flags.replace("OSAKA", osaka.url())
+                        .replace("LOCALHOST", osaka.url().replace("http://127.0.0.1", "localhost"));
+
+        for (String text : List.of(withId, withId.replaceAll("cluster-id.*", ""))) {
+            write(text);
+            Cli cli =
+                    run(
+                            environment.replace("OSAKA", osaka.url()),
+                            line + " store remove-tombstone");
+            assertEquals(7, cli.exit(), cli.err());
+            int contacts = osaka.requests().size();
+            assertEquals(0, run("", "store remove-tombstone").exit());
+            assertEquals(contacts, osaka.requests().size());
+        }
+    }
+
+    @Test
+    void aContextBehindAProxyIsRecognisedByItsIdAndAnUnknownClusterIsProtected() {
+        serveCluster(osaka, "5", other.url());
+        // The same address leads to three clusters in turn.
+        serveCluster(other, "5", other.url());
+        serveCluster(other, "6", other.url());
+        other.on("GET /pd/api/v1/members", 500, "\"broken\"");
+        run("", "-u " + osaka.url() + " context add prod --confirm always");
+
+        assertEquals(7, run("", "-u OTHER store remove-tombstone").exit());
+        assertEquals(0, run("", "-u OTHER store remove-tombstone").exit());
+        Cli unknown = run("", "-u OTHER store remove-tombstone");
+        assertEquals(7, unknown.exit());
+        assertTrue(
+                unknown.err().contains("treating this cluster as context 'prod'"), unknown.err());
+
+        int contacts = other.requests().size();
+        assertEquals("other\n", run("", "-u OTHER cluster").out());
+        assertEquals(contacts + 1, other.requests().size());
+    }
+
     @Test
     void aContextIsRemovedAndTheRestStaysAsItWas() throws IOException {
         Path file = home.resolve(".config/pdctl/config.toml");
@@ -167,6 +236,7 @@ class ContextTest {
     @ParameterizedTest
     @ValueSource(strings = {"-f", "source"})
     void theFlagsThatStartAScriptApplyToItsCommands(String how) throws IOException {
+        osaka.on("GET /pd/api/v1/members", 200, Bodies.members("pd1"));
         Path reads = Files.writeString(home.resolve("reads"), "cluster\n");
         Path writes =
                 Files.writeString(

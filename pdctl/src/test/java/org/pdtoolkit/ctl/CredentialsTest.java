@@ -17,6 +17,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -90,16 +91,17 @@ class CredentialsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE"})
-    void aPasswordFileMayBeSavedAsWindowsDoesButMustBePrivate(String charset) throws IOException {
+    void aPasswordFileMayBeSavedAsWindowsDoes(String charset) throws IOException {
         Path file = home.resolve("secret");
         Files.writeString(file, "\uFEFF" + PASSWORD + "\r\n", Charset.forName(charset));
         String flags = "--user root --password-file " + file;
 
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
-        assertTrue(run(Map.of(), "cluster " + flags).err().contains("chmod 600 " + file));
+        assertEquals("root:" + PASSWORD, sent(prod, Map.of(), flags));
 
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
         assertEquals("root:" + PASSWORD, sent(prod, Map.of(), flags));
+        assertEquals("", run(Map.of(), "cluster " + flags).err());
     }
 
     @Test
@@ -114,5 +116,46 @@ class CredentialsTest {
     void noContextIsAddedWithoutAPassword() {
         assertEquals(2, run(Map.of(), "context add test --user root").exit());
         assertFalse(run(Map.of(), "context").out().contains("test"));
+    }
+
+    @Test
+    void aMountedSecretGetsOneWarning() throws IOException {
+        Path version = Files.createDirectory(home.resolve("..2026_01_01"));
+        Path file = Files.writeString(version.resolve("password"), PASSWORD);
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("r--r--r--"));
+        Files.createSymbolicLink(home.resolve("..data"), version.getFileName());
+        Path link = Files.createSymbolicLink(home.resolve("password"), Path.of("..data/password"));
+
+        Cli cli =
+                Cli.script(
+                        "cluster\ncluster\n",
+                        "-u=" + prod.url(),
+                        "--user=root",
+                        "--password-file=" + link);
+
+        assertEquals(0, cli.exit(), cli.err());
+        assertEquals(1, cli.err().lines().count(), cli.err());
+        assertTrue(cli.err().startsWith("warning: the password file " + link), cli.err());
+        assertEquals(
+                "root:" + PASSWORD, sent(prod, Map.of(), "--user root --password-file ~/password"));
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aPasswordFromAPipeServesEveryRequest() throws Exception {
+        String flags =
+                "--user root --password-file "
+                        + Pipes.create(home.resolve("pipe"), PASSWORD + "\n");
+
+        assertEquals("root:" + PASSWORD, sent(prod, Map.of(), flags));
+        assertEquals("root:" + PASSWORD, sent(prod, Map.of(), flags));
+    }
+
+    @Test
+    void aContextCannotReferToAFileDescriptor() {
+        Cli cli = run(Map.of(), "context add test --cacert /dev/fd/63");
+
+        assertEquals(2, cli.exit());
+        assertTrue(cli.err().contains("cannot refer to /dev/fd/63"), cli.err());
     }
 }

@@ -41,6 +41,7 @@ class DestructiveCommandsTest {
                         "GET /pd/api/v1/config/placement-rule",
                         200,
                         "[{\"group_id\":\"g\",\"rules\":[{\"id\":\"r\"}]}]")
+                .on("GET /pd/api/v1/config/temporary", 200, "[{\"name\":\"schedule.a\"}]")
                 .on(call, 200, "\"done\"\n");
     }
 
@@ -142,7 +143,17 @@ class DestructiveCommandsTest {
         asking.removeIf(path -> table.lines().anyMatch(line -> line.startsWith(path + " ")));
 
         // These need a Raft leader, so DiskAndClockGuidesTest checks their prompts on a cluster.
-        assertEquals(Set.of("maintenance advance-tso", "maintenance compact"), asking);
+        // 'member update' sends gRPC, so MemberChangesTest checks its prompt.
+        // 'config apply' reads its result back, so SettingsFileTest checks its prompt.
+        assertTrue(asking.remove("config apply"));
+        // 'store restart' runs a program, so StoreRestartTest checks its prompt.
+        assertEquals(
+                Set.of(
+                        "maintenance advance-tso",
+                        "maintenance compact",
+                        "member update",
+                        "store restart"),
+                asking);
     }
 
     private static void collect(CommandSpec spec, Set<String> asking) {

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,10 @@ class DoctorTest {
             "etcd_server_has_leader 1\npd_cluster_id{type=\"idalloc\"} 1000\n";
     private static final String FSYNC = "etcd_disk_wal_fsync_duration_seconds";
 
+    /** Matches the checks that need pd-node, or gRPC, which the mock lacks; see GcLagTest. */
+    private static final Pattern UNAVAILABLE =
+            Pattern.compile("not checked: (pd-server does not report|cannot get the GC state)");
+
     private final PdServer pd = PdServer.start();
 
     /** The responses by path, in JSON with single quotes. A number in front is the status. */
@@ -41,12 +46,18 @@ class DoctorTest {
         responses.put("/metrics", METRICS);
         responses.put("/health?serializable=true", "{'health':'true'}");
         responses.put("config", "{}");
+        responses.put("gc/safepoint", "{}");
         responses.put("config/schedule", "{'low-space-ratio':0.8}");
         responses.put("config/replicate", "{'max-replicas':3}");
-        responses.put("schedulers", "['balance-leader-scheduler','balance-region-scheduler']");
+        responses.put(
+                "schedulers",
+                "['balance-leader-scheduler','balance-region-scheduler',"
+                        + "'balance-hot-region-scheduler']");
+        responses.put("config/temporary", "[]");
         responses.put("schedulers?status=paused&timestamp=true", "null");
         responses.put("stores/limit", "{}");
         responses.put("operators", "[]");
+        responses.put("stores/fault-tolerance", "{}");
         responses.put("regions/range-holes", "null");
         for (String list :
                 List.of(
@@ -73,7 +84,9 @@ class DoctorTest {
         List<String> all = new ArrayList<>(List.of(member(1, "pd1", pd.url(), ",'health':true")));
         all.addAll(List.of(others));
         responses.put("health", all.toString());
-        responses.put("members", "{'members':" + all + ",'leader':" + all.get(0) + "}");
+        responses.put(
+                "members",
+                "{'header':{'cluster_id':9},'members':" + all + ",'leader':" + all.get(0) + "}");
     }
 
     /** Sets the states of stores 1, 2, and so on. A state may be followed by the free space. */
@@ -130,7 +143,7 @@ class DoctorTest {
             String verdict = Json.text(finding, "verdict");
             boolean ok = verdict.equals("ok");
             assertEquals(ok, Json.text(finding, "next_step").isEmpty(), finding.toString());
-            if (!ok) {
+            if (!ok && !UNAVAILABLE.matcher(Json.text(finding, "finding")).lookingAt()) {
                 problems.add(Json.text(finding, "check") + " " + verdict);
             }
         }
@@ -165,6 +178,7 @@ class DoctorTest {
             case "wrong leader" -> members(member(2, "pd2", pd.url(), ",'leader_priority':5"));
             case "one down of 3" -> members(second, dead);
             case "blocked route" -> members(second, dead.replace("}", ",'health':true}"));
+            case "stale leader" -> members(dead);
             case "no majority" -> {
                 members(dead);
                 responses.put("members", "500 'etcdserver: request timed out'");
@@ -220,9 +234,10 @@ class DoctorTest {
             other URL        | urls warning                    | pd1 advertises http://h:1, but
             other name       | urls warning                    | pd9 responds at
             wrong leader     | priorities warning              | member leader transfer pd2
-            one down of 3    | ports failed, quorum warning    | systemctl restart pd-node@pd3
+            one down of 3    | ports failed, quorum warning    | start pd-server pd3 with
             blocked route    | ports failed                    | pd3 is running, but
             no majority      | ports failed, quorum failed, stores warning | recover"
+            stale leader     | ports failed, quorum failed     | not a majority
             store silent     | replicas warning, stores failed | store delete 1
             last spare gone  | replicas warning, stores failed | add a new one first
             quorum lost      | regions failed, replicas warning, stores failed | dead stores 1, 2
@@ -249,11 +264,15 @@ class DoctorTest {
         "stores?state=0&state=1&state=2, stores",
         "regions/check/down-peer, replicas",
         "regions/range-holes, holes",
+        "stores/fault-tolerance, tolerance",
         "regions/version?limit=64, ids",
         "schedulers, evictions",
         "stores/limit, scheduling",
-        "checker/rule, scheduling",
+        "checker/rule?timestamp=true, scheduling",
+        "config/temporary, scheduling",
+        "config/region-label/rules, scheduling",
         "/pd/api/v2/maintenance, maintenance",
+        "gc/safepoint, gc",
         "admin/failures, errors"
     })
     void aCheckThatCouldNotRunIsNotOk(String path, String check) {
@@ -285,6 +304,82 @@ class DoctorTest {
         assertEquals(found, problems(doctor()));
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+            config/schedule | {'max-merge-region-size':0}            | set max-merge-region-size 54
+            config/schedule | {'enable-location-replacement':'false'} | location-replacement true
+            config/schedule | {'enable-tikv-split-region':'false'}   | TiKV cannot split
+            config/schedule | {'scheduler-max-waiting-operator':0}   | waiting-operator 5
+            config/schedule | {'max-store-down-time':'8760h0m0s'}    | down-time 30m
+            schedulers      | []                                     | add balance-hot-region
+            checker/affinity?timestamp=true | {'paused':true}        | temporary affinity-checker
+            config/temporary | [{'name':'schedule.leader-schedule-limit','value':'0',\
+            'expires_ms':1000}] | temporarily 0, until 1970-01-01T00:00:01Z: PD neither balances
+            config/region-label/rules | [{'id':'a','labels':[{'key':'schedule','value':'deny',\
+            'ttl':'48h','start_at':'Mon Mar  2 10:00:00 UTC 2026'}]}] | until 2026-03-04T10:00:00Z
+            config/region-label/rules | [{'id':'a/b','labels':[{'key':'schedule',\
+            'value':'deny'}]}] | DELETE /pd/api/v1/config/region-label/rule/a%2Fb
+            """)
+    void namesWhatBlocksScheduling(String path, String response, String phrase) {
+        responses.put(path, response);
+        Cli cli = doctor();
+        assertTrue(problems(cli).matches("(scheduling warning(, )?)+"), cli.out());
+        assertTrue(cli.out().contains(phrase), cli.out());
+    }
+
+    @Test
+    void adviceIsForTheRunningProgramAndOmittedChecksAreNamed() {
+        injectInMembers("one down of 3");
+        String out = doctor("-o", "tsv").out();
+        assertFalse(out.contains("pd-node"), out);
+        for (String check : List.of("swap", "data-dir", "errors")) {
+            assertTrue(out.contains(check + "\twarning\tnot checked: pd-server"), out);
+        }
+        responses.put("members/elections", "500 'etcdserver: corrupt cluster'");
+        responses.put("admin/identity", "{}");
+        assertTrue(doctor().out().contains("systemctl restart pd-node@pd3"));
+    }
+
+    @Test
+    void aScaleOutHasItsProgressAndATimeUnlessItIsBlocked() {
+        String path = "stores?state=0&state=1&state=2";
+        String full = "'region_count':40,'region_size':4096,'region_score':4096";
+        String list = responses.get(path).replace("'region_count':1", full);
+        responses.put(path, list.replaceFirst(full, "'region_count':0"));
+        responses.put("config/rules", "[{}]");
+        responses.put("stats/region", "{}");
+        responses.put("stores/limit", "{'1':{'add-peer':15}}");
+        String progress = "store 1 has 0% of its share, with 3.0 GiB left to move";
+        String out = doctor("-o", "tsv").out();
+        assertTrue(out.contains("scale-out\tok\t" + progress + ", about 2m at"), out);
+
+        responses.put(
+                "config/region-label/rules", "[{'labels':[{'key':'schedule','value':'deny'}]}]");
+        out = doctor("-o", "tsv").out();
+        assertTrue(out.contains("key ranges; " + progress) && !out.contains("scale-out"), out);
+    }
+
+    @Test
+    void namesUnregisteredStoresAndTheWayOutOfTheGcHold() {
+        responses.put("stores?unregistered", "{'unregistered_stores':[{'id':7},{'id':8}]}");
+        responses.put("gc/hold", "{'held':true,'since':'T','stores_not_restarted':[1,7]}");
+
+        Cli cli = doctor();
+
+        assertEquals("stores failed, gc warning", problems(cli), cli.out());
+        for (String phrase :
+                List.of(
+                        "no record of stores 7, 8",
+                        "restart stores 1, 7",
+                        "gc-state hold release")) {
+            assertTrue(cli.out().contains(phrase), cli.out());
+        }
+    }
+
     @Test
     void anInternalErrorKeepsTheTableAndDebugPrintsItsStack() {
         responses.put("admin/failures", "{'internal_errors':[{'last_time':'never'}]}");
@@ -305,7 +400,7 @@ class DoctorTest {
         String out = doctor("-o", "table").out();
 
         assertTrue(
-                out.endsWith(
+                out.contains(
                         "    pdctl -u "
                                 + pd.url()
                                 + " maintenance delete -- '-a $(b)' $'c\\u001b[31m\\''\n"),
@@ -342,8 +437,7 @@ class DoctorTest {
 
     /** Starts a server whose Date header is in 1999. */
     private static ServerSocket lateServer() throws IOException {
-        int port = Integer.parseInt(PdServer.unusedUrl().replaceAll(".*:", ""));
-        ServerSocket server = new ServerSocket(port, 50, InetAddress.getLoopbackAddress());
+        ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         Thread thread =
                 new Thread(
                         () -> {

@@ -50,7 +50,8 @@ class DryRunTest {
                 "GET /pd/api/v1/dry-run",
                 200,
                 """
-    {"checked": true, "status": 200, "warnings": ["too few"], "unchecked": ["luck"],
+    {"checked": true, "status": 200, "forecast": null,
+     "warnings": ["too few"], "unchecked": ["luck"],
      "changes": [{"name": "store 4", "before": {"state": "Up", "zone": "z"},
                   "after": {"state": "Offline", "zone": "z"}}],
      "regions": [{"action": "move-peer", "count": 7, "size_mib": 672, "examples": [2, 9]}]}

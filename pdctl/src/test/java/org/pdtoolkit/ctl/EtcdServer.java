@@ -190,13 +190,19 @@ final class EtcdServer implements AutoCloseable {
         }
 
         void end(int status, String message) throws IOException {
+            end(status, message, "");
+        }
+
+        /** Ends the call with more trailers, each encoded by {@link GrpcFrames#header}. */
+        void end(int status, String message, String trailers) throws IOException {
             writeFrame(
                     GrpcFrames.HEADERS,
                     5,
                     HexFormat.of()
                             .parseHex(
                                     GrpcFrames.header("grpc-status", Integer.toString(status))
-                                            + GrpcFrames.header("grpc-message", message)));
+                                            + GrpcFrames.header("grpc-message", message)
+                                            + trailers));
         }
 
         /** Sends nothing more, until the client disconnects. */
@@ -211,7 +217,7 @@ final class EtcdServer implements AutoCloseable {
             int stream = in.readInt();
             ByteBuffer body = ByteBuffer.wrap(in.readNBytes(length));
             if (type == GrpcFrames.DATA) {
-                request = new ProtoMessage(Arrays.copyOfRange(body.array(), 5, length));
+                request = new ProtoMessage(Arrays.copyOfRange(body.array(), 5, 5 + body.getInt(1)));
             } else if (type == WINDOW_UPDATE) {
                 windows[stream] += body.getInt();
             } else if (type == GrpcFrames.HEADERS) {

@@ -5,8 +5,10 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.command.CommandTree;
@@ -20,6 +22,9 @@ import picocli.CommandLine.Model.PositionalParamSpec;
  * remaining prose comes from the resource {@code man/pdctl.text}.
  */
 public final class ManPages {
+    private static final String DESCRIPTION = "@description";
+    private static final String REST = "@rest";
+
     private final StringBuilder text = new StringBuilder();
 
     private ManPages() {}
@@ -43,6 +48,7 @@ public final class ManPages {
     }
 
     private String overview(CommandSpec root) throws IOException {
+        Map<String, List<String>> parts = parts(template());
         head("pdctl", "manage a PD cluster");
         section("SYNOPSIS");
         line(".B pdctl");
@@ -50,7 +56,7 @@ public final class ManPages {
         line(".br");
         line(".B pdctl");
         line("[" + escaped("FLAG") + "...] [" + bold("-f") + " FILE]");
-        prose("description");
+        prose(parts.get(DESCRIPTION));
         section("COMMANDS");
         for (CommandSpec noun : HelpPage.children(root)) {
             item(bold(noun.name()) + " (" + escaped("pdctl-" + noun.name()) + "(1))");
@@ -65,7 +71,7 @@ public final class ManPages {
             item(bold(Integer.toString(code.number())));
             line(escaped(code.meaning() + "; " + code.word() + " in JSON"));
         }
-        prose("rest");
+        prose(parts.get(REST));
         return text.toString();
     }
 
@@ -111,7 +117,7 @@ public final class ManPages {
         }
         for (PositionalParamSpec positional : spec.positionalParameters()) {
             item(italic(positional.paramLabel()));
-            line(escaped(positional.description()[0]));
+            line(escaped(String.join(" ", positional.description())));
         }
         options(HelpPage.ownFlags(spec));
         for (CommandSpec child : HelpPage.children(spec)) {
@@ -122,7 +128,7 @@ public final class ManPages {
     private void options(List<OptionSpec> options) {
         for (OptionSpec option : options) {
             item(bold(HelpPage.names(option)));
-            line(escaped(option.description()[0]));
+            line(escaped(String.join(" ", option.description())));
         }
     }
 
@@ -143,26 +149,54 @@ public final class ManPages {
      * starts an item, lines indented by four spaces are verbatim, and blank lines separate
      * paragraphs.
      */
-    private void prose(String part) throws IOException {
-        boolean wanted = false;
-        for (String line : template().split("\n")) {
-            if (line.startsWith("@")) {
-                wanted = line.equals("@" + part);
-            } else if (wanted && line.startsWith("== ")) {
+    private void prose(List<String> lines) {
+        for (String line : lines) {
+            if (line.startsWith("== ")) {
                 section(line.substring(3));
-            } else if (wanted && line.startsWith("* ")) {
+            } else if (line.startsWith("* ")) {
                 item(bold(line.substring(2)));
-            } else if (wanted && line.startsWith("    ")) {
+            } else if (line.startsWith("    ")) {
                 line(".nf");
                 line(escaped(line));
                 line(".fi");
-            } else if (wanted) {
+            } else {
                 line(line.isBlank() ? ".PP" : escaped(line));
             }
         }
     }
 
-    private static String template() throws IOException {
+    /**
+     * Splits the template into its parts. A line that has only {@code @NAME} starts a part.
+     *
+     * @throws IllegalArgumentException if the page would lack some of the text, or a part
+     */
+    static Map<String, List<String>> parts(String template) {
+        Map<String, List<String>> parts = new TreeMap<>();
+        List<String> part = null;
+        for (String line : template.lines().toList()) {
+            if (line.matches("@\\w+\\s*")) {
+                part = new ArrayList<>();
+                if (parts.put(line.strip(), part) != null) {
+                    throw new IllegalArgumentException("pdctl.text repeats the part " + line);
+                }
+            } else if (part == null) {
+                throw new IllegalArgumentException(
+                        "pdctl.text has text before its first part: " + line);
+            } else {
+                part.add(line);
+            }
+        }
+        if (!parts.keySet().equals(Set.of(DESCRIPTION, REST))) {
+            throw new IllegalArgumentException(
+                    "pdctl.text has the parts "
+                            + parts.keySet()
+                            + ", but the page uses "
+                            + List.of(DESCRIPTION, REST));
+        }
+        return parts;
+    }
+
+    static String template() throws IOException {
         try (InputStream in = ManPages.class.getResourceAsStream("/man/pdctl.text")) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }

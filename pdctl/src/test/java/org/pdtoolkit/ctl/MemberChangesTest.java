@@ -119,6 +119,7 @@ class MemberChangesTest {
             vvu  | member add pd4 http://h4:2380               | 7 | has not started
             vvu  | member add pd3 http://h3:2380               | 7 | the learner at http://h3:2380
             vvu  | member add pd3 http://h3:2380 --learner     | 0 | pdctl member promote pd3
+            vvu  | member add pd3 http://h3:2380 --learner     | 0 | pd-server --config FILE
             vvv  | member add a;b http://h4:2380               | 2 | not a valid member name
             vvv  | member add pd4 h4:2380                      | 2 | not a valid peer URL
             vvv  | member add pd4 http://h4                    | 2 | not a valid peer URL
@@ -129,6 +130,17 @@ class MemberChangesTest {
             vvl  | member promote pd33                         | 3 | did you mean pd3?
             vvu  | member promote pd3 --wait 1ms               | 7 | has not started
             vvx  | member promote pd3 --wait 1ms               | 7 | pd3 is not healthy
+            vvv  | member update pd3 --peer-urls http://n:1 --dry-run | 0 | would update pd3
+            vvd  | member update pd3 --peer-urls http://n:1 --dry-run | 0 | would update pd3
+            vl   | member update pd2 --peer-urls http://n:1 --dry-run | 0 | would update pd2
+            vvd  | member update pd2 --peer-urls http://n:1    | 7 | would cost the quorum
+            vv   | member update pd2 --peer-urls http://n:1    | 7 | would cost the quorum
+            vvv  | member update pd3 --peer-urls http://h2:2380 | 7 | in use by pd2
+            vvv  | member update pd3 --peer-urls http://h3:2380 | 0 | up to date
+            vvv  | member update pd9 --peer-urls http://n:1    | 3 | no member named pd9
+            vvv  | member update pd3 --peer-urls n:1           | 2 | not a valid peer URL
+            vvv  | member update pd3 --all                     | 2 | either NAME
+            vvv  | member update --all                         | 7 | needs pd-node 0.4.0
             vvv  | member delete name nope --dry-run           | 3 | no member named 'nope'
             vvv  | member delete id 5 --dry-run                | 3 | prefix 0x
             vvv  | member delete id 29fd00000000a002 --dry-run | 0 | pd2 would be removed
@@ -164,6 +176,62 @@ class MemberChangesTest {
         assertTrue(
                 pd.calls().stream().allMatch(call -> call.matches("GET .*|MemberList")),
                 pd.calls()::toString);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 5", "false, 0"})
+    void waitReadyWaitsUntilAJoiningLearnerVotes(boolean joining, int exit) {
+        cluster(pd, "vvl");
+        String learner = "{\"name\":\"pd3\",\"is_learner\":true,\"joining\":" + joining + "}";
+        pd.get("v1/admin/peers", "{\"members\":[" + learner + "]}");
+
+        Cli cli = run("wait ready --limit 1ms");
+
+        assertEquals(exit, cli.exit(), cli.err());
+        assertEquals(joining, cli.err().contains("pd3 is still joining"), cli.err());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "vvu, '', wait ready --limit 1ms, 5",
+        "vvx, pd3, wait ready --limit 1ms, 5",
+        "vvu, '', member add pd4 http://h4:2380, 0",
+        "vvx, pd3, member add pd4 http://h4:2380 --learner, 0",
+        "vvu, '', member add pd3 http://h3:2380 --learner, 7",
+        "vvx, pd3, member add pd3 http://h4:2380, 7"
+    })
+    void theLearnerOfAFailedJoinIsNamedWithItsRemoval(
+            String kinds, String name, String line, int exit) {
+        cluster(pd, kinds);
+        String id = Long.toString(FIRST_ID + 2);
+        Map<String, Object> learner =
+                Map.of(
+                        "member_id",
+                        id,
+                        "name",
+                        name,
+                        "joining",
+                        true,
+                        "peer_urls",
+                        List.of("http://h3:2380"));
+        pd.get("v1/admin/peers", Json.compact(Map.of("members", List.of(learner))));
+
+        Cli cli = run(line);
+
+        assertEquals(exit, cli.exit(), cli.err());
+        assertTrue(cli.err().contains("at http://h3:2380"), cli.err());
+        assertTrue(cli.err().contains("pdctl member delete id " + id), cli.err());
+    }
+
+    @Test
+    void anUpdateAsksForConfirmation() {
+        cluster(pd, "vvv");
+        String line = "-u " + pd.url() + " member update pd3 --peer-urls http://n:1";
+
+        Cli refused = Cli.atTerminal("y\n", line.split(" "));
+
+        assertEquals(7, refused.exit(), refused.err());
+        assertTrue(refused.err().contains("Type pd3 to continue"), refused.err());
     }
 
     @Test

@@ -6,16 +6,21 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.pdtoolkit.ctl.EtcdServer.proto;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.ProtoMessage;
 
 /**
  * Tests {@code migrate} against two mock members of pd-server. JSON is written with apostrophes.
@@ -42,6 +48,10 @@ class MigrateTest {
     private final AtomicLong timestamp = new AtomicLong(1_000);
     private final AtomicLong id = new AtomicLong(50);
     private final AtomicLong commitIndex = new AtomicLong(9);
+
+    /** The start key, end key and leader's peer id of each region, separated by slashes. */
+    private volatile List<String> regions = List.of("/b/1", "b/d/2", "d//3");
+
     @TempDir Path directory;
 
     @BeforeEach
@@ -73,6 +83,8 @@ class MigrateTest {
                                                     9,
                                                     100 << 20)))
                     .on("Range", call -> call.reply(range(call.request().text(1))))
+                    .on("LeaseTimeToLive", call -> call.reply(proto(3, 60)))
+                    .on("ScanRegions", call -> call.reply(scan(call.request().text(2))))
                     .on("Tso", call -> call.reply(proto(3, proto(1, timestamp.incrementAndGet()))))
                     .on("AllocID", call -> call.reply(proto(2, id.incrementAndGet())));
         }
@@ -129,6 +141,23 @@ class MigrateTest {
                         .toArray());
     }
 
+    /** Returns pages of two regions. */
+    private byte[] scan(String from) {
+        return proto(
+                regions.stream()
+                        .map(region -> region.split("/", -1))
+                        .filter(region -> region[1].isEmpty() || region[1].compareTo(from) > 0)
+                        .limit(2)
+                        .flatMap(
+                                region ->
+                                        Stream.of(
+                                                2,
+                                                proto(2, region[0], 3, region[1]),
+                                                3,
+                                                proto(1, Long.parseLong(region[2]))))
+                        .toArray());
+    }
+
     private String url(int member) {
         return members.get(member).url();
     }
@@ -171,7 +200,13 @@ class MigrateTest {
         Cli forth = run("migrate", "check");
         assertFailed(0, forth);
         for (String text :
-                List.of("pd-server to pd-node", "Dashboard", "pause of evict", "TiCDC")) {
+                List.of(
+                        "pd-server to pd-node",
+                        "announced-version",
+                        "tiup cluster upgrade",
+                        "Dashboard",
+                        "pause of evict",
+                        "TiCDC")) {
             assertTrue(forth.out().contains(text), text + " in " + forth.out());
         }
 
@@ -191,7 +226,7 @@ class MigrateTest {
             jobs       | v1/admin/cluster/markers/snapshot-recovering | false | true
             jobs       | v1/admin/unsafe/remove-failed-stores/show | No on-going | Collecting for
             stores     | v1/stores | Up | Offline
-            stores     | v1/stores | {'stores' | not JSON
+            stores routes | v1/stores | {'stores' | not JSON
             features   | v1/config | plaintext | aes128-ctr
             features   | v1/config | 'enable-local-tso':false | 'enable-local-tso':true
             schedulers | v1/schedulers | evict-leader | split-bucket
@@ -199,7 +234,7 @@ class MigrateTest {
             """)
     void checkBlocks(String check, String path, String from, String to) {
         change(path, from, to);
-        assertFailed(7, run("migrate", "check"), check);
+        assertFailed(7, run("migrate", "check"), check.split(" "));
     }
 
     @ParameterizedTest
@@ -210,6 +245,22 @@ class MigrateTest {
     void checkBlocksOnAKey(String check, String key) {
         keys.add(key);
         assertFailed(7, run("migrate", "check"), check);
+    }
+
+    @Test
+    void checkBlocksOnAStoreInMaintenance() {
+        serve("v1/members/elections", "[]");
+        serve("v1/stores/maintenance", "{'stores':[{'store_id':1,'since':1,'expires':2}]}");
+        assertFailed(7, run("migrate", "check"), "stores");
+    }
+
+    @Test
+    void checkBlocksOnATemporarySettingOfPdNode() {
+        serve("v1/members/elections", "[]");
+        serve(
+                "v1/config/temporary",
+                "[{'name':'schedule.max-merge-region-size','value':'0','expires_ms':1}]");
+        assertFailed(7, run("migrate", "check"), "jobs");
     }
 
     @Test
@@ -272,6 +323,208 @@ class MigrateTest {
         assertFailed(9, run("migrate", "verify", file), section);
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            /b/1 b/d/2 d//3 | b/d/2                   | 9 | 2 key ranges: [, 62), [64, )
+            /b/1 b/d/2 d//3 | /b/1 b/d/0 d//3         | 9 | 1 key range: [62, 64)
+            /b/1 b/d/2 d//3 | /a/1 a/b/1 b/c/1 d//3   | 9 | 1 key range: [63, 64)
+            /b/1 b/d/2 d//3 | //0                     | 9 | 1 key range: [, )
+            /b/1 b/d/2 d//3 | /c/1 c//2               | 0 | every key has a region with a leader
+            /b/1 d//3       | /b/1 b/c/2 d//3         | 0 | as before the move
+            /b/1 c/d/2 e//3 | /a/1 f//3               | 9 | [61, 62), [63, 64), [65, 66)
+            """)
+    void verifyNamesTheKeysThatHaveLostTheirRoute(
+            String before, String after, int exit, String text) {
+        regions = List.of(before.split(" "));
+        String file = record();
+        regions = List.of(after.split(" "));
+        Cli cli = run("migrate", "verify", file);
+        assertFailed(exit, cli, exit == 0 ? new String[0] : new String[] {"routes"});
+        assertTrue(cli.out().replace("\\\"", "").contains(text), cli.out());
+    }
+
+    @Test
+    void schedulersThatPdServerDoesNotListYetAreNeitherApprovedNorDifferences() {
+        serve("v1/schedulers", "[]");
+        Cli check = run("migrate", "check");
+        assertFailed(0, check);
+        assertTrue(check.out().contains("not checked: pd-server lists none"), check.out());
+        String file = record();
+
+        serve("v1/schedulers", "['evict-leader-scheduler']");
+        Cli verify = run("migrate", "verify", file);
+
+        assertFailed(0, verify);
+        assertTrue(verify.out().contains("not compared"), verify.out());
+    }
+
+    @Test
+    void theWayBackIsBlockedWhileTheGcSafePointOfAnyKeyspaceIsHeld() {
+        serve("v1/members/elections", "[]");
+        serve("v1/gc/hold", "{'held':false}");
+        assertFailed(0, run("migrate", "check"));
+        serve("v1/gc/hold", "{'held':true,'keyspaces':[3]}");
+        assertFailed(7, run("migrate", "check"), "gc-hold");
+    }
+
+    /** The saved regions have the ids 1 to 3, and meet at the keys b and d. */
+    @ParameterizedTest
+    @CsvSource({
+        "//0, 1",
+        "/b/7, 2",
+        "/b/7 d//7, 2",
+        "/c/7, 2",
+        "/d/7, 3",
+        "/b/7 b/d/7 d/e/7 f//7, 3",
+        "a//7, 1"
+    })
+    void aSavedRegionIsNotSentIfItsKeysHaveARoute(String routed, long firstSent) {
+        String region = "{'id':%d,'start_key':'%s','end_key':'%s','leader':{'id':9}}";
+        serve(
+                "v1/regions/key?limit=4096&key=",
+                Stream.of(
+                                region.formatted(1, "", "62"),
+                                region.formatted(2, "62", "64"),
+                                region.formatted(3, "64", ""))
+                        .collect(Collectors.joining(",", "{'regions':[", "]}")));
+        String file = directory.resolve("regions").toString();
+        assertEquals(0, run("migrate", "save-regions", file).exit());
+        AtomicLong first = new AtomicLong();
+        members.get(0)
+                .on(
+                        "RegionHeartbeat",
+                        call -> {
+                            first.compareAndSet(0, call.request().message(2).number(1));
+                            regions = List.of("//7");
+                            call.end(2, "EOF");
+                        });
+        regions = List.of(routed.split(" ", -1));
+        assertEquals(0, run("migrate", "load-regions", file).exit());
+        assertEquals(firstSent, first.get());
+    }
+
+    @Test
+    void verifyOnlyWarnsAboutAMemberWhoseHostHasMissedTheStart() {
+        change("v1/members", "'name':'pd2'", "'name':'pd2','peer_urls':['http://h2:2380']");
+        String file = record();
+        change("v1/members", "'client_urls':['" + url(1) + "'],", "");
+        Cli cli = run("migrate", "verify", file);
+        assertFailed(0, cli);
+        assertTrue(cli.out().contains("has not joined yet"), cli.out());
+        change("v1/members", "h2:2380", "h3:2380");
+        assertFailed(9, run("migrate", "verify", file), "members");
+    }
+
+    @Test
+    void savedRegionsAreSentToTheLeaderOnlyWhileRoutesAreMissing() throws IOException {
+        serve(
+                "v1/regions/key?limit=4096&key=",
+                "{'regions':[{'id':4,'start_key':'','end_key':'62',"
+                        + "'epoch':{'conf_ver':2,'version':3},"
+                        + "'peers':[{'id':5,'store_id':1},{'id':6,'store_id':2,'role':1}],"
+                        + "'leader':{'id':5,'store_id':1},'approximate_size':96}]}");
+        serve(
+                "v1/regions/key?limit=4096&key=%62",
+                "{'regions':[{'id':7,'start_key':'62','end_key':'','leader':{}}]}");
+        Path file = directory.resolve("regions");
+        assertEquals(0, run("migrate", "save-regions", file.toString()).exit());
+        List<ProtoMessage> sent = new CopyOnWriteArrayList<>();
+        members.get(0)
+                .on(
+                        "RegionHeartbeat",
+                        call -> {
+                            sent.add(call.request());
+                            call.end(2, "EOF");
+                        });
+        regions = List.of("/b/5");
+        assertEquals(0, run("migrate", "load-regions", file.toString()).exit());
+        assertEquals(List.of(), sent);
+
+        regions = List.of();
+        Cli cli = run("migrate", "load-regions", file.toString());
+        assertEquals(9, cli.exit(), cli.err());
+        assertTrue(cli.err().contains("[\"\", \"62\")"), cli.err());
+        ProtoMessage heartbeat = sent.get(0);
+        assertEquals("pdctl-migrate", heartbeat.message(1).text(4));
+        assertEquals(1, heartbeat.message(2).messages(5).get(1).number(3), "a learner");
+        assertEquals(5, heartbeat.message(3).number(1));
+        assertEquals(96 << 20, heartbeat.number(10));
+        assertEquals(1, heartbeat.number(14), "a term that no store's heartbeat is behind");
+
+        // This pd-node would take the regions for reported ones.
+        serve("v1/members/elections", "[]");
+        assertEquals(9, run("migrate", "load-regions", file.toString()).exit());
+        assertEquals(1, sent.size());
+
+        Files.write(file, Arrays.copyOf(Files.readAllBytes(file), 30));
+        assertEquals(2, run("migrate", "load-regions", file.toString()).exit());
+    }
+
+    /** Each member's data is the term of its last entry, "-" if missing, or "x" if damaged. */
+    @ParameterizedTest
+    @CsvSource({
+        "1 1 1, 0",
+        "1 1 -, 0",
+        "1 x 1, 0",
+        "1 - -, 7",
+        "1 x -, 7",
+        "1 1 2, 7",
+        "1 1 - -, 7",
+        "1 1 1 - -, 0"
+    })
+    void discardNeedsAQuorumThatNeverHadALeaderAndNoMemberThatHad(String data, int exit)
+            throws IOException {
+        for (String program : List.of("pd-node", "pd-server")) {
+            Path evidence = Files.createDirectory(directory.resolve(program));
+            List<String> words =
+                    new ArrayList<>(List.of("migrate", "check-discard", evidence.toString()));
+            for (String term : data.split(" ", -1)) {
+                String name = "pd" + words.size();
+                words.add(name);
+                if (!term.equals("-") && program.equals("pd-node")) {
+                    Files.writeString(
+                            evidence.resolve(name + ".json"),
+                            "{\"log\":{\"base_term\":1,\"last_term\":" + term + "}}");
+                } else if (!term.equals("-")) {
+                    writeWal(evidence.resolve(name), term);
+                }
+            }
+            Cli cli = run(words.toArray(String[]::new));
+            assertEquals(exit, cli.exit(), cli.out() + cli.err());
+            assertEquals(data.contains("-"), cli.out().contains("could not be fetched"), cli.out());
+        }
+    }
+
+    private static void writeWal(Path member, String lastTerm) throws IOException {
+        ByteBuffer wal = ByteBuffer.allocate(256).order(ByteOrder.LITTLE_ENDIAN);
+        CRC32C crc = new CRC32C();
+        for (String term : List.of("1", lastTerm)) {
+            byte[] entry = proto(2, term.equals("2") ? 2 : 1);
+            crc.update(entry);
+            byte[] record = proto(1, 2, 2, term.equals("x") ? 0 : crc.getValue(), 3, entry);
+            long padding = -record.length & 7;
+            wal.putLong(record.length | (padding == 0 ? 0 : (0x80 | padding) << 56));
+            wal.put(record).put(new byte[(int) padding]);
+        }
+        Path directory = Files.createDirectories(member.resolve("member/wal"));
+        Files.write(directory.resolve("0000000000000000-0000000000000000.wal"), wal.array());
+    }
+
+    @Test
+    void verifyDoesNotWaitForTheHotRegionSchedulerToStart() {
+        String path = "v1/scheduler-config/balance-hot-region-scheduler/list";
+        serve("v1/schedulers", "['balance-hot-region-scheduler']");
+        serve(path, "{'read-priorities':['query','byte']}");
+        String file = record();
+        serve(path, "{'read-priorities':['byte','key']}");
+        assertFailed(0, run("migrate", "verify", file));
+        serve(path, "{'read-priorities':['byte','query']}");
+        assertFailed(9, run("migrate", "verify", file), "scheduler settings");
+    }
+
     @Test
     void verifyFindsARepeatedTimestampOrId() {
         String file = record();
@@ -297,11 +550,12 @@ class MigrateTest {
     void planDescribesEachMemberInWordsThatBashReadsBack() throws Exception {
         change("v1/config", "/data/NAME", "/data/$(id) `NAME`;\\u0027");
         change("v1/config", "'cert-path':''", "'cert-path':'/a \\\\b.pem'");
+        serve("v1/version", "{'version':'v8.5.3'}");
         String systemd = run("migrate", "plan", "--unit", "pd@{name}").out();
         assertEquals(
                 "pd@pd2\n/data/$(id) `pd2`;'\nname = \"pd2\"\nclient-urls ="
                         + " \"http://0.0.0.0:2379\"\n"
-                        + "security.cert-path = \"/a \\\\b.pem\"\n",
+                        + "security.cert-path = \"/a \\\\b.pem\"\nannounced-version = \"v8.5.3\"\n",
                 secondMember(systemd));
 
         Path archive = Files.createFile(directory.resolve("a b.tar.gz"));

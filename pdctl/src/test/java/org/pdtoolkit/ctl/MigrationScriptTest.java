@@ -1,6 +1,7 @@
 package org.pdtoolkit.ctl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -18,22 +21,19 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Kills the migration script before each of its renames and unit changes, restarts what a reboot or
- * an operator could restart, and runs the script again. The directories are real, and the programs
- * are a model that reports lost writes, empty members and both programs running. {@code
- * MigrateGuideTest} runs the script with real servers.
+ * an operator could restart, and runs the script again. Likewise loses a host at each step. The
+ * directories are real, and the programs are a model that reports lost writes, empty members and
+ * both programs running. {@code MigrateGuideTest} runs the script with real servers.
  */
-@Tag("long")
+@Tag("slow")
 @Timeout(3_600)
 class MigrationScriptTest {
     private static final String SETUP =
             """
-            mkdir tools running enabled bin lib pd
-            install "$STAND_IN" tools/stand-in
-            for name in ssh sudo chown sync mv systemctl tiup pdctl pd-node etcdutl; do
-              ln -s stand-in tools/$name
-            done
-            echo pd-node >bin/pd-server && tar -czf package.tar.gz -C bin pd-server
-            echo pd-server >bin/pd-server
+            mkdir -p tools running enabled h{1,2,3}/bin lib pd
+            ln -s "$(type -P true)" tools/sync
+            echo pd-node >pd-server && tar -czf package.tar.gz pd-server
+            echo pd-server | tee h{1,2,3}/bin/pd-server
             echo 0 >acknowledged
             : >violations
             for n in 1 2 3; do
@@ -42,77 +42,171 @@ class MigrationScriptTest {
             done
             """;
 
+    /** Only a power failure separates two renames. Otherwise an operator may start any unit. */
+    private static final String START_ANYTHING =
+            """
+            for n in 1 2 3; do for u in $UNIT@pd$n pd-node@pd$n; do
+              if [[ -e enabled/$u ]] || ! compgen -G '*/*.placeholder'; then systemctl start $u; fi
+            done; done
+            pdctl client || true
+            """;
+
+    private static final String RESET = "find . -mindepth 1 -delete; cp -a ../initial/. .";
+
     @TempDir Path directory;
     private Path world;
     private String unit;
     private String output;
 
+    /** Both directions run the same steps, so one takes the odd steps and the other the even. */
     @ParameterizedTest
-    @CsvSource({"systemd, move", "systemd, back", "tiup, move", "tiup, back"})
-    void anInterruptionAtAnyStepIsResumedOrRolledBack(String deployment, String command)
+    @CsvSource({"systemd, move, 1", "systemd, back, 2", "tiup, move, 2", "tiup, back, 1"})
+    void anInterruptionAtAnyStepIsResumedOrRolledBack(String deployment, String command, int first)
             throws Exception {
         createWorld(deployment);
         succeed(command.equals("back") ? "bash migrate.sh move" : "true");
         succeed("cp -a . ../initial");
-        int step = 1;
+        int step = first;
         for (;
                 run("KILL_AT=" + step + " setsid -w bash migrate.sh " + command + "; exit $?") != 0;
-                step++) {
-            assertEquals(0, run("test $(wc -l <calls) -ge " + step), "failed by itself");
-            // Only a power failure separates two renames. Otherwise an operator may start any unit.
-            succeed(
-                    "flock migrate.sh.state/lock true; rm -f running/*;"
-                            + " for n in 1 2 3; do for u in $UNIT@pd$n pd-node@pd$n; do"
-                            + " if [[ -e enabled/$u ]] || ! compgen -G '*/*.placeholder'; then"
-                            + " systemctl start $u; fi;"
-                            + " done; done; pdctl client || true");
-            boolean move = step % 2 == 0;
+                step += 2) {
+            String log = "failed by itself before step " + step + "\n" + output;
+            assertEquals(0, run("test $(wc -l <calls) -ge " + step), log);
+            succeed("flock migrate.sh.state/lock true; rm -f running/*\n" + START_ANYTHING);
+            // Both commands resume alike, so only every fifth step also pays for another move.
+            boolean undone = run("grep -qsv ^stopping migrate.sh.state/phase") != 0;
+            boolean move = command.equals("move") ^ undone ^ (step % 5 == 0);
             succeed("bash migrate.sh " + (move ? "move" : "back"));
             assertServing(move ? "pd-node" : "pd-server", "after step " + step);
-            succeed("find . -mindepth 1 -delete; cp -a ../initial/. .");
+            succeed(RESET);
         }
         assertServing(command.equals("move") ? "pd-node" : "pd-server", "without an interruption");
         assertTrue(step > 25, "only " + step + " steps");
     }
 
     @ParameterizedTest
+    @CsvSource({"systemd, move, 1", "systemd, back, 2", "tiup, move, 2", "tiup, back, 1"})
+    void theOtherHostsServeIfOneIsLostAtAnyStep(String deployment, String command, int first)
+            throws Exception {
+        createWorld(deployment);
+        succeed(command.equals("back") ? "bash migrate.sh move" : "true");
+        succeed("cp -a . ../initial");
+        Set<String> outcomes = new TreeSet<>();
+        for (int step = first; ; step += 2) {
+            // Each of the spare follower, the last follower and the leader is lost in turn.
+            int host = (step + command.length() + deployment.length()) % 3 + 1;
+            int exit = run("LOSE=h" + host + " LOSE_AT=" + step + " bash migrate.sh " + command);
+            String log = "step " + step + "\n" + output;
+            if (run("test -e down-h" + host) != 0) {
+                assertEquals(0, exit, log);
+                break;
+            }
+            assertEquals(1, exit, log);
+            assertTrue(log.contains("pd" + host) && !log.contains("done;"), log);
+            assertEquals(0, run("pdctl client && cat violations running/*"), log);
+            String program = output.lines().findFirst().orElseThrow();
+            assertEquals(List.of(program, program), output.lines().toList(), log);
+            assertEquals(
+                    0, run("for u in running/*; do test -e enabled/${u#*/} || exit; done"), log);
+            outcomes.add(program);
+
+            succeed("rm down-*\n" + START_ANYTHING);
+            succeed("bash migrate.sh " + (program.equals("pd-node") ? "move" : "back"));
+            assertServing(program, log);
+            succeed("test ! -e migrate.sh.state/phase; " + RESET);
+        }
+        assertEquals(Set.of("pd-node", "pd-server"), outcomes);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"systemd, move, 2", "systemd, back, 1", "tiup, move, 1", "tiup, back, 2"})
+    void eachDirectionSurvivesAnInterruptionAtItsOtherSteps(
+            String deployment, String command, int first) throws Exception {
+        anInterruptionAtAnyStepIsResumedOrRolledBack(deployment, command, first);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"systemd, move, 2", "systemd, back, 1", "tiup, move, 1", "tiup, back, 2"})
+    void eachDirectionSurvivesALostHostAtItsOtherSteps(String deployment, String command, int first)
+            throws Exception {
+        theOtherHostsServeIfOneIsLostAtAnyStep(deployment, command, first);
+    }
+
+    @ParameterizedTest
     @CsvSource({"systemd", "tiup"})
-    void discardReturnsToTheOldDataOnlyIfTheNewMembersCannotStart(String deployment)
+    void discardReturnsToTheOldDataOnlyIfTheNewMembersNeverHadALeader(String deployment)
             throws Exception {
         createWorld(deployment);
         assertNotEquals(0, run("bash migrate.sh discard"));
         assertNotEquals(0, run("touch broken-pd-node; bash migrate.sh move"));
         assertTrue(output.contains("'discard' returns to pd-server"), output);
-        succeed("bash migrate.sh discard");
+        succeed("cp -a . ../initial; bash migrate.sh discard");
         assertServing("pd-server", "after discard");
 
-        assertNotEquals(0, run("bash migrate.sh move"));
-        succeed(
-                "rm broken-pd-node; for n in 1 2 3; do systemctl start $UNIT@pd$n;"
-                        + " systemctl start pd-node@pd$n; done");
-        assertNotEquals(0, run("bash migrate.sh discard"));
+        // One host proves nothing. Two do, and the third follows when it returns.
+        assertEquals(1, run(RESET + "; touch down-h2 down-h3; bash migrate.sh discard"));
+        assertTrue(output.contains("nothing was discarded"), output);
+        assertEquals(1, run("rm down-h2; bash migrate.sh discard"));
+        assertTrue(output.contains("pd-server serves the cluster without pd3"), output);
+        succeed("pdctl client; rm down-h3 broken-pd-node; bash migrate.sh back");
+        assertServing("pd-server", "after the host has returned");
+
+        // The new members serve, and then lose their quorum.
+        succeed(RESET + "; rm broken-pd-node\n" + START_ANYTHING);
+        assertEquals(1, run("bash migrate.sh discard"));
         assertTrue(output.contains("may have served"), output);
-        succeed("bash migrate.sh move");
+        assertEquals(1, run("rm running/*[23]; bash migrate.sh discard"));
+        assertTrue(output.contains("nothing was discarded"), output);
+        succeed("pdctl client; bash migrate.sh move");
         assertServing("pd-node", "after the repair");
+    }
+
+    @Test
+    void aMoveIsNotDoneWhileRoutesAreMissing() throws Exception {
+        createWorld("systemd");
+        assertEquals(1, run("touch unrouted; bash migrate.sh move"), output);
+        assertFalse(output.contains("done;") || output.contains("could not work for"), output);
+        assertServing("pd-node", "without routes");
+    }
+
+    @Test
+    void theRehearsalChecksTiupAndThePackage() throws Exception {
+        createWorld("tiup");
+        assertRehearsalFinds(
+                Map.of(
+                        "sed -i s/^tiup_cluster=tidb/tiup_cluster=typo/ migrate.sh",
+                                "cluster typo not found",
+                        "sed -i s/^tiup_cluster=tidb/tiup_cluster=other/ migrate.sh",
+                                "has the members elsewhere:2379",
+                        "sed -i '2i unset -f tiup' migrate.sh", "tiup is not on the PATH",
+                        "touch unfit-h2", "pd2: the package does not run on this host"));
     }
 
     @Test
     void nothingIsStoppedIfTheHostsOrTheClusterDifferFromThePlan() throws Exception {
         createWorld("systemd");
-        Map<String, String> mistakes =
+        assertRehearsalFinds(
                 Map.of(
                         "sed -i s/^cluster_id=7/cluster_id=8/ migrate.sh", "serve cluster 7, not 8",
                         "sed -i '/^member pd3/d' migrate.sh", "update the member lines",
                         "sed -i s/pd-server@pd2/other/ migrate.sh", "other is not active",
                         "sed -i s,/pd/pd2,/pd/none, migrate.sh", "is not the data directory",
                         "mkdir lib/pd2 && touch lib/pd2/FORMAT", "is not empty",
-                        "mkdir etc && touch etc/pd2.toml", "was not written by this script");
+                        "mkdir etc && touch etc/pd2.toml", "was not written by this script"));
+    }
+
+    private void assertRehearsalFinds(Map<String, String> mistakes) throws Exception {
         succeed("cp -a . ../initial");
         for (Map.Entry<String, String> mistake : mistakes.entrySet()) {
-            assertNotEquals(0, run(mistake.getKey() + "; bash migrate.sh move"));
-            assertTrue(output.contains(mistake.getValue()), output);
+            succeed(mistake.getKey());
+            for (String command : List.of("rehearse", "move")) {
+                assertNotEquals(0, run("bash migrate.sh " + command));
+                assertTrue(output.contains(mistake.getValue()), output);
+            }
             assertServing("pd-server", mistake.getKey());
-            succeed("find . -mindepth 1 -delete; cp -a ../initial/. .");
+            succeed(RESET);
         }
     }
 
@@ -140,13 +234,17 @@ class MigrationScriptTest {
                         "cluster_id=7\npdctl_flags=()\ndeployment="
                                 + deployment
                                 + "\ntiup_cluster=tidb\ntiup_package=$WORLD/package.tar.gz\n");
+        StringBuilder topology = new StringBuilder();
         for (int n = 1; n <= 3; n++) {
+            String url = PdServer.unusedUrl();
+            topology.append(url.replace("http://", "")).append(" pd 127.0.0.1\n");
             cluster.append(
-                    "member pdN hN URL pN UNIT@pdN $WORLD/pd/pdN $WORLD/bin\n"
+                    "member pdN hN URL pN UNIT@pdN $WORLD/pd/pdN $WORLD/hN/bin\n"
                             .replace("UNIT", unit)
                             .replace("N", Integer.toString(n))
-                            .replace("URL", PdServer.unusedUrl()));
+                            .replace("URL", url));
         }
+        Files.writeString(world.resolve("topology"), topology);
         Files.writeString(
                 world.resolve("migrate.sh"),
                 Files.readString(Path.of("src/main/resources/migrate.bash"))
@@ -173,7 +271,7 @@ class MigrationScriptTest {
         environment.put("WORLD", world.toString());
         environment.put("UNIT", unit);
         environment.put(
-                "STAND_IN",
+                "BASH_ENV",
                 Path.of("src/test/resources/migrate/stand-in").toAbsolutePath().toString());
         int exit = builder.start().waitFor();
         output = Files.readString(log);

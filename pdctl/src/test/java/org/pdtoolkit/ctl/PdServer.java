@@ -10,7 +10,7 @@ import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -28,6 +29,7 @@ import javax.net.ssl.SSLParameters;
 /** A mock PD: an HTTP server on loopback that returns scripted responses. */
 public final class PdServer implements AutoCloseable {
     private static final Random PORTS = new Random();
+    private static final List<Socket> HELD = new CopyOnWriteArrayList<>();
 
     private static final CountDownLatch OPEN = new CountDownLatch(0);
 
@@ -45,6 +47,7 @@ public final class PdServer implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
 
     private volatile String lastAuthorization;
+    private volatile Map<String, String> headers = Map.of();
 
     private PdServer(HttpServer server, String scheme) {
         this.server = server;
@@ -83,11 +86,11 @@ public final class PdServer implements AutoCloseable {
         }
     }
 
-    /** Binds to a free port below the ephemeral port range. */
+    /** Binds to a free port below those that the servers' tests use at the same time. */
     private static void bind(HttpServer server) throws IOException {
         for (int attempt = 0; ; attempt++) {
             try {
-                server.bind(loopback(20_000 + PORTS.nextInt(11_000)), 0);
+                server.bind(loopback(10_000 + PORTS.nextInt(9_000)), 0);
                 return;
             } catch (BindException e) {
                 if (attempt == 50) {
@@ -101,18 +104,19 @@ public final class PdServer implements AutoCloseable {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     }
 
-    /** Returns a loopback URL on which nothing listens. */
+    /**
+     * Returns a loopback URL on which nothing listens. Its port stays bound until the JVM exits, so
+     * that no other test can take it.
+     */
     public static String unusedUrl() {
-        for (int attempt = 0; attempt < 50; attempt++) {
-            int port = 20_000 + PORTS.nextInt(11_000);
-            try (ServerSocket probe = new ServerSocket()) {
-                probe.bind(loopback(port));
-                return "http://127.0.0.1:" + port;
-            } catch (IOException e) {
-                // The port is in use; try another.
-            }
+        Socket holder = new Socket();
+        HELD.add(holder);
+        try {
+            holder.bind(loopback(0));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        throw new IllegalStateException("no free port");
+        return "http://127.0.0.1:" + holder.getLocalPort();
     }
 
     /**
@@ -138,6 +142,11 @@ public final class PdServer implements AutoCloseable {
     /** Makes the server accept this request and never respond. */
     public PdServer stall(String methodAndPath) {
         return on(methodAndPath, closed, -1, "");
+    }
+
+    /** Sets the headers that are added to every response. */
+    void setHeaders(Map<String, String> more) {
+        headers = more;
     }
 
     public String url() {
@@ -177,6 +186,7 @@ public final class PdServer implements AutoCloseable {
         if (reply.status() > 0) {
             byte[] bytes = reply.body().getBytes(StandardCharsets.UTF_8);
             exchange.getResponseHeaders().set("Content-Type", "application/json; charset=UTF-8");
+            headers.forEach(exchange.getResponseHeaders()::set);
             exchange.sendResponseHeaders(reply.status(), bytes.length == 0 ? -1 : bytes.length);
             if (bytes.length > 0) {
                 exchange.getResponseBody().write(bytes);
@@ -185,8 +195,13 @@ public final class PdServer implements AutoCloseable {
         exchange.close();
     }
 
+    /** Returns the key of the responses that a path ending in {@code ?*} has for every query. */
+    private static String anyQuery(String call) {
+        return call.replaceFirst("\\?.*", "?*");
+    }
+
     private Reply next(String call) {
-        Deque<Reply> queue = replies.get(call);
+        Deque<Reply> queue = replies.getOrDefault(call, replies.get(anyQuery(call)));
         if (queue == null) {
             return new Reply(OPEN, 404, "404 page not found\n");
         }

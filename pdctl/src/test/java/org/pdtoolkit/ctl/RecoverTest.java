@@ -26,9 +26,14 @@ class RecoverTest {
     private static final String API = "GET /pd/api/v1/";
     private static final String SHOW = API + "admin/unsafe/remove-failed-stores/show";
     private static final String FORCE = "FORCE_NEW_CLUSTER";
+    private static final String NOT_BOOTSTRAPPED = "\"TiKV cluster not bootstrapped\"";
+    private static final String STATUS =
+            "{\"raft_bootstrap_time\":\"%s-01-01T00:00:00Z\",\"is_initialized\":false}";
 
     private final List<PdServer> servers = new ArrayList<>();
     private final List<String> health = new ArrayList<>();
+
+    private boolean pdNode = true;
 
     @TempDir private Path folder;
 
@@ -48,7 +53,7 @@ class RecoverTest {
     }
 
     /**
-     * @param state the last term, last index and commit index, then "learner" or "follower"
+     * @param state the last term, last index and commit index, then the role if there is one
      */
     private PdServer up(String name, String state) {
         String[] words = state.split(" ", -1);
@@ -59,14 +64,19 @@ class RecoverTest {
                 etcd_server_proposals_committed_total %s
                 etcd_server_is_learner %d
                 etcd_server_has_leader %d
+                etcd_server_is_leader %d
                 """
                         .formatted(
                                 words[0],
                                 words[1],
                                 words[2],
                                 state.contains("learner") ? 1 : 0,
-                                state.contains("follower") ? 1 : 0);
+                                state.matches(".* (follower|leader)") ? 1 : 0,
+                                state.contains("leader") ? 1 : 0);
         PdServer server = PdServer.start().on("GET /metrics", 200, metrics);
+        if (pdNode) {
+            server.on(API + "members/elections", 200, "[]");
+        }
         servers.add(server);
         listed(name, server.url());
         return server;
@@ -89,6 +99,27 @@ class RecoverTest {
         String output = (result.out() + result.err()).replaceAll("\\s+", " ");
         assertEquals(exit, result.exit(), output);
         assertTrue(output.contains(text), output);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', start pd-server b", "'--lost b,c', pd-recover --from-old-member"})
+    void pdServerWithoutAQuorumGetsItsOwnSteps(String flags, String step) {
+        pdNode = false;
+        up("a", "0 0 50");
+        down("b", "c");
+        Cli result = recover(flags.isEmpty() ? new String[0] : flags.split(" ", -1));
+        assertPrints(6, step, result);
+        assertFalse(
+                result.out().contains("pd-node") || result.out().contains("withholds"),
+                result.out());
+    }
+
+    @Test
+    void withoutAResponseTheCommandsAreLabelledAsPdNodes() {
+        assertPrints(
+                4,
+                "for pd-node, not for pd-server",
+                Cli.run("-u", PdServer.unusedUrl(), "recover"));
     }
 
     @ParameterizedTest
@@ -146,6 +177,36 @@ class RecoverTest {
         assertFalse(result.out().contains(FORCE), result.out());
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "leader, 503, 6, no quorum confirms it",
+        "follower, 503, 6, no quorum confirms it",
+        "leader, 200, 9, PD has a quorum",
+        "follower, 200, 9, PD has a quorum",
+        "learner, 200, 9, PD has a quorum"
+    })
+    void aMinorityProvesItsQuorumByARead(String role, int read, int exit, String expected) {
+        up("a", "5 60 60 " + role)
+                .on("GET /health?exclude=NOSPACE", read, "{}")
+                .on(SHOW, 500, NOT_BOOTSTRAPPED)
+                .on(API + "cluster/status", 200, STATUS.formatted("0001"));
+        down("b", "c");
+        Cli result = recover("--lost=b,c");
+        assertPrints(exit, expected, result);
+        assertFalse(result.out().contains(FORCE), result.out());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0001, Build the data directories", "2026, --backup is ignored"})
+    void aLeaderThatIsLoadingItsStoresIsNotEmpty(String year, String expected) throws IOException {
+        up("a", "5 60 60 leader")
+                .on(SHOW, 500, NOT_BOOTSTRAPPED)
+                .on(API + "cluster/status", 200, STATUS.formatted(year));
+        Path backup = Files.writeString(folder.resolve("backup"), "");
+        String members = "--initial-cluster=a=" + PdServer.unusedUrl();
+        assertPrints(6, expected, recover("--backup=" + backup, members));
+    }
+
     @Test
     void neverForcesWhileAMajorityResponds() {
         up("a", "5 60 60");
@@ -169,9 +230,11 @@ class RecoverTest {
                         .orElseThrow();
         String[] local = ShellWords.split(restart);
         assertEquals(3, local.length, restart);
-        assertEquals(
-                List.of("sudo", "systemctl", "restart", "pd-node@" + name),
-                List.of(ShellWords.split(local[2])));
+        List<String> remote = List.of(ShellWords.split(local[2]));
+        assertEquals("pd-node@" + name, remote.get(remote.indexOf("restart") + 1));
+        assertTrue(
+                remote.stream().filter(w -> w.contains("$(x)")).allMatch(w -> w.contains(name)),
+                restart);
         assertTrue(Json.text(plan, "check").startsWith("pdctl -u " + servers.get(0).url()));
     }
 

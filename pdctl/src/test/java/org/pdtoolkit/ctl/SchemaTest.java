@@ -1,9 +1,11 @@
 package org.pdtoolkit.ctl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.StoreLiveness;
 
 /**
  * Checks that the output matches the published schema, and that no published field is removed. Run
@@ -46,10 +49,18 @@ class SchemaTest {
 
     @Test
     void outputMatchesTheSchema() {
+        String health =
+                "[{\"name\":\"pd1\",\"member_id\":1,\"client_urls\":[\"%s\"],\"health\":true}]";
         pd.on(API + "members", 200, Bodies.members("pd1"))
                 .on(API + "members", 200, Bodies.members("pd2").replaceFirst("\\{", "{" + LOCAL))
-                .on(API + "health", 200, "[]")
+                .on(API + "health", 200, health.formatted(pd.url()))
                 .on(API + "ping", 200, "")
+                .on("GET " + StoreLiveness.PATH, 200, "{\"stores\":[{\"store\":{\"id\":1}}]}")
+                .on(API + "regions/key?key=&limit=10240", 200, "{\"regions\":[{\"id\":7}]}")
+                .on(API + "config/replication-mode", 200, "{}")
+                .on(API + "schedulers", 200, "[]")
+                .on(API + "operators", 200, "[]")
+                .on(API + "config/temporary", 200, "[{\"name\":\"a\",\"value\":\"0\"}]")
                 .on(API + "stores", 500, "[PD:cluster:ErrNotBootstrapped]not bootstrapped")
                 .on(API + "regions", 200, "{\"regions\":[{\"id\":7,\"leader\":{\"store_id\":1}}]}")
                 .on("POST /pd/api/v1/members/name/pd1", 200, "\"success\"")
@@ -69,6 +80,7 @@ class SchemaTest {
                         "context")) {
             lines.put(own, own);
         }
+        lines.put("config show temporary", "config show temporary");
         lines.put("key", "key t45_r7");
         lines.put("keyspace range", "keyspace range id 1");
         lines.put("tso", "tso 435994838032056321");
@@ -76,10 +88,16 @@ class SchemaTest {
         lines.put("dry-run", "member leader_priority pd1 1 --dry-run");
         lines.put("error", "store nosuch");
         lines.put("region invalid-tiflash-key", "region invalid-tiflash-key --auto-fix");
+        lines.put("member ok-to-stop", "member ok-to-stop pd1");
+        lines.put("store ok-to-stop", "store ok-to-stop 1");
         lines.put("tso allocators", "tso allocators");
         TreeSet<String> tried = new TreeSet<>(lines.keySet());
         tried.addAll(List.of("gc-state all", "gc-state keyspace", "label isolation"));
         tried.addAll(List.of("log", "member add", "member list", "snapshot save", "tso now"));
+        tried.addAll(List.of("member reload", "kv get", "debug bundle"));
+        tried.addAll(List.of("config export", "config diff", "config apply"));
+        tried.addAll(List.of("store maintenance", "store restart"));
+        tried.add("hot map");
         assertEquals(schemas.keySet(), tried);
 
         lines.forEach(this::assertFits);
@@ -89,6 +107,7 @@ class SchemaTest {
         Cli cli = Cli.run(("-u " + pd.url() + " -o json " + line).split(" "));
         String text = name.equals("error") ? cli.err() : cli.out();
         List<String> wrong = new ArrayList<>();
+        assertFalse(text.isEmpty(), line + ": " + cli.err());
         check(name, schemas.get(name), Json.parse(text), wrong);
         assertEquals(List.of(), wrong, text + cli.err());
     }
@@ -116,12 +135,69 @@ class SchemaTest {
                             "",
                             "snapshot save",
                             " " + directory.resolve("file"),
+                            "debug bundle",
+                            " " + directory.resolve("bundle.zip"),
                             "tso now",
                             "")
                     .forEach(
                             (name, arguments) ->
                                     assertFits(name, name + arguments + " -u " + member.url()));
         }
+    }
+
+    @Test
+    void storeRestartsMatchTheSchema(@TempDir Path home) throws IOException {
+        try (RestartableStores stores = new RestartableStores(home)) {
+            stores.maintenance.put("2", "ana");
+            assertFits("store maintenance", "store maintenance -u " + stores.url());
+            for (String flag : List.of("--dry-run", "--yes")) {
+                String command = "--exec=printf x >>'" + home + "/1'";
+                String[] words = {
+                    "-u", stores.url(), "-o", "json", "store", "restart", "1", flag, command
+                };
+                Cli cli =
+                        Cli.run(
+                                Map.of("HOME", home.toString()),
+                                InputStream.nullInputStream(),
+                                words);
+                List<String> wrong = new ArrayList<>();
+                check("store restart", schemas.get("store restart"), Json.parse(cli.out()), wrong);
+                assertEquals(List.of(), wrong, cli.out());
+            }
+        }
+    }
+
+    @Test
+    void kvGetMatchesTheSchema() throws IOException {
+        try (EtcdServer member = KvGetTest.serving("/pd/cluster_id", new byte[3])) {
+            assertFits("kv get", "kv get /pd/cluster_id -u " + member.url());
+        }
+    }
+
+    @Test
+    void hotMapMatchesTheSchema() {
+        HotMapTest.members(pd, pd.url(), PdServer.unusedUrl());
+        HotMapTest.secondHalf(pd);
+
+        assertFits("hot map", "hot map" + HotMapTest.HOUR);
+    }
+
+    @Test
+    void memberReloadMatchesTheSchema() {
+        pd.on(API + "health", 200, MemberReloadTest.health(pd.url(), PdServer.unusedUrl()))
+                .on(MemberReloadTest.RELOAD, 200, MemberReloadTest.RELOADED);
+
+        assertFits("member reload", "member reload");
+    }
+
+    @Test
+    void settingsFileCommandsMatchTheSchema(@TempDir Path directory) throws IOException {
+        SettingsFileTest.serve(pd);
+        Path file = Files.writeString(directory.resolve("f"), "replication.max-replicas: 5");
+
+        assertFits("config export", "config export");
+        assertFits("config diff", "config diff " + file);
+        assertFits("config apply", "config apply --dry-run " + file);
     }
 
     @Test

@@ -9,11 +9,17 @@ import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.ctl.cli.ShellWords;
 
 /** Tests scripts that are read from a pipe or a file. */
 class ScriptTest {
@@ -37,12 +43,12 @@ class ScriptTest {
 
     @Test
     void itCanGoOnAndThenReportsAPartialFailure() {
-        Cli mixed = Cli.script("tso x\ntso 2\n'open\ntso 3\n", "--continue-on-error");
+        Cli mixed = Cli.script("tso x\ntso 2\ntso 3\n'open\n", "--continue-on-error");
         Cli hopeless = Cli.script("tso x\nnosuch\n", "--continue-on-error");
 
         assertEquals(9, mixed.exit());
         assertEquals(2, mixed.out().split("system:").length - 1);
-        assertTrue(mixed.err().contains("line 3: the quote ' is never closed"), mixed.err());
+        assertTrue(mixed.err().contains("line 4: the quote ' is never closed"), mixed.err());
         assertEquals(2, hopeless.exit());
     }
 
@@ -184,5 +190,77 @@ class ScriptTest {
 
         assertTrue(cli.out().startsWith("hex:    74"), cli.out());
         assertTrue(cli.err().startsWith("pdctl: line 4: "), cli.err());
+    }
+
+    /** Returns commands with the words that a POSIX shell makes of them. */
+    static Stream<Arguments> continuedCommands() {
+        return Stream.of(
+                Arguments.of("a \\\n    b", List.of("a", "b")),
+                Arguments.of("a\\\nb", List.of("ab")),
+                Arguments.of("\\\n\\\n a \\\n", List.of("a")),
+                Arguments.of("\"a\\\nb\"", List.of("ab")),
+                Arguments.of("'a\\\nb'", List.of("a\\\nb")),
+                Arguments.of("\"a\n# b\" 'c\n\nd'", List.of("a\n# b", "c\n\nd")),
+                Arguments.of("a\\\\", List.of("a\\")),
+                Arguments.of("a # it's \\", List.of("a")),
+                Arguments.of("a \\\n# it's", List.of("a")),
+                Arguments.of("a\\\n#b", List.of("a#b")),
+                Arguments.of("a\\ #'\n' \"\\n\\\"\" ''", List.of("a #\n", "\\n\"", "")));
+    }
+
+    @ParameterizedTest
+    @MethodSource("continuedCommands")
+    void commandsAndWordsEndWhereAShellEndsThem(String command, List<String> words) {
+        assertEquals(words, List.of(ShellWords.split(command)));
+        assertEquals(List.of(command, "next"), ShellWords.lines(command + "\nnext"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\n", "\r\n", "\r"})
+    void aCommandContinuesAndItsErrorNamesItsFirstLine(String end, @TempDir Path folder)
+            throws IOException {
+        String script =
+                String.join(
+                        end,
+                        "#!/usr/bin/env -S pdctl -f",
+                        "key \\",
+                        "  \"7\\",
+                        "4\" # it's t \\",
+                        "tso 1 --jq '",
+                        "  .logical'",
+                        "tso \\",
+                        "  x");
+        Path file = Files.writeString(folder.resolve("steps"), script);
+        String out = Cli.script("key 74\ntso 1 --jq .logical\n").out();
+
+        for (Cli cli :
+                List.of(
+                        Cli.script(script),
+                        Cli.run("-f", file.toString()),
+                        Cli.run("source", file.toString()))) {
+            assertEquals(out, cli.out());
+            assertTrue(cli.err().matches("(?s)pdctl: (line |\\S+:)7: 'x' is not.*"), cli.err());
+        }
+    }
+
+    @Test
+    void aScriptThatIsCutOffAfterABackslashDoesNotRunItsLastCommand() {
+        Cli cli = Cli.script("tso 1 \\");
+
+        assertEquals("", cli.out());
+        assertTrue(cli.err().startsWith("pdctl: line 1: the line ends in a backslash"), cli.err());
+    }
+
+    @Test
+    void commentsAndBlankLinesDoNotCountAsSuccesses() {
+        assertEquals(2, Cli.script("# steps\n\ntso x\n", "--continue-on-error").exit());
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aScriptMayComeFromAPipe(@TempDir Path folder) throws Exception {
+        Path pipe = Pipes.create(folder.resolve("pipe"), "tso 1\n");
+
+        assertEquals(Cli.run("tso", "1"), Cli.run("-f", pipe.toString()));
     }
 }

@@ -24,7 +24,7 @@ class StuckSchedulingTest {
     private final Map<String, String> pages = new LinkedHashMap<>();
 
     StuckSchedulingTest() {
-        for (String path : List.of("operators", "health", "schedulers")) {
+        for (String path : List.of("operators", "health", "schedulers", "config/temporary")) {
             pages.put(path, "[]");
         }
         Stream.of(
@@ -97,6 +97,31 @@ class StuckSchedulingTest {
         stores("Up", "Up", "Offline");
         assertTimesOut("idle", "store 3 is Offline: 8 regions left", step);
         assertTimesOut("store 3 Tombstone", "store 3 is Offline: 8 regions left", step);
+    }
+
+    @Test
+    void temporaryValuesAndPausesAreNamedWithTheirExpiry() {
+        String value = "{\"name\":\"schedule.%s-schedule-limit\",\"value\":\"0\",\"expires_ms\":0}";
+        pages.put(
+                "config/temporary",
+                List.of(value.formatted("leader"), value.formatted("replica")).toString());
+        pages.put("regions/check/miss-peer", "{\"count\":1}");
+        String state = "-schedule-limit is temporarily 0, until 1970-01-01T00:00:00Z";
+        assertTimesOut("idle", "replica" + state, "config delete temporary replica-schedule-limit");
+        String top = run("top --once").out();
+        assertTrue(top.contains("leader" + state) && top.contains("replica" + state), top);
+
+        pages.put("config/temporary", "[]");
+        pages.put("checker/rule?timestamp=true", "{\"paused\":true}");
+        stores("Up", "Up", "Offline");
+        assertTimesOut("store 3 Tombstone", "rule checker is paused", "temporary rule-checker");
+    }
+
+    @Test
+    void aDrainHasPdsTimeLeft() {
+        stores("Up", "Up", "Offline");
+        pages.put("stores/progress?id=3", "{\"left_seconds\":89.5}");
+        assertTimesOut("store 3 Tombstone", "8 regions left, about 1m30s to go");
     }
 
     @Test

@@ -21,6 +21,7 @@ import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -238,7 +239,6 @@ class TlsTest {
                     server.crt | client.crt | garbage.key | 4    | no readable private key
                     server.crt | client.crt | cert.key    | 4    | no readable private key
                     server.crt | client.crt | rsa.key     | 4    | pass the private key of
-                    server.crt | client.crt | open.key    | 8    | chmod 600
                     """)
     void aWrongFileIsNamedWithWhatWasExpected(
             String cacert, String cert, String key, int exit, String says) {
@@ -304,6 +304,51 @@ class TlsTest {
                             "b=1");
 
             assertEquals("{}\n", cli.out(), cli.err());
+        }
+    }
+
+    @Test
+    void aKeyThatAllUsersCanReadWorksWithAWarning() {
+        try (PdServer pd = PdServer.startTls(serverContext, true)) {
+            pd.on("GET /pd/api/v1/cluster", 200, "{}");
+
+            Cli cli =
+                    Cli.run(
+                            "cluster",
+                            "-u=" + pd.url(),
+                            "--cacert=" + file("server.crt"),
+                            "--cert=" + file("client.crt"),
+                            "--key=" + file("open.key"));
+
+            assertEquals(0, cli.exit(), cli.err());
+            assertTrue(cli.err().startsWith("warning: the key " + file("open.key")), cli.err());
+        }
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void filesFromPipesServeEveryConnection() throws Exception {
+        Path ca =
+                Pipes.create(
+                        files.resolve("ca.pipe"), Files.readString(files.resolve("server.crt")));
+        Path both =
+                Pipes.create(
+                        files.resolve("both.pipe"),
+                        Files.readString(files.resolve("client.crt"))
+                                + Files.readString(files.resolve("client.key")));
+        try (PdServer pd = PdServer.startTls(serverContext, true)) {
+            pd.on("GET /pd/api/v1/cluster", 200, "{}");
+
+            // Another timeout makes pdctl set up TLS again.
+            Cli cli =
+                    Cli.script(
+                            "cluster\ncluster --timeout 30s\n",
+                            "-u=" + pd.url(),
+                            "--cacert=" + ca,
+                            "--cert=" + both,
+                            "--key=" + both);
+
+            assertEquals(new Cli(0, "{}\n{}\n", ""), cli);
         }
     }
 }

@@ -67,6 +67,10 @@ class TopTest {
                         "[\"merge-region {x} (kind:a, region:5(1, 2), z)\"]")
                 .on(API + "regions/count", gate, 200, "{\"count\":1234567}")
                 .on("GET " + StoreLiveness.PATH, 200, "{}")
+                .on(
+                        API + "stores/fault-tolerance",
+                        200,
+                        "{\"levels\":[{\"name\":\"store\",\"survives\":1}]}")
                 .on(API + "config/schedule", 200, "{}")
                 .on(API + "schedulers", 200, "[]");
     }
@@ -79,6 +83,7 @@ class TopTest {
 
         assertTrue(out.startsWith(pd.url() + "  leader pd1  TSO "), out);
         assertFalse(out.contains("TSO unknown") || out.contains("TSO 0/s"), out);
+        assertTrue(out.contains("\nfault tolerance: survives any 1 store\n"), out);
         assertTrue(out.contains("  1,234,567 regions  "), out);
         assertTrue(out.contains("\npd1           healthy    leader "), out);
         assertTrue(out.contains("\npd\\u001b[5m2  healthy    follower "), out);
@@ -90,6 +95,15 @@ class TopTest {
         assertTrue(out.contains("region 5  merge-region {x}\n"), out);
         assertEquals(23, out.lines().count(), out);
         assertTrue(out.lines().allMatch(line -> line.length() <= 80), out);
+    }
+
+    @Test
+    void aRefreshReadsTheSettingsOnce() {
+        serveStores();
+
+        assertEquals(0, Cli.run("-u", pd.url(), "top").exit());
+
+        assertEquals(1, pd.requests().stream().filter((API + "config/schedule")::equals).count());
     }
 
     @Test

@@ -96,6 +96,7 @@ class UnusualRequestsTest {
                         + "{\"region_id\":1,\"update_time\":5}]}\n",
                 cli.out(),
                 cli.err());
-        assertTrue(pd.requests().get(0).startsWith(HISTORY + " {\"end_time\":9,"));
+        assertTrue(
+                pd.requests().stream().anyMatch(r -> r.startsWith(HISTORY + " {\"end_time\":9,")));
     }
 }

@@ -96,7 +96,12 @@ public final class CommandNode {
 
     /** Adds a final argument that takes any number of values. */
     public CommandNode varargs(String label, String description) {
-        arguments.add(new Argument(label, description, null, 0, Integer.MAX_VALUE));
+        return varargs(label, description, null);
+    }
+
+    /** Like {@link #varargs(String, String)}, with completion candidates. */
+    public CommandNode varargs(String label, String description, Iterable<String> values) {
+        arguments.add(new Argument(label, description, values, 0, Integer.MAX_VALUE));
         return this;
     }
 

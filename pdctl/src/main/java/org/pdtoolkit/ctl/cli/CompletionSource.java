@@ -37,7 +37,6 @@ public enum CompletionSource implements Iterable<String> {
     VERSIONS,
     /** A TSO for the current time. */
     TIMESTAMP,
-    AN_HOUR_AGO,
     NOW;
 
     /**

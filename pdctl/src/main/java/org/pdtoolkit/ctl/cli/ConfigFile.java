@@ -20,6 +20,9 @@ public final class ConfigFile {
     /** The values of the {@code confirm} key. */
     public static final List<String> CONFIRM_WORDS = List.of("always", "terminal");
 
+    /** The key by which {@link ContextMatcher} recognises the cluster of a context. */
+    public static final String CLUSTER_ID = "cluster-id";
+
     private static final Path SYSTEM_FILE = Path.of("/etc/pdctl/config.toml");
     private static final String CONTEXTS = "contexts.";
     private static final String ALIASES = "aliases.";
@@ -33,6 +36,7 @@ public final class ConfigFile {
                     "output",
                     "production",
                     "confirm",
+                    CLUSTER_ID,
                     "user",
                     "password-file");
 
@@ -123,8 +127,7 @@ public final class ConfigFile {
 
     /**
      * Returns the context that lists all of the given addresses, or an empty string for none. An
-     * address from a flag or variable thus gets the confirmation rule of its own cluster, and never
-     * the password of another.
+     * address from a flag or variable thus never gets the password of another cluster.
      *
      * @param preferred the context to return if several match
      */

@@ -1,13 +1,20 @@
 package org.pdtoolkit.ctl.cli;
 
+import java.util.ArrayList;
+import java.util.List;
+import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Request;
+import org.pdtoolkit.ctl.client.Response;
 import org.pdtoolkit.ctl.render.Console;
+import org.pdtoolkit.ctl.render.SafeText;
 
 /**
  * Asks the user to confirm a destructive command. By default scripts and pipes are not prompted, so
- * that scripts written for pd-ctl, which has no prompts, keep working. In a context with {@code
- * confirm = "always"} they are prompted on the controlling terminal, and refused if there is none.
+ * that scripts written for pd-ctl, which has no prompts, keep working. If the cluster has a context
+ * with {@code confirm = "always"} they are prompted on the controlling terminal, and refused if
+ * there is none.
  */
 public final class Confirmation {
     private Confirmation() {}
@@ -19,7 +26,10 @@ public final class Confirmation {
     public static boolean isRequired(Invocation call) {
         return !call.flag(GlobalOptions.YES)
                 && !call.flag(GlobalOptions.DRY_RUN)
-                && (call.settings().context().confirmAlways() || atPrompt(call.session()));
+                && (call.settings().context().confirmAlways()
+                        || atPrompt(call.session())
+                        || new ContextMatcher(ConfigFile.read(call.session().console()))
+                                .confirmsAlways(call));
     }
 
     /**
@@ -39,20 +49,83 @@ public final class Confirmation {
     }
 
     /**
+     * Like {@link #ask(Invocation, String, String)}, but first shows the forecast of the requests.
+     *
+     * @throws CtlException also if the server would reject a request
+     */
+    public static void ask(Invocation call, String warning, String expected, List<Request> writes) {
+        if (isRequired(call)) {
+            ChangePreview preview = preview(call, writes);
+            require(call, details(preview), warning, expected);
+        }
+    }
+
+    /**
+     * Sends a request that is not destructive, but may move peers. At an interactive prompt, shows
+     * its forecast first, and asks for confirmation if the change cannot finish. Scripts are never
+     * asked, not even with {@code confirm = "always"}.
+     */
+    public static Response send(Invocation call, Request write) {
+        if (atPrompt(call.session()) && PlacementRequests.movesPeers(write) && isRequired(call)) {
+            ChangePreview preview = preview(call, List.of(write));
+            String details = details(preview);
+            if (preview.blocked()) {
+                require(
+                        call,
+                        details,
+                        "the change will be stored although it cannot finish",
+                        "yes");
+            } else if (!details.isEmpty()) {
+                call.note(details);
+            }
+        }
+        return call.client().call(write);
+    }
+
+    /** Returns the preview. A failure to get it does not keep the user from confirming. */
+    private static ChangePreview preview(Invocation call, List<Request> writes) {
+        try {
+            return ChangePreview.of(call, writes);
+        } catch (CtlException e) {
+            Cancellation.check();
+            if (e.exit() != ExitCode.UNKNOWN_OUTCOME && e.exit() != ExitCode.PERMISSION) {
+                throw e;
+            }
+            return ChangePreview.failed(e);
+        }
+    }
+
+    private static String details(ChangePreview preview) {
+        List<String> lines = new ArrayList<>(preview.lines());
+        preview.unchecked().stream()
+                .filter(what -> !what.equals(ChangePreview.NOT_VALIDATED))
+                .forEach(what -> lines.add("not checked: " + SafeText.oneLine(what)));
+        return lines.isEmpty() ? "" : "forecast:\n  " + String.join("\n  ", lines);
+    }
+
+    /**
      * Prints the warning and prompts the user to type the expected word.
      *
      * @throws CtlException if the user types anything else
      */
     public static void require(Invocation call, String warning, String expected) {
+        require(call, "", warning, expected);
+    }
+
+    private static void require(Invocation call, String details, String warning, String expected) {
         Console console = call.session().console();
         String question = "Type " + expected + " to continue: ";
         String answer;
         if (atPrompt(call.session())) {
+            if (!details.isEmpty()) {
+                call.note(details);
+            }
             call.note(warning);
             answer = console.ask(question);
         } else {
             // Standard error may be redirected, so the warning goes to the terminal too.
-            answer = console.askTerminal(warning + "\n" + question, true);
+            String head = details.isEmpty() ? "" : details + "\n";
+            answer = console.askTerminal(head + warning + "\n" + question, true);
         }
         if (answer == null) {
             throw new CtlException(

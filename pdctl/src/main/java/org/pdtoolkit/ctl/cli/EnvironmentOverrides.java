@@ -46,7 +46,7 @@ public final class EnvironmentOverrides {
      * @param line the command line, whose flags override the variables in turn; may be null
      */
     public static void report(Console console, ConfigFile config, ParsedCommand line) {
-        if (line != null && line.has("--context")) {
+        if (line != null && (line.has("--context") || line.has(GlobalOptions.BUNDLE))) {
             return;
         }
         String context = config.current();

@@ -3,8 +3,10 @@ package org.pdtoolkit.ctl.cli;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.pdtoolkit.ctl.bundle.Bundle;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.Credentials;
+import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.render.Console;
 import org.pdtoolkit.ctl.render.Format;
@@ -21,6 +23,8 @@ public final class GlobalOptions {
 
     /** The flags that also apply to the commands of a script or shell that they start. */
     static final List<String> SWITCHES = List.of(DRY_RUN, YES, NO_HEADERS);
+
+    static final String BUNDLE = "--bundle";
 
     public static final String HELP = "--help";
 
@@ -41,6 +45,7 @@ public final class GlobalOptions {
                         "use a named cluster; see 'pdctl context'",
                         CompletionSource.CONTEXTS,
                         true));
+        value(root, "FILE", "read a debug bundle instead of a cluster", BUNDLE);
         value(root, "FILE", "PEM file of trusted CA certificates", "--cacert");
         value(root, "FILE", "PEM file of the client certificate", "--cert");
         value(root, "FILE", "PEM file of the client private key", "--key");
@@ -74,14 +79,16 @@ public final class GlobalOptions {
         Settings base = session.settings();
         String context = line.last("--context");
         String pd = line.last("--pd");
-        if (context != null) {
+        if (line.has(BUNDLE) || base.connection().isOffline()) {
+            base = offline(line, session.console(), base);
+        } else if (context != null) {
             ConfigFile config = ConfigFile.read(session.console());
             config.require(context);
             base = inContext(config, context);
         }
         Context used = base.context();
         Credentials credentials = base.connection().credentials();
-        if (pd != null && context == null) {
+        if (pd != null && context == null && !base.connection().isOffline()) {
             ConfigFile config = ConfigFile.read(session.console());
             String owner = config.contextAt(Endpoint.parseList(pd), used.name());
             used = config.context(owner);
@@ -96,7 +103,7 @@ public final class GlobalOptions {
             }
         }
         return new Settings(
-                connection(line, base.connection(), credentials),
+                connection(line, session.console(), base.connection(), credentials),
                 output == null ? base.format() : Format.parse(output),
                 jq == null ? base.jq() : jq,
                 base.debug() || line.has("--debug"),
@@ -104,14 +111,39 @@ public final class GlobalOptions {
                 switches);
     }
 
-    private static Connection connection(ParsedCommand line, Connection base, Credentials known) {
+    /** Returns settings that read a bundle, without the context, TLS files and user of the base. */
+    private static Settings offline(ParsedCommand line, Console console, Settings base) {
+        if (line.has("--context")) {
+            throw CtlException.usage(
+                    "--context selects a running cluster, so it cannot be combined with --bundle",
+                    "omit one of them; to leave a shell that reads a bundle, type 'exit'");
+        }
+        if (!line.has(BUNDLE)) {
+            return base;
+        }
+        Bundle bundle = Bundle.open(file(line, console, BUNDLE));
+        console.note("note: " + bundle.summary());
+        Connection connection =
+                Settings.BUILT_IN
+                        .connection()
+                        .withEndpoints(bundle.endpoints())
+                        .withTransport(bundle);
+        return new Settings(
+                connection, base.format(), base.jq(), base.debug(), Context.NONE, base.switches());
+    }
+
+    private static Connection connection(
+            ParsedCommand line, Console console, Connection base, Credentials known) {
         String pd = line.last("--pd");
-        String cacert = line.last("--cacert");
-        String cert = line.last("--cert");
-        String key = line.last("--key");
+        String cacert = file(line, console, "--cacert");
+        String cert = file(line, console, "--cert");
+        String key = file(line, console, "--key");
         String user = line.last("--user");
-        String passwordFile = line.last("--password-file");
+        String passwordFile = file(line, console, "--password-file");
         String timeout = line.path().contains(RECOVERY) ? null : line.last("--timeout");
+        if (base.isOffline()) {
+            return pd == null ? base : base.withEndpoints(Endpoint.parseList(pd));
+        }
         // Create a new Connection only if a flag changes it. Session can then usually compare
         // connections by identity. That avoids the record's generated equals method, which is slow
         // on its first call.
@@ -130,6 +162,11 @@ public final class GlobalOptions {
                         user == null ? known.user() : user,
                         passwordFile == null ? ownFile : passwordFile,
                         known.password()));
+    }
+
+    private static String file(ParsedCommand line, Console console, String flag) {
+        String name = line.last(flag);
+        return name == null ? null : UserFiles.expandHome(console, name);
     }
 
     /**

@@ -17,7 +17,9 @@ public final class GrpcDryRun {
     public static void stopBefore(Invocation call, String what, String method, String json) {
         if (call.isDryRun()) {
             call.show(
-                    new DryRunView(new Request(what, "POST", "/" + method, json), null, List.of()));
+                    new DryRunView(
+                            List.of(new Request(what, "POST", "/" + method, json)),
+                            ChangePreview.unvalidated()));
             throw CtlException.alreadyReported(ExitCode.OK);
         }
     }

@@ -23,6 +23,9 @@ public final class Invocation {
     private Supplier<List<Effect>> prediction = List::of;
 
     public Invocation(Session session, Settings settings, ParsedCommand line) {
+        if (settings.connection().isOffline()) {
+            OfflineCommands.require(line);
+        }
         this.session = session;
         this.settings = settings;
         this.line = line;
@@ -72,7 +75,7 @@ public final class Invocation {
             client = asked;
             changesBefore = asked.writeCount();
         }
-        return asked.dryRun(isDryRun() ? this::showDryRun : null);
+        return asked.dryRun(isDryRun() ? write -> showDryRun(List.of(write)) : null);
     }
 
     public boolean isDryRun() {
@@ -99,11 +102,18 @@ public final class Invocation {
         }
     }
 
-    private void showDryRun(Request request) {
-        Object report = client.validate(request);
-        DryRunView view = new DryRunView(request, report, report == null ? predicted() : List.of());
-        show(view);
-        view.unchecked().forEach(what -> note("not checked: " + what));
+    /** With {@code --dry-run}, shows the effect of the requests together and ends the command. */
+    public void stopIfDryRun(List<Request> writes) {
+        if (isDryRun()) {
+            showDryRun(writes);
+            throw CtlException.alreadyReported(ExitCode.OK);
+        }
+    }
+
+    private void showDryRun(List<Request> writes) {
+        ChangePreview preview = ChangePreview.of(this, writes, this::predicted);
+        show(new DryRunView(writes, preview));
+        preview.unchecked().forEach(what -> note("not checked: " + what));
     }
 
     /** Returns the positional argument at the index. The parser has checked that it exists. */

@@ -1,22 +1,22 @@
 package org.pdtoolkit.ctl.cli;
 
 import java.io.BufferedReader;
+import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import org.pdtoolkit.ctl.client.BomText;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 
-/** Runs a script line by line as input arrives, without waiting for the end of the input. */
+/** Runs a script command by command as input arrives, without waiting for the end of the input. */
 public final class Script {
-    // Limits the line length so that a binary file passed by mistake cannot exhaust memory.
-    private static final int LINE_CHARS_MAX = 1 << 20;
+    // Limits the length so that a binary file passed by mistake cannot exhaust memory.
+    private static final int COMMAND_CHARS_MAX = 1 << 20;
 
     private final Session session;
     private final boolean continueOnError;
     private boolean afterCarriageReturn;
+    private int lineNumber = 1;
     private int failed;
     private int succeeded;
     private ExitCode firstFailure = ExitCode.OK;
@@ -28,9 +28,10 @@ public final class Script {
 
     /** Runs a script file. */
     public static ExitCode file(Session session, String file, boolean continueOnError) {
-        try (InputStream in = Files.newInputStream(Path.of(file))) {
+        // Files.newInputStream is avoided, because its available() fails on a pipe.
+        try (InputStream in = new FileInputStream(file)) {
             return new Script(session, continueOnError).run(in, file + ":");
-        } catch (IOException | java.nio.file.InvalidPathException e) {
+        } catch (IOException e) {
             throw new CtlException(
                     ExitCode.USAGE,
                     "cannot read the script " + file,
@@ -47,11 +48,9 @@ public final class Script {
      */
     public ExitCode run(InputStream in, String name) throws IOException {
         BufferedReader lines = BomText.reader(in);
-        int number = 0;
-        for (String line = next(lines); line != null; line = next(lines)) {
-            number++;
-            session.setLocation(name.isEmpty() ? "line " + number : name + number);
-            ExitCode exit = session.run(line);
+        String prefix = name.isEmpty() ? "line " : name;
+        for (String command = next(lines, prefix); command != null; command = next(lines, prefix)) {
+            ExitCode exit = session.run(command);
             if (exit == ExitCode.OK) {
                 succeeded++;
             } else {
@@ -66,26 +65,45 @@ public final class Script {
         return continueOnError && failed > 0 && succeeded > 0 ? ExitCode.PARTIAL : firstFailure;
     }
 
-    /** Reads a line that ends in LF, CR LF or CR, or returns null at the end of the input. */
-    private String next(BufferedReader lines) throws IOException {
-        StringBuilder line = new StringBuilder();
+    /**
+     * Reads the next command and sets the session's location to its first line. A quoted or escaped
+     * newline continues the command. Returns null at the end of the input.
+     */
+    private String next(BufferedReader lines, String prefix) throws IOException {
+        while (true) {
+            session.setLocation(prefix + lineNumber);
+            ShellWords scanner = new ShellWords();
+            StringBuilder command = new StringBuilder();
+            int c = read(lines);
+            while (c >= 0 && !scanner.accept((char) c)) {
+                command.append((char) c);
+                if (command.length() > COMMAND_CHARS_MAX) {
+                    throw CtlException.usage(
+                            "a line of the script is longer than a million characters",
+                            "check that the script is a text file, and that its quotes are closed");
+                }
+                c = read(lines);
+            }
+            if (!scanner.isEmpty()) {
+                return command.toString();
+            }
+            if (c < 0) {
+                return null;
+            }
+        }
+    }
+
+    /** Reads a character, with LF for each of LF, CR LF and CR, or -1 at the end of the input. */
+    private int read(BufferedReader lines) throws IOException {
         int c = lines.read();
         if (c == '\n' && afterCarriageReturn) {
             c = lines.read();
         }
-        if (c < 0) {
-            return null;
-        }
-        while (c >= 0 && c != '\n' && c != '\r') {
-            line.append((char) c);
-            if (line.length() > LINE_CHARS_MAX) {
-                throw CtlException.usage(
-                        "a line of the script is longer than a million characters",
-                        "check that the script is a text file");
-            }
-            c = lines.read();
-        }
         afterCarriageReturn = c == '\r';
-        return line.toString();
+        if (c == '\r' || c == '\n') {
+            lineNumber++;
+            return '\n';
+        }
+        return c;
     }
 }

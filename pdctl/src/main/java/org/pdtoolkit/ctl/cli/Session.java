@@ -1,11 +1,20 @@
 package org.pdtoolkit.ctl.cli;
 
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
+import org.pdtoolkit.ctl.client.CredentialFiles;
+import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.render.Console;
+import org.pdtoolkit.ctl.render.SafeText;
 
 /**
  * The state shared by the commands of one pdctl process: console, settings and client.
@@ -31,6 +40,8 @@ public final class Session {
     private boolean ended;
     private boolean timing;
     private int files;
+    private final Map<List<Endpoint>, List<Request>> assumedWrites = new HashMap<>();
+    private final Set<String> checkedFiles = new HashSet<>();
 
     public Session(Runner runner, Console console, Settings settings) {
         this.runner = runner;
@@ -107,6 +118,16 @@ public final class Session {
         return location;
     }
 
+    /**
+     * Returns the modifiable list of the requests that a script under {@code --dry-run} would have
+     * sent to a cluster so far. Elsewhere the list is a new one: each dry run stands alone.
+     */
+    List<Request> assumedWrites(Connection connection) {
+        return location.isEmpty() || !settings.switches().contains(GlobalOptions.DRY_RUN)
+                ? new ArrayList<>()
+                : assumedWrites.computeIfAbsent(connection.endpoints(), key -> new ArrayList<>());
+    }
+
     /** Ends the session after the current command. */
     public void end() {
         ended = true;
@@ -135,6 +156,26 @@ public final class Session {
             client = kept;
         }
         return kept;
+    }
+
+    /**
+     * Warns if all users can read the key or the password file, once per file. This is not an
+     * error, because Kubernetes mounts a Secret read-only with mode 0644 by default.
+     */
+    public void warnOfExposedSecrets(Connection connection) {
+        warnIfExposed("the key ", connection.key());
+        warnIfExposed("the password file ", connection.credentials().passwordFile());
+    }
+
+    private void warnIfExposed(String kind, String file) {
+        if (!file.isEmpty() && checkedFiles.add(file) && CredentialFiles.isWorldReadable(file)) {
+            console.note(
+                    "warning: "
+                            + kind
+                            + SafeText.oneLine(file)
+                            + " is readable by all users; restrict it with chmod 600, or with"
+                            + " defaultMode if it is a mounted Secret");
+        }
     }
 
     /** Runs one line of the shell or a script. Prints a failure instead of throwing it. */

@@ -41,6 +41,11 @@ public record Settings(
         return new Settings(connection, format, jq, debug, context, others);
     }
 
+    /** Returns a copy with another context, but the same connection. */
+    Settings in(Context other) {
+        return new Settings(connection, format, jq, debug, other, switches);
+    }
+
     public List<Endpoint> endpoints() {
         return connection.endpoints();
     }

@@ -6,9 +6,18 @@ import org.pdtoolkit.ctl.client.CtlException;
 
 /**
  * Splits a line into words like a POSIX shell. Supports quotes and backslashes, but no expansion.
+ * An instance scans one command, which may span several lines.
  */
 public final class ShellWords {
-    private ShellWords() {}
+    private final List<String> words = new ArrayList<>();
+
+    // The current word, or null between words.
+    private StringBuilder word;
+    private char quote;
+    private boolean afterBackslash;
+    private boolean inComment;
+
+    ShellWords() {}
 
     /**
      * Splits a line into words. A {@code #} at the start of a word begins a comment.
@@ -16,83 +25,90 @@ public final class ShellWords {
      * @throws CtlException if a quote is not closed or the line ends in a backslash
      */
     public static String[] split(String line) {
-        List<String> words = new ArrayList<>();
-        StringBuilder word = null;
-        char quote = 0;
+        ShellWords scanner = new ShellWords();
         for (int i = 0; i < line.length(); i++) {
-            char c = line.charAt(i);
-            if (quote != 0) {
-                if (c == quote) {
-                    quote = 0;
-                } else if (c == '\\'
-                        && quote == '"'
-                        && i + 1 < line.length()
-                        && "\"\\$`".indexOf(line.charAt(i + 1)) >= 0) {
-                    word.append(line.charAt(++i));
-                } else {
-                    word.append(c);
-                }
-                continue;
-            }
-            if (c == '#' && word == null) {
-                break;
-            }
-            if (c == ' ' || c == '\t' || c == '\r') {
-                if (word != null) {
-                    words.add(word.toString());
-                    word = null;
-                }
-                continue;
-            }
-            word = word == null ? new StringBuilder() : word;
-            if (c == '\'' || c == '"') {
-                quote = c;
-            } else if (c == '\\') {
-                if (++i == line.length()) {
-                    throw open("the line ends in a backslash");
-                }
-                if (line.charAt(i) != '\n') {
-                    word.append(line.charAt(i));
-                }
-            } else {
-                word.append(c);
-            }
+            scanner.accept(line.charAt(i));
         }
-        if (quote != 0) {
-            throw open("the quote " + quote + " is never closed");
+        if (scanner.quote != 0) {
+            throw open("the quote " + scanner.quote + " is never closed");
         }
-        if (word != null) {
-            words.add(word.toString());
+        if (scanner.afterBackslash) {
+            throw open("the line ends in a backslash");
         }
-        return words.toArray(new String[0]);
+        scanner.endWord();
+        return scanner.words.toArray(new String[0]);
     }
 
     /** Splits pasted text into commands at newlines, except newlines that are quoted or escaped. */
     public static List<String> lines(String text) {
         List<String> lines = new ArrayList<>();
-        char quote = 0;
-        boolean comment = false;
+        ShellWords scanner = new ShellWords();
         int from = 0;
         for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c == '\n' && quote == 0) {
+            if (scanner.accept(text.charAt(i))) {
                 lines.add(text.substring(from, i));
                 from = i + 1;
-                comment = false;
-            } else if (comment) {
-                continue;
-            } else if (c == '\\' && quote != '\'') {
-                i++;
-            } else if (quote != 0) {
-                quote = c == quote ? 0 : quote;
-            } else if (c == '\'' || c == '"') {
-                quote = c;
-            } else if (c == '#' && (i == from || " \t".indexOf(text.charAt(i - 1)) >= 0)) {
-                comment = true;
             }
         }
         lines.add(text.substring(from));
         return lines;
+    }
+
+    /** Scans the next character. Returns true if it is the newline that ends the command. */
+    boolean accept(char c) {
+        if (inComment) {
+            inComment = c != '\n';
+            return c == '\n';
+        }
+        if (afterBackslash) {
+            afterBackslash = false;
+            acceptEscaped(c);
+        } else if (c == '\\' && quote != '\'') {
+            afterBackslash = true;
+        } else if (quote != 0 && c == quote) {
+            quote = 0;
+        } else if (quote != 0) {
+            word.append(c);
+        } else if (c == '\'' || c == '"') {
+            quote = c;
+            beginWord();
+        } else if (c == '#' && word == null) {
+            inComment = true;
+        } else if (c == ' ' || c == '\t' || c == '\r' || c == '\n') {
+            endWord();
+            return c == '\n';
+        } else {
+            beginWord().append(c);
+        }
+        return false;
+    }
+
+    /** Returns whether the text so far has only blanks and comments. */
+    boolean isEmpty() {
+        return words.isEmpty() && word == null && !afterBackslash;
+    }
+
+    private void acceptEscaped(char c) {
+        // A backslash and a newline are both removed, so they neither begin nor end a word.
+        if (c == '\n') {
+            return;
+        }
+        if (quote != 0 && "\"\\$`".indexOf(c) < 0) {
+            word.append('\\');
+        }
+        beginWord().append(c);
+    }
+
+    private StringBuilder beginWord() {
+        word = word == null ? new StringBuilder() : word;
+        return word;
+    }
+
+    private void endWord() {
+        if (word != null) {
+            words.add(word.toString());
+            word = null;
+        }
     }
 
     private static CtlException open(String what) {

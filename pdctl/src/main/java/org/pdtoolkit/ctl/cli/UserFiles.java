@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import org.pdtoolkit.ctl.client.BomText;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.render.Console;
 
 /** Reads and writes the files that commands take as {@code --in} and {@code --out}. */
 public final class UserFiles {
@@ -19,9 +20,11 @@ public final class UserFiles {
      * interactive shell have not been expanded by a system shell.
      */
     public static String expandHome(Invocation call, String name) {
-        return name.startsWith("~/")
-                ? call.session().console().env("HOME") + name.substring(1)
-                : name;
+        return expandHome(call.session().console(), name);
+    }
+
+    static String expandHome(Console console, String name) {
+        return name.startsWith("~/") ? console.env("HOME") + name.substring(1) : name;
     }
 
     /** Reads a text file; see {@link BomText}. */
@@ -60,7 +63,8 @@ public final class UserFiles {
         call.show(WriteResults.withMessage(message, message + "\n"));
     }
 
-    private static String reason(Exception e) {
+    /** Describes a failed file operation, for an error message. */
+    public static String reason(Exception e) {
         return e.getClass().getSimpleName().replace("Exception", "") + ' ' + e.getMessage();
     }
 }

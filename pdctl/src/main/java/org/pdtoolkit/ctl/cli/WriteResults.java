@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.client.Response;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.View;
@@ -20,7 +21,12 @@ public final class WriteResults {
      * @param what describes the request in error messages, such as "set the label"
      */
     public static void post(Invocation call, String what, String path, Map<String, ?> body) {
-        show(call, call.client().post(what, path, Json.compact(body)));
+        show(call, send(call, what, path, body));
+    }
+
+    /** Posts a JSON object through {@link Confirmation#send}, and returns PD's response. */
+    public static Response send(Invocation call, String what, String path, Map<String, ?> body) {
+        return Confirmation.send(call, new Request(what, "POST", path, Json.compact(body)));
     }
 
     public static void show(Invocation call, Response answer) {

@@ -38,7 +38,11 @@ public final class BomText {
      * @throws java.nio.charset.CharacterCodingException if the file is not valid in its encoding
      */
     public static String read(Path file) throws IOException {
-        InputStream bytes = new ByteArrayInputStream(Files.readAllBytes(file));
+        return decode(Files.readAllBytes(file));
+    }
+
+    static String decode(byte[] content) throws IOException {
+        InputStream bytes = new ByteArrayInputStream(content);
         Charset charset = charset(bytes);
         return charset.newDecoder().decode(ByteBuffer.wrap(bytes.readAllBytes())).toString();
     }

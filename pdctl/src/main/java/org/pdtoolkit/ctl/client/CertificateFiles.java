@@ -1,7 +1,6 @@
 package org.pdtoolkit.ctl.client;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -19,7 +18,7 @@ public final class CertificateFiles {
      */
     public static List<Instant> expiries(String file) {
         try {
-            return new PemText(Files.readAllBytes(Path.of(file)))
+            return new PemText(CredentialFiles.read(Path.of(file)))
                     .certificates().stream()
                             .map(
                                     certificate ->

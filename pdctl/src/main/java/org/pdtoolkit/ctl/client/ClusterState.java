@@ -21,11 +21,12 @@ public record ClusterState(
         List<Hot> hot,
         List<String> operators) {
 
-    /** A store. Rates are in bytes per second. */
+    /** A store. Rates are in bytes per second, and a label is {@code key=value}. */
     public record Store(
             String id,
             String state,
             String address,
+            List<String> labels,
             long leaders,
             long regions,
             String capacity,
@@ -112,6 +113,9 @@ public record ClusterState(
                             id,
                             Json.text(store, "state_name"),
                             Json.text(store, "address"),
+                            Json.list(store, "labels").stream()
+                                    .map(it -> Json.text(it, "key") + "=" + Json.text(it, "value"))
+                                    .toList(),
                             number(Json.text(status, "leader_count")),
                             number(Json.text(status, "region_count")),
                             Json.text(status, "capacity"),

@@ -1,6 +1,7 @@
 package org.pdtoolkit.ctl.client;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,6 +15,7 @@ import java.util.List;
  * @param key the PEM file of the client key; empty for none
  * @param timeout the timeout for one request to one member
  * @param credentials the etcd user to authenticate as
+ * @param transport carries all requests; {@code null} to use the network directly
  */
 public record Connection(
         List<Endpoint> endpoints,
@@ -21,13 +23,25 @@ public record Connection(
         String cert,
         String key,
         Duration timeout,
-        Credentials credentials) {
+        Credentials credentials,
+        Transport transport) {
     public Connection {
         List<Endpoint> resolved = new ArrayList<>();
         for (Endpoint endpoint : endpoints) {
             resolved.add(endpoint.withTls(!cacert.isEmpty() || !cert.isEmpty()));
         }
         endpoints = List.copyOf(resolved);
+    }
+
+    /** Creates the settings for a connection over the network. */
+    public Connection(
+            List<Endpoint> endpoints,
+            String cacert,
+            String cert,
+            String key,
+            Duration timeout,
+            Credentials credentials) {
+        this(endpoints, cacert, cert, key, timeout, credentials, null);
     }
 
     /** Creates the settings for a connection without an etcd user. */
@@ -38,11 +52,26 @@ public record Connection(
 
     /** Returns a copy with different endpoints. */
     public Connection withEndpoints(List<Endpoint> others) {
-        return new Connection(others, cacert, cert, key, timeout, credentials);
+        return new Connection(others, cacert, cert, key, timeout, credentials, transport);
     }
 
     /** Returns a copy with a different timeout. */
     public Connection withTimeout(Duration limit) {
-        return new Connection(endpoints, cacert, cert, key, limit, credentials);
+        return new Connection(endpoints, cacert, cert, key, limit, credentials, transport);
+    }
+
+    /** Returns a copy with a different transport. */
+    public Connection withTransport(Transport other) {
+        return new Connection(endpoints, cacert, cert, key, timeout, credentials, other);
+    }
+
+    /** Returns whether responses come from a debug bundle, so that waiting changes nothing. */
+    public boolean isOffline() {
+        return transport != null && transport.recordedAt().isPresent();
+    }
+
+    /** Returns the current time, or under {@code --bundle} the time of the bundle. */
+    public Instant now() {
+        return isOffline() ? transport.recordedAt().orElseThrow() : Instant.now();
     }
 }

@@ -2,10 +2,8 @@ package org.pdtoolkit.ctl.client;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
 import java.util.Base64;
 
 /**
@@ -38,7 +36,7 @@ public record Credentials(String user, String passwordFile, String password) {
         if (user.isEmpty()) {
             return "";
         }
-        String secret = passwordFile.isEmpty() ? password : readPassword();
+        String secret = secret();
         if (secret.isEmpty()) {
             throw CtlException.usage(
                     "no password for user '" + user + "'",
@@ -49,23 +47,25 @@ public record Credentials(String user, String passwordFile, String password) {
         return "Basic " + Base64.getEncoder().encodeToString(pair);
     }
 
-    private String readPassword() {
-        Path file = Path.of(passwordFile);
+    /**
+     * Returns the password from the file or else from the environment, or an empty string.
+     *
+     * @throws CtlException if the file cannot be read
+     */
+    public String secret() {
+        if (passwordFile.isEmpty()) {
+            return password;
+        }
         try {
-            if (!Files.isRegularFile(file) && Files.exists(file)
-                    || Files.size(file) > FILE_BYTES_MAX) {
-                throw new IOException("not a regular file of at most 64 KiB");
+            byte[] content = CredentialFiles.read(Path.of(passwordFile));
+            if (content.length > FILE_BYTES_MAX) {
+                throw new IOException("the file is larger than 64 KiB");
             }
-            if (Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ)) {
-                throw CtlException.usage(
-                        "the password file " + file + " is readable by all users",
-                        "run: chmod 600 " + file);
-            }
-            return BomText.read(file).lines().findFirst().orElse("");
+            return BomText.decode(content).lines().findFirst().orElse("");
         } catch (IOException e) {
             throw CtlException.usage(
                     "cannot read the password file "
-                            + file
+                            + passwordFile
                             + ": "
                             + (e instanceof NoSuchFileException ? "no such file" : e.toString()),
                     "check --password-file, or the password-file key of the context");

@@ -11,6 +11,7 @@ public final class CtlException extends RuntimeException {
 
     private final ExitCode exit;
     private final String hint;
+    private final String serverCode;
 
     /**
      * Creates a failure.
@@ -19,9 +20,16 @@ public final class CtlException extends RuntimeException {
      * @param hint what to do next, or an empty string
      */
     public CtlException(ExitCode exit, String message, String hint, Throwable cause) {
+        this(exit, message, hint, cause, "");
+    }
+
+    /** Creates an exception for an error to which the server gave a code. */
+    public CtlException(
+            ExitCode exit, String message, String hint, Throwable cause, String serverCode) {
         super(message, cause, false, false);
         this.exit = exit;
         this.hint = hint;
+        this.serverCode = serverCode;
     }
 
     public CtlException(ExitCode exit, String message, String hint) {
@@ -40,6 +48,11 @@ public final class CtlException extends RuntimeException {
         return new CtlException(ExitCode.USAGE, message, hint);
     }
 
+    /** Returns a copy with a more specific hint. */
+    public CtlException withHint(String better) {
+        return new CtlException(exit, getMessage(), better, getCause(), serverCode);
+    }
+
     public ExitCode exit() {
         return exit;
     }
@@ -47,5 +60,10 @@ public final class CtlException extends RuntimeException {
     /** Returns what the user should do next, or an empty string. */
     public String hint() {
         return hint;
+    }
+
+    /** Returns pd-node's code for the error, such as {@code PD-1905}, or an empty string. */
+    public String serverCode() {
+        return serverCode;
     }
 }

@@ -48,11 +48,18 @@ final class Dialer {
      * @param protocols the ALPN protocols; empty to disable ALPN
      */
     Socket open(Endpoint endpoint, long deadline, String... protocols) throws NotSentException {
+        if (connection.isOffline()) {
+            throw CtlException.usage(
+                    "this command needs a running cluster, and --bundle reads only the archive",
+                    "run the command without --bundle");
+        }
         // Load the TLS files first, so that a bad file is reported even if the port is closed.
         SSLSocketFactory factory = endpoint.secure() ? tls() : null;
         Socket socket = factory == null ? new Socket() : new AlertSocket();
         Cancellation.current().watch(socket);
         try {
+            // Otherwise a request that follows the handshake waits for a delayed ACK.
+            socket.setTcpNoDelay(true);
             socket.connect(
                     new InetSocketAddress(endpoint.host(), endpoint.port()),
                     Math.min(millisTo(deadline), CONNECT_MILLIS_MAX));

@@ -120,7 +120,7 @@ public record Endpoint(String base, boolean schemeGiven) {
     }
 
     /** Returns the host, without the brackets of an IPv6 address. */
-    String host() {
+    public String host() {
         String authority = authority();
         int bracket = authority.lastIndexOf(']');
         int colon = authority.indexOf(':', Math.max(bracket, 0));
@@ -128,7 +128,7 @@ public record Endpoint(String base, boolean schemeGiven) {
         return bracket < 0 ? host : host.substring(1, bracket);
     }
 
-    int port() {
+    public int port() {
         String authority = authority();
         int colon = authority.indexOf(':', Math.max(authority.lastIndexOf(']'), 0));
         if (colon < 0) {

@@ -18,7 +18,17 @@ final class Failures {
     private static final int QUOTED_CHARS_MAX = 500;
 
     /** A failed request to one member. */
-    record Failure(ExitCode exit, Endpoint endpoint, String why, String hint, Throwable cause) {
+    record Failure(
+            ExitCode exit,
+            Endpoint endpoint,
+            String why,
+            String hint,
+            Throwable cause,
+            String serverCode) {
+        Failure(ExitCode exit, Endpoint endpoint, String why, String hint, Throwable cause) {
+            this(exit, endpoint, why, hint, cause, "");
+        }
+
         /**
          * Ranks failures for reporting: a specific error outranks a timeout, which outranks a
          * connection failure.
@@ -46,7 +56,7 @@ final class Failures {
         List<String> findings = new ArrayList<>();
         membersByWhy.forEach((why, members) -> findings.add(members + " " + why));
         String message = "cannot " + request.what() + ": " + String.join("; ", findings);
-        return new CtlException(best.exit(), message, best.hint(), best.cause());
+        return new CtlException(best.exit(), message, best.hint(), best.cause(), best.serverCode());
     }
 
     /**
@@ -126,11 +136,17 @@ final class Failures {
             why += " " + shortened(ServerErrors.readable(said));
         }
         ExitCode exit = exitOf(answer.status(), said);
-        return new Failure(exit, answer.from(), why, hintOf(exit, answer.status(), said), null);
+        String hint = answer.error().hintOr(hintOf(exit, answer.status(), said));
+        return new Failure(exit, answer.from(), why, hint, null, answer.error().code());
     }
 
     /** Describes a gRPC call that ended with a status other than OK. */
-    static Failure grpcStatus(Endpoint endpoint, String method, GrpcStatus status, String message) {
+    static Failure grpcStatus(
+            Endpoint endpoint,
+            String method,
+            GrpcStatus status,
+            String message,
+            ErrorDetails error) {
         String why =
                 "returned gRPC status "
                         + status
@@ -139,10 +155,12 @@ final class Failures {
                                 : ": " + shortened(ServerErrors.readable(message)));
         if (status == GrpcStatus.UNIMPLEMENTED) {
             String hint = "this server does not implement " + method + "; use a newer PD version";
-            return new Failure(ExitCode.FAILED, endpoint, why, hint, null);
+            return new Failure(
+                    ExitCode.FAILED, endpoint, why, error.hintOr(hint), null, error.code());
         }
         ExitCode exit = exitOf(status.httpStatus(), message);
-        return new Failure(exit, endpoint, why, hintOf(exit, status.httpStatus(), message), null);
+        String hint = error.hintOr(hintOf(exit, status.httpStatus(), message));
+        return new Failure(exit, endpoint, why, hint, null, error.code());
     }
 
     private static ExitCode exitOf(int status, String said) {

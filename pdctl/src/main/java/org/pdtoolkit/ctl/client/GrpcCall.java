@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
@@ -18,8 +19,8 @@ import org.apache.hc.core5.http2.hpack.HPackEncoder;
 import org.apache.hc.core5.util.ByteArrayBuffer;
 
 /**
- * A minimal client for unary and server-streaming gRPC calls, used for the little that PD does not
- * serve over HTTP. Loading grpc-java would take longer than the rest of the command.
+ * A minimal client for unary and streaming gRPC calls, used for the little that PD does not serve
+ * over HTTP. Loading grpc-java would take longer than the rest of the command.
  *
  * <p>Each call is one HTTP/2 stream on a new connection. The flow-control window is replenished as
  * data is consumed, so a stream may have any length.
@@ -46,13 +47,14 @@ public final class GrpcCall {
     private static final int PRIORITY = 0x20;
 
     private static final int SETTINGS_ENABLE_PUSH = 2;
-    private static final int SETTINGS_INITIAL_WINDOW_SIZE = 4;
+    static final int SETTINGS_INITIAL_WINDOW_SIZE = 4;
     private static final int WINDOW_BYTES = 8 << 20;
-    private static final int WINDOW_DEFAULT = 65_535;
+    static final int WINDOW_DEFAULT = 65_535;
     private static final int FRAME_BYTES_MAX = 1 << 14;
     private static final int PRIORITY_BYTES = 5;
 
     private final Connection connection;
+    private ErrorDetails lastError = ErrorDetails.NONE;
 
     public GrpcCall(Connection connection) {
         this.connection = connection;
@@ -108,6 +110,35 @@ public final class GrpcCall {
         call(new Request(what, "GET", "/" + method, null), List.of(endpoint), message, reader);
     }
 
+    /**
+     * Sends messages on a client stream as fast as the server accepts them, and discards the
+     * responses. The connection's timeout applies to each wait for the server.
+     *
+     * @return the message of the status that ended the call, whatever its code: PD ends a heartbeat
+     *     stream with an error even if it has read all messages
+     */
+    public String upload(String what, Endpoint endpoint, String method, Iterator<byte[]> messages) {
+        Request request = new Request(what, "POST", "/" + method, null);
+        try {
+            return exchange(endpoint, method, new GrpcUpload(messages), response -> {})
+                    .statusMessage();
+        } catch (Dialer.NotSentException e) {
+            Cancellation.check();
+            throw Failures.report(request, List.of(Failures.notSent(endpoint, e.getCause())));
+        } catch (IOException e) {
+            Cancellation.check();
+            throw Failures.report(request, List.of(Failures.noResponse(request, endpoint, e)));
+        }
+    }
+
+    /**
+     * Returns the code and hint of the last call that ended with the status OK. PD's calls report
+     * some errors in the header of such a response.
+     */
+    ErrorDetails lastError() {
+        return lastError;
+    }
+
     /** Returns the response of a unary call, or {@code null} if there is a stream reader. */
     private ProtoMessage call(
             Request request,
@@ -119,16 +150,19 @@ public final class GrpcCall {
         for (Endpoint endpoint : endpoints) {
             boolean next = request.isRead();
             try {
-                GrpcResponse response = exchange(endpoint, method, message.bytes(), reader);
-                GrpcStatus status = response.status();
-                if (status == GrpcStatus.OK) {
-                    if (reader != null && response.hasPartialMessage()) {
-                        throw new IOException("the stream ended in the middle of a message");
-                    }
-                    return reader == null ? new ProtoMessage(response.message()) : null;
+                Transport transport = connection.transport();
+                GrpcReply reply =
+                        transport == null || reader != null
+                                ? send(endpoint, request, message, reader)
+                                : transport.grpc(
+                                        endpoint, request, message, connection.timeout().toNanos());
+                if (reply.status() == GrpcStatus.OK) {
+                    lastError = reply.error();
+                    return reply.message();
                 }
-                String text = response.statusMessage();
-                failures.add(Failures.grpcStatus(endpoint, method, status, text));
+                String text = reply.statusMessage();
+                failures.add(
+                        Failures.grpcStatus(endpoint, method, reply.status(), text, reply.error()));
                 next |= text.contains("rpc not supported for learner");
             } catch (Dialer.NotSentException e) {
                 Cancellation.check();
@@ -149,14 +183,31 @@ public final class GrpcCall {
         throw Failures.report(request, sent ? List.of(last) : failures);
     }
 
+    /** Makes one call over the network. */
+    GrpcReply send(
+            Endpoint endpoint, Request request, ProtoMessage message, Consumer<ProtoMessage> reader)
+            throws IOException {
+        GrpcUpload body = new GrpcUpload(List.of(message.bytes()).iterator());
+        GrpcResponse response = exchange(endpoint, request.path().substring(1), body, reader);
+        boolean ok = response.status() == GrpcStatus.OK;
+        if (ok && reader != null && response.hasPartialMessage()) {
+            throw new IOException("the stream ended in the middle of a message");
+        }
+        return new GrpcReply(
+                response.status(),
+                response.statusMessage(),
+                response.error(),
+                ok && reader == null ? new ProtoMessage(response.message()) : null);
+    }
+
     private GrpcResponse exchange(
-            Endpoint endpoint, String method, byte[] message, Consumer<ProtoMessage> reader)
+            Endpoint endpoint, String method, GrpcUpload body, Consumer<ProtoMessage> reader)
             throws IOException {
         long deadline = nextDeadline();
         Dialer dialer = new Dialer(connection);
         try (Socket socket = dialer.open(endpoint, deadline, "h2")) {
-            socket.getOutputStream().write(request(endpoint, method, message));
-            return readResponse(socket, deadline, reader);
+            socket.getOutputStream().write(request(endpoint, method, body));
+            return readResponse(socket, deadline, body, reader);
         } catch (SSLException e) {
             throw dialer.explain(endpoint, e);
         } catch (EOFException e) {
@@ -169,21 +220,28 @@ public final class GrpcCall {
     }
 
     /**
-     * Encodes the HTTP/2 connection preface, the SETTINGS frame and the whole request, so that they
-     * can be sent in a single write.
+     * Encodes the HTTP/2 connection preface, the SETTINGS frame and the start of the request, so
+     * that a small request is sent in a single write.
      */
-    private byte[] request(Endpoint endpoint, String method, byte[] message) throws IOException {
+    private byte[] request(Endpoint endpoint, String method, GrpcUpload body) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
         out.writeBytes(PREFACE);
         writeFrame(out, SETTINGS, 0, 0, settings());
         writeFrame(out, WINDOW_UPDATE, 0, 0, int32(WINDOW_BYTES - WINDOW_DEFAULT));
         writeFrame(out, HEADERS, END_HEADERS, STREAM_ID, headers(endpoint, method));
-        ByteArrayOutputStream data = new ByteArrayOutputStream();
-        data.write(0);
-        data.write(int32(message.length));
-        data.write(message);
-        writeFrame(out, DATA, END_STREAM, STREAM_ID, data.toByteArray());
+        out.write(dataFrames(body));
+        return bytes.toByteArray();
+    }
+
+    /** Encodes as much of the request as flow control allows. */
+    private static byte[] dataFrames(GrpcUpload body) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        DataOutputStream out = new DataOutputStream(bytes);
+        while (body.canSend()) {
+            byte[] data = body.take(FRAME_BYTES_MAX);
+            writeFrame(out, DATA, body.ended() ? END_STREAM : 0, STREAM_ID, data);
+        }
         return bytes.toByteArray();
     }
 
@@ -237,7 +295,8 @@ public final class GrpcCall {
 
     /** Reads frames until the server ends the stream. */
     private GrpcResponse readResponse(
-            Socket socket, long firstDeadline, Consumer<ProtoMessage> reader) throws IOException {
+            Socket socket, long firstDeadline, GrpcUpload body, Consumer<ProtoMessage> reader)
+            throws IOException {
         long deadline = firstDeadline;
         int consumed = 0;
         DataInputStream in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
@@ -273,7 +332,11 @@ public final class GrpcCall {
                     response.addHeaders(frame.content(), headersEnded);
                     streamEnded |= frame.type() == HEADERS && frame.has(END_STREAM);
                 }
-                default -> handleControlFrame(frame, socket);
+                default -> handleControlFrame(frame, socket, body);
+            }
+            if (!streamEnded && body.canSend()) {
+                socket.getOutputStream().write(dataFrames(body));
+                deadline = nextDeadline();
             }
         }
         return response;
@@ -287,7 +350,8 @@ public final class GrpcCall {
         frames.writeTo(socket.getOutputStream());
     }
 
-    private static void handleControlFrame(Frame frame, Socket socket) throws IOException {
+    private static void handleControlFrame(Frame frame, Socket socket, GrpcUpload body)
+            throws IOException {
         switch (frame.type()) {
             case SETTINGS, PING -> {
                 if (!frame.has(ACK)) {
@@ -295,8 +359,12 @@ public final class GrpcCall {
                     byte[] payload = frame.type() == PING ? frame.payload() : new byte[0];
                     writeFrame(new DataOutputStream(ack), frame.type(), ACK, 0, payload);
                     ack.writeTo(socket.getOutputStream());
+                    if (frame.type() == SETTINGS) {
+                        body.applySettings(frame.payload());
+                    }
                 }
             }
+            case WINDOW_UPDATE -> body.widen(frame.stream != 0, frame.int32(0) & Integer.MAX_VALUE);
             case RST_STREAM ->
                     throw new IOException(
                             "the server reset the stream with HTTP/2 error " + frame.int32(0));
@@ -315,15 +383,17 @@ public final class GrpcCall {
         }
     }
 
-    /** A received HTTP/2 frame. The stream id is dropped, because only one stream is open. */
+    /** A received HTTP/2 frame. */
     private static final class Frame {
         private final int type;
         private final int flags;
+        private final int stream;
         private final byte[] payload;
 
-        private Frame(int type, int flags, byte[] payload) {
+        private Frame(int type, int flags, int stream, byte[] payload) {
             this.type = type;
             this.flags = flags;
+            this.stream = stream;
             this.payload = payload;
         }
 
@@ -334,10 +404,10 @@ public final class GrpcCall {
             }
             int type = in.readUnsignedByte();
             int flags = in.readUnsignedByte();
-            in.skipNBytes(Integer.BYTES);
+            int stream = in.readInt() & Integer.MAX_VALUE;
             byte[] payload = new byte[length];
             in.readFully(payload);
-            return new Frame(type, flags, payload);
+            return new Frame(type, flags, stream, payload);
         }
 
         int type() {

@@ -93,6 +93,13 @@ final class GrpcResponse {
         }
     }
 
+    /** Returns the code and hint in the trailers. */
+    ErrorDetails error() {
+        return ErrorDetails.parse(
+                headers.getOrDefault(ErrorDetails.CODE_HEADER, ""),
+                headers.getOrDefault(ErrorDetails.HINT_HEADER, ""));
+    }
+
     /** Removes and returns the next complete message, without its prefix, or {@code null}. */
     byte[] nextMessage() throws IOException {
         if (data.length() < MESSAGE_PREFIX_BYTES) {

@@ -1,7 +1,7 @@
 package org.pdtoolkit.ctl.client;
 
 /** The gRPC status codes, each with the HTTP status that {@code google.rpc.Code} maps it to. */
-enum GrpcStatus {
+public enum GrpcStatus {
     OK(0, 200),
     CANCELLED(1, 499),
     UNKNOWN(2, 500),

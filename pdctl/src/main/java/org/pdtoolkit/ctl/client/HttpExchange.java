@@ -43,9 +43,9 @@ final class HttpExchange {
             int status = answer.status();
             if (reader != null && status < 300) {
                 reader.read(answer);
-                return new Response(endpoint, status, "");
+                return new Response(endpoint, status, "", ErrorDetails.NONE);
             }
-            return new Response(endpoint, status, text(answer));
+            return new Response(endpoint, status, text(answer), answer.error());
         } catch (SSLException e) {
             throw dial.explain(endpoint, e);
         }

@@ -24,6 +24,8 @@ final class HttpResponseStream extends InputStream {
     private final int status;
     private boolean chunked;
     private String date = "";
+    private String errorCode = "";
+    private String errorHint = "";
     // The bytes remaining in the body, or in the current chunk.
     private long left = UNTIL_CLOSED;
 
@@ -62,6 +64,10 @@ final class HttpResponseStream extends InputStream {
         return date;
     }
 
+    ErrorDetails error() {
+        return ErrorDetails.parse(errorCode, errorHint);
+    }
+
     private int statusLine() throws IOException {
         if (!fill()) {
             throw new EOFException("connection closed without a response");
@@ -81,6 +87,8 @@ final class HttpResponseStream extends InputStream {
                 case "content-length" -> left = number(value, 10);
                 case "transfer-encoding" -> chunked = value.equalsIgnoreCase("chunked");
                 case "date" -> date = value;
+                case ErrorDetails.CODE_HEADER -> errorCode = value;
+                case ErrorDetails.HINT_HEADER -> errorHint = value;
                 default -> {
                     // No caller needs other headers.
                 }

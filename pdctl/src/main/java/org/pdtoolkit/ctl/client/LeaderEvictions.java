@@ -3,6 +3,8 @@ package org.pdtoolkit.ctl.client;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Reads which stores the evict schedulers keep leaders away from. An original PD does not publish
@@ -19,9 +21,17 @@ public final class LeaderEvictions {
     /** A field of a scheduler's configuration that lists stores. */
     private record Field(String scheduler, String name, String cause) {}
 
+    /** The scheduler to which users add stores. */
+    public static final String MANUAL = "evict-leader-scheduler";
+
+    /** The message of a temporary failure of {@link #manual}. */
+    public static final String NOT_STARTED = "the new PD leader has not started " + MANUAL + " yet";
+
+    private static final String API = "/pd/api/v1/";
+
     private static final List<Field> FIELDS =
             List.of(
-                    new Field("evict-leader-scheduler", "store-id-ranges", "added manually"),
+                    new Field(MANUAL, "store-id-ranges", "added manually"),
                     new Field("evict-slow-store-scheduler", "evict-stores", "slow disk"),
                     new Field(
                             "evict-slow-store-scheduler",
@@ -57,6 +67,54 @@ public final class LeaderEvictions {
             }
         }
         return evictions;
+    }
+
+    /**
+     * Returns the stores of {@link #MANUAL}. Unlike {@link #read}, never takes a failure for an
+     * empty list.
+     *
+     * @throws CtlException with {@link #NOT_STARTED} while a new leader of pd-server has not
+     *     started the scheduler. Adding a store then would replace the stored list
+     */
+    public static Set<Long> manual(PdClient client) {
+        if (Json.parse(client.get("get the schedulers", API + "schedulers").body())
+                        instanceof List<?> running
+                && running.contains(MANUAL)) {
+            String path = API + "scheduler-config/" + MANUAL + "/list";
+            Object config = Json.parse(client.get("get the leader evictions", path).body());
+            return Json.field(config, "store-id-ranges") instanceof Map<?, ?> stores
+                    ? stores.keySet().stream()
+                            .map(id -> Long.parseUnsignedLong(id.toString()))
+                            .collect(Collectors.toSet())
+                    : Set.of();
+        }
+        Object settings =
+                Json.parse(client.get("get the settings", API + "config/schedule").body());
+        for (Object stored : Json.list(settings, "schedulers-v2")) {
+            if (Json.text(stored, "type").equals("evict-leader")
+                    && !Json.text(stored, "disable").equals("true")) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        NOT_STARTED,
+                        "try again when the regions have reported, usually within two minutes");
+            }
+        }
+        return Set.of();
+    }
+
+    /** Adds a store to {@link #MANUAL}. */
+    static void add(PdClient client, long store) {
+        String id = Long.toUnsignedString(store);
+        client.post(
+                "evict the leaders of store " + id,
+                API + "schedulers",
+                "{\"name\":\"" + MANUAL + "\",\"store_id\":" + id + "}");
+    }
+
+    /** Removes a store from {@link #MANUAL}. */
+    static void remove(PdClient client, long store) {
+        String id = Long.toUnsignedString(store);
+        client.delete("end the eviction of store " + id, API + "schedulers/" + MANUAL + "-" + id);
     }
 
     private static Object config(PdClient client, String scheduler) {

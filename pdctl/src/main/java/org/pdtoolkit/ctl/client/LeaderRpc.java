@@ -14,28 +14,41 @@ public final class LeaderRpc {
     public static ProtoMessage call(
             PdClient client, String what, String method, ProtoMessage request) {
         Members members = Members.parse(client.get("get the leader", Members.PATH).body());
-        Endpoint leader =
-                members.members().stream()
-                        .filter(member -> member.name().equals(members.leader()))
-                        .flatMap(member -> member.clientUrls().stream())
-                        .findFirst()
-                        .map(url -> Endpoint.parseList(url).get(0))
-                        .orElseThrow(
-                                () ->
-                                        new CtlException(
-                                                ExitCode.NO_LEADER,
-                                                "cannot " + what + ": the cluster has no leader",
-                                                "check the members with 'pdctl health'"));
-        request.with(1, new ProtoMessage().with(1, Long.parseUnsignedLong(members.clusterId())));
-        ProtoMessage response =
-                new GrpcCall(client.connection()).ask(what, leader, "pdpb.PD/" + method, request);
+        Endpoint leader = leader(members, what);
+        // The caller id distinguishes pdctl from a store, from which PD may withhold the GC state.
+        long clusterId = Long.parseUnsignedLong(members.clusterId());
+        request.with(1, new ProtoMessage().with(1, clusterId).with(3, "pdctl"));
+        GrpcCall call = new GrpcCall(client.connection());
+        ProtoMessage response = call.ask(what, leader, "pdpb.PD/" + method, request);
         ProtoMessage error = response.message(1).message(2);
         if (error.number(1) != 0) {
             throw new CtlException(
                     ExitCode.FAILED,
                     "cannot " + what + ": " + error.text(2),
-                    "check that the cluster is bootstrapped: pdctl cluster status");
+                    call.lastError()
+                            .hintOr("check that the cluster is bootstrapped: pdctl cluster status"),
+                    null,
+                    call.lastError().code());
         }
         return response;
+    }
+
+    /**
+     * Returns the PD leader's first client URL.
+     *
+     * @throws CtlException with {@link ExitCode#NO_LEADER} if there is no leader
+     */
+    public static Endpoint leader(Members members, String what) {
+        return members.members().stream()
+                .filter(member -> member.name().equals(members.leader()))
+                .flatMap(member -> member.clientUrls().stream())
+                .findFirst()
+                .map(url -> Endpoint.parseList(url).get(0))
+                .orElseThrow(
+                        () ->
+                                new CtlException(
+                                        ExitCode.NO_LEADER,
+                                        "cannot " + what + ": the cluster has no leader",
+                                        "check the members with 'pdctl health'"));
     }
 }

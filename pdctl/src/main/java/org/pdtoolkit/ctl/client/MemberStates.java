@@ -1,23 +1,23 @@
 package org.pdtoolkit.ctl.client;
 
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.pdtoolkit.ctl.client.MemberReport.Listed;
 
 /**
  * The members of a cluster and the state that each reports about itself. Needs no quorum.
  *
- * <p>The list comes from etcd's serializable {@code MemberList} and the state from {@code Status}.
- * If a member rejects these calls, as with etcd authentication enabled, PD's health endpoint and
- * the member's metrics are read instead; they lack the peer URLs and the term.
- *
  * @param members all members, sorted by name
+ * @param hasQuorum see {@link HistoryGroup#hasQuorum}
+ * @param foreign the members of other histories that respond at a given or stored address
+ * @param refusals see {@link HistoryGroup#refusals}
  */
-public record MemberStates(List<Member> members) {
-    private static final long PROBE_MILLIS_MIN = 5_000;
-    private static final long PROBE_MILLIS_MAX = 15_000;
+public record MemberStates(
+        List<Member> members,
+        boolean hasQuorum,
+        List<HistoryGroup> foreign,
+        List<String> refusals) {
 
     /** A member's part in Raft, as the member itself reports it. */
     public enum Role {
@@ -26,6 +26,11 @@ public record MemberStates(List<Member> members) {
         LEARNER,
         /** A voter that knows no leader: an election is running, or the quorum is lost. */
         LEADERLESS,
+        /**
+         * A voter that names a leader which no quorum confirms. A leader and its followers keep
+         * their roles for a few election timeouts after they have lost the quorum.
+         */
+        UNCONFIRMED,
         /** The member responds to a ping but does not report its state. */
         UNKNOWN,
         UNREACHABLE
@@ -46,8 +51,23 @@ public record MemberStates(List<Member> members) {
             long commitIndex,
             long appliedIndex,
             List<String> errors) {
-        private static Status of(Role role) {
+        static Status of(Role role) {
             return new Status(role, "", 0, 0, 0, null);
+        }
+
+        boolean namesLeader() {
+            return role == Role.LEADER || role == Role.FOLLOWER;
+        }
+
+        boolean agreesWith(Status other) {
+            return !leaderId.isEmpty() && leaderId.equals(other.leaderId) && term == other.term;
+        }
+
+        Status unconfirmed() {
+            return namesLeader()
+                    ? new Status(
+                            Role.UNCONFIRMED, leaderId, term, commitIndex, appliedIndex, errors)
+                    : this;
         }
     }
 
@@ -56,8 +76,10 @@ public record MemberStates(List<Member> members) {
      *
      * @param id the member id as an unsigned decimal
      * @param name empty if the member has never started
+     * @param address the URL at which the member responds; empty if it is unreachable
      * @param probe the result of the ping; {@code null} if the member is unreachable
-     * @param failure why the member is unreachable or its role unknown; otherwise {@code null}
+     * @param failure why the member does not respond at its stored client URLs, or why its role is
+     *     unknown; otherwise {@code null}
      */
     public record Member(
             String id,
@@ -65,11 +87,19 @@ public record MemberStates(List<Member> members) {
             List<String> peerUrls,
             List<String> clientUrls,
             boolean learner,
+            String address,
             Status status,
             Probe probe,
             CtlException failure) {
         public boolean reachable() {
-            return probe != null;
+            return !address.isEmpty();
+        }
+
+        /** Returns whether the member responds, but at none of its stored client URLs. */
+        public boolean respondsElsewhere() {
+            return reachable()
+                    && !clientUrls.isEmpty()
+                    && !MemberReport.endpoints(clientUrls).containsAll(endpoints());
         }
 
         public Role role() {
@@ -81,22 +111,9 @@ public record MemberStates(List<Member> members) {
             return name.isEmpty() ? id : name;
         }
 
-        /** Returns the client URLs that are valid addresses. */
+        /** Returns the address at which the member responds, or else its valid client URLs. */
         public List<Endpoint> endpoints() {
-            List<Endpoint> endpoints = new ArrayList<>();
-            for (String url : clientUrls) {
-                try {
-                    endpoints.addAll(Endpoint.parseList(url));
-                } catch (CtlException e) {
-                    // Skip a URL that pdctl cannot dial, such as a Unix socket.
-                }
-            }
-            return endpoints;
-        }
-
-        private Member with(Status state, Probe ping, CtlException why) {
-            boolean isLearner = learner || state.role() == Role.LEARNER;
-            return new Member(id, name, peerUrls, clientUrls, isLearner, state, ping, why);
+            return MemberReport.endpoints(reachable() ? List.of(address) : clientUrls);
         }
     }
 
@@ -104,21 +121,83 @@ public record MemberStates(List<Member> members) {
         members = List.copyOf(members);
     }
 
+    /** Creates the states of members whose quorum was not checked. */
+    public MemberStates(List<Member> members) {
+        this(members, false, List.of(), List.of());
+    }
+
     /**
-     * Lists the members through the first endpoint that responds, then asks all members in
-     * parallel. Each request gets half of the connection's timeout, within 5 to 15 seconds, and
-     * never more than that timeout.
+     * Reads the cluster at the connection's endpoints. If they belong to several histories, prefers
+     * one with a quorum, and then the earlier endpoint.
      *
      * @throws CtlException if no endpoint returns the member list
      */
     public static MemberStates read(Connection connection) {
-        long millis = connection.timeout().toMillis();
-        long limit = Math.max(PROBE_MILLIS_MIN, Math.min(millis / 2, PROBE_MILLIS_MAX));
-        Connection quick =
-                millis > limit ? connection.withTimeout(Duration.ofMillis(limit)) : connection;
-        List<Member> listed = list(connection, quick);
-        listed.sort(Comparator.comparing(Member::name).thenComparing(Member::id));
-        return new MemberStates(ParallelReads.map(listed, member -> ask(member, quick)));
+        Discovery found = Discovery.read(connection, List.of());
+        List<HistoryGroup> groups = HistoryGroup.of(found.reports());
+        HistoryGroup chosen =
+                connection.endpoints().stream()
+                        .flatMap(e -> groups.stream().filter(group -> respondsAt(group, e.base())))
+                        .max(Comparator.comparing(HistoryGroup::hasQuorum))
+                        .orElseThrow(() -> noMemberList(connection));
+        List<HistoryGroup> foreign = groups.stream().filter(g -> !g.equals(chosen)).toList();
+        return new MemberStates(
+                chosen.members().stream().map(listed -> member(listed, chosen, found)).toList(),
+                chosen.hasQuorum(),
+                foreign,
+                chosen.refusals());
+    }
+
+    private static boolean respondsAt(HistoryGroup group, String url) {
+        return group.reports().stream().anyMatch(report -> report.source().equals(url));
+    }
+
+    private static CtlException noMemberList(Connection connection) {
+        try {
+            Discovery.health(connection);
+        } catch (CtlException e) {
+            return e;
+        }
+        return new CtlException(
+                ExitCode.CANNOT_CONNECT,
+                "cannot get the members: no address returned a member list",
+                "retry when a member has finished starting");
+    }
+
+    private static Member member(Listed listed, HistoryGroup group, Discovery found) {
+        MemberReport report = group.reportOf(listed).orElse(null);
+        boolean atStoredUrl = report != null && listed.addresses().contains(report.source());
+        return new Member(
+                listed.id(),
+                listed.name(),
+                listed.peerUrls(),
+                listed.clientUrls(),
+                group.isLearner(listed),
+                report == null ? "" : report.source(),
+                report == null ? Status.of(Role.UNREACHABLE) : group.statusOf(report),
+                report == null ? null : report.probe(),
+                atStoredUrl ? report.failure() : failureOf(listed, found));
+    }
+
+    private static CtlException failureOf(Listed member, Discovery found) {
+        String label = member.name().isEmpty() ? member.id() : member.name();
+        for (MemberReport other : found.reports()) {
+            if (member.addresses().contains(other.source())) {
+                return new CtlException(
+                        ExitCode.CANNOT_CONNECT,
+                        other.source()
+                                + " is served by another member, with id "
+                                + other.identity().memberId(),
+                        "check advertise-client-urls and the data directory of " + label);
+            }
+        }
+        for (NoResponse silence : found.silent()) {
+            if (member.addresses().contains(silence.url())) {
+                return new CtlException(ExitCode.CANNOT_CONNECT, silence.message(), silence.hint());
+            }
+        }
+        String why = member.name().isEmpty() ? "has never started" : "has no usable client URL";
+        return new CtlException(ExitCode.CANNOT_CONNECT, label + " " + why, "");
     }
 
     /** Returns the members that vote, including those that have never started. */
@@ -135,131 +214,10 @@ public record MemberStates(List<Member> members) {
         return 2 * voters().stream().filter(Member::reachable).count() > voters().size();
     }
 
-    /**
-     * Returns the reachable member that reports to be the Raft leader, with the highest term. A
-     * leader that has lost its quorum keeps that role for up to two election timeouts.
-     */
+    /** Returns the reachable member that reports to be the Raft leader, with the highest term. */
     public Optional<Member> raftLeader() {
         return members.stream()
                 .filter(member -> member.role() == Role.LEADER)
                 .max(Comparator.comparingLong(member -> member.status().term()));
-    }
-
-    private static List<Member> list(Connection connection, Connection quick) {
-        for (Endpoint endpoint : connection.endpoints()) {
-            try {
-                List<Member> members = new ArrayList<>();
-                for (ProtoMessage m : call(quick, endpoint, "Cluster/MemberList").messages(2)) {
-                    String id = Long.toUnsignedString(m.number(1));
-                    members.add(listed(id, m.text(2), m.texts(3), m.texts(4), m.number(5) != 0));
-                }
-                return members;
-            } catch (CtlException e) {
-                // The health request below reports the failure if no endpoint works.
-                Cancellation.check();
-            }
-        }
-        String body =
-                new PdClient(connection).getLocal("get the members", "/pd/api/v1/health").body();
-        List<Member> members = new ArrayList<>();
-        for (Object item : Json.parse(body) instanceof List<?> list ? list : List.of()) {
-            List<String> urls =
-                    Json.list(item, "client_urls").stream().map(String::valueOf).toList();
-            String id = Json.text(item, "member_id");
-            members.add(listed(id, Json.text(item, "name"), List.of(), urls, false));
-        }
-        return members;
-    }
-
-    private static Member listed(
-            String id, String name, List<String> peers, List<String> clients, boolean learner) {
-        Status status = Status.of(Role.UNREACHABLE);
-        return new Member(id, name, peers, clients, learner, status, null, null);
-    }
-
-    private static ProtoMessage call(Connection connection, Endpoint endpoint, String method) {
-        return new GrpcCall(connection)
-                .ask(
-                        "get the member state",
-                        endpoint,
-                        "etcdserverpb." + method,
-                        new ProtoMessage());
-    }
-
-    private static Member ask(Member member, Connection connection) {
-        String why = member.name().isEmpty() ? "has never started" : "has no usable client URL";
-        CtlException failure =
-                new CtlException(ExitCode.CANNOT_CONNECT, member.label() + " " + why, "");
-        for (Endpoint endpoint : member.endpoints()) {
-            try {
-                return ask(member, Probe.of(endpoint, connection), endpoint, connection);
-            } catch (CtlException e) {
-                Cancellation.check();
-                failure = e;
-            }
-        }
-        return member.with(Status.of(Role.UNREACHABLE), null, failure);
-    }
-
-    private static Member ask(Member member, Probe probe, Endpoint at, Connection connection) {
-        ProtoMessage status;
-        try {
-            status = call(connection, at, "Maintenance/Status");
-        } catch (CtlException e) {
-            Cancellation.check();
-            Status measured = fromMetrics(connection.withEndpoints(List.of(at)));
-            return member.with(measured, probe, measured.role() == Role.UNKNOWN ? e : null);
-        }
-        long self = status.message(1).number(2);
-        if (!Long.toUnsignedString(self).equals(member.id())) {
-            throw new CtlException(
-                    ExitCode.CANNOT_CONNECT,
-                    at + " is served by another member, with id " + Long.toUnsignedString(self),
-                    "check advertise-client-urls and the data directory of " + member.label());
-        }
-        long leader = status.number(4);
-        Status state =
-                new Status(
-                        role(status.number(10) != 0, leader == self, leader != 0),
-                        leader == 0 ? "" : Long.toUnsignedString(leader),
-                        status.number(6),
-                        status.number(5),
-                        status.number(7),
-                        status.texts(8));
-        return member.with(state, probe, null);
-    }
-
-    private static Status fromMetrics(Connection connection) {
-        Metrics metrics;
-        try {
-            metrics = Metrics.read(new PdClient(connection));
-        } catch (CtlException e) {
-            Cancellation.check();
-            return Status.of(Role.UNKNOWN);
-        }
-        double hasLeader = metrics.sum("etcd_server_has_leader", "");
-        if (hasLeader < 0) {
-            return Status.of(Role.UNKNOWN);
-        }
-        return new Status(
-                role(
-                        metrics.sum("etcd_server_is_learner", "") > 0,
-                        metrics.sum("etcd_server_is_leader", "") > 0,
-                        hasLeader > 0),
-                "",
-                0,
-                (long) Math.max(0, metrics.sum("etcd_server_proposals_committed_total", "")),
-                (long) Math.max(0, metrics.sum("etcd_server_proposals_applied_total", "")),
-                null);
-    }
-
-    private static Role role(boolean learner, boolean leader, boolean hasLeader) {
-        if (learner) {
-            return Role.LEARNER;
-        }
-        if (leader) {
-            return Role.LEADER;
-        }
-        return hasLeader ? Role.FOLLOWER : Role.LEADERLESS;
     }
 }

@@ -30,6 +30,11 @@ public record Members(String clusterId, List<Member> members, String leader, Str
         members = List.copyOf(members);
     }
 
+    /** Returns false if the response came from a member that did not know the cluster id yet. */
+    public boolean hasClusterId() {
+        return !clusterId.isEmpty() && !clusterId.equals("0");
+    }
+
     /** Parses a response of {@link #PATH}. */
     public static Members parse(String body) {
         Object tree = Json.parse(body);

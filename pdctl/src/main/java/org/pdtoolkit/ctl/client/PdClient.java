@@ -1,6 +1,7 @@
 package org.pdtoolkit.ctl.client;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,7 @@ public final class PdClient {
     private static final String DRY_RUN = "/pd/api/v1/dry-run";
 
     private final Connection connection;
-    private final HttpExchange exchange;
+    private final Transport transport;
     // The index of the member that responded last. It is tried first, so a dead member delays only
     // one request.
     private int first;
@@ -31,12 +32,16 @@ public final class PdClient {
     private Consumer<Request> dryRunListener;
 
     public PdClient(Connection connection) {
-        this(connection, new HttpExchange(connection));
+        this(
+                connection,
+                connection.transport() == null
+                        ? Transport.network(connection)
+                        : connection.transport());
     }
 
-    private PdClient(Connection connection, HttpExchange exchange) {
+    private PdClient(Connection connection, Transport transport) {
         this.connection = connection;
-        this.exchange = exchange;
+        this.transport = transport;
     }
 
     /**
@@ -44,7 +49,7 @@ public final class PdClient {
      * waiting for a leader, but does not print a note while it waits.
      */
     PdClient copyForThread() {
-        PdClient other = new PdClient(connection, exchange);
+        PdClient other = new PdClient(connection, transport);
         other.first = first;
         other.onWait = onWait == null ? null : () -> {};
         return other;
@@ -52,6 +57,14 @@ public final class PdClient {
 
     public Connection connection() {
         return connection;
+    }
+
+    /**
+     * Returns the current time, or under {@code --bundle} the time of the bundle. Ages and relative
+     * times count from it.
+     */
+    public Instant now() {
+        return connection.now();
     }
 
     /**
@@ -97,6 +110,11 @@ public final class PdClient {
         call(new Request(what, "GET", path, null), reader);
     }
 
+    /** Sends any read request and streams the response. */
+    public void read(Request request, BodyReader reader) {
+        call(request, reader);
+    }
+
     /**
      * Makes read requests retry while the cluster has no leader, until the request timeout expires.
      *
@@ -134,10 +152,22 @@ public final class PdClient {
      * @throws CtlException as the write itself would, if the server would reject it
      */
     public Object validate(Request write) {
-        Map<String, String> described = new TreeMap<>();
-        described.put("method", write.method());
-        described.put("path", write.path());
-        described.put("body", write.body() == null ? "" : write.body());
+        return validate(List.of(), List.of(write));
+    }
+
+    /**
+     * Like {@link #validate(Request)}, for several requests in a row. A server whose report has no
+     * field {@code forecast} validates only the last one.
+     *
+     * @param earlier requests that are assumed to be applied first; their changes are not reported
+     */
+    public Object validate(List<Request> earlier, List<Request> writes) {
+        Request write = writes.get(writes.size() - 1);
+        Map<String, String> described = described(write);
+        if (!earlier.isEmpty() || writes.size() > 1) {
+            described.put("earlier", described(earlier));
+            described.put("with", described(writes.subList(0, writes.size() - 1)));
+        }
         Response answer;
         try {
             answer = call(new Request(write.what(), "GET", DRY_RUN, Json.compact(described)));
@@ -155,11 +185,28 @@ public final class PdClient {
                 new Response(
                         answer.from(),
                         Integer.parseInt(Json.text(report, "status")),
-                        Json.text(report, "response"));
+                        Json.text(report, "response"),
+                        answer.error());
         if (!predicted.ok()) {
-            throw Failures.report(write, List.of(Failures.status(predicted)));
+            Request failed =
+                    writes.size() == 1
+                            ? write
+                            : new Request("apply all of these changes", "POST", DRY_RUN, null);
+            throw Failures.report(failed, List.of(Failures.status(predicted)));
         }
         return report;
+    }
+
+    private static Map<String, String> described(Request write) {
+        Map<String, String> described = new TreeMap<>();
+        described.put("method", write.method());
+        described.put("path", write.path());
+        described.put("body", write.body() == null ? "" : write.body());
+        return described;
+    }
+
+    private static String described(List<Request> writes) {
+        return Json.compact(writes.stream().map(PdClient::described).toList());
     }
 
     private Response call(Request request, BodyReader reader) {
@@ -187,6 +234,9 @@ public final class PdClient {
             leaderless = failure;
             left = limit - (System.nanoTime() - start) - TimeUnit.MILLISECONDS.toNanos(pause);
             boolean passes = request.isRead() && failure.exit() == ExitCode.NO_LEADER;
+            if (connection.isOffline() && failure.exit() != ExitCode.NOT_FOUND) {
+                throw failure.withHint("this was the outcome when the bundle was collected");
+            }
             if (onWait == null || !passes || left <= 0) {
                 throw failure;
             }
@@ -210,7 +260,7 @@ public final class PdClient {
             boolean next;
             try {
                 Cancellation.check();
-                Response answer = exchange.run(endpoint, request, reader, nanosMax);
+                Response answer = transport.http(endpoint, request, reader, nanosMax);
                 first = index;
                 if (answer.ok()) {
                     writeCount += request.isRead() ? 0 : 1;
@@ -252,11 +302,11 @@ public final class PdClient {
     }
 
     /**
-     * Sleeps between two polls.
+     * Sleeps between two polls. Returns at once under {@code --bundle}, where nothing changes.
      *
      * @throws CtlException with {@link ExitCode#INTERRUPTED} if cancelled during the sleep
      */
     public void pause(long millis) {
-        Cancellation.pause(millis);
+        Cancellation.pause(connection.isOffline() ? 0 : millis);
     }
 }

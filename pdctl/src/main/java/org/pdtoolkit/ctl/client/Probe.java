@@ -33,9 +33,11 @@ public record Probe(long offsetMillis, long errorMillis, Instant certificateExpi
      */
     public static Probe of(Endpoint endpoint, Connection connection) {
         Failures.Failure failure;
-        long deadline = System.nanoTime() + connection.timeout().toNanos();
-        try (Socket socket = new Dialer(connection).open(endpoint, deadline)) {
-            return ping(socket, endpoint, deadline);
+        long nanosMax = connection.timeout().toNanos();
+        try {
+            return connection.transport() == null
+                    ? measure(endpoint, connection, nanosMax)
+                    : connection.transport().probe(endpoint, nanosMax);
         } catch (Dialer.NotSentException e) {
             failure = Failures.notSent(endpoint, e.getCause());
         } catch (IOException e) {
@@ -44,6 +46,14 @@ public record Probe(long offsetMillis, long errorMillis, Instant certificateExpi
         Cancellation.check();
         throw new CtlException(
                 failure.exit(), endpoint + " " + failure.why(), failure.hint(), failure.cause());
+    }
+
+    static Probe measure(Endpoint endpoint, Connection connection, long nanosMax)
+            throws IOException {
+        long deadline = System.nanoTime() + nanosMax;
+        try (Socket socket = new Dialer(connection).open(endpoint, deadline)) {
+            return ping(socket, endpoint, deadline);
+        }
     }
 
     private static Probe ping(Socket socket, Endpoint endpoint, long deadline) throws IOException {

@@ -3,6 +3,7 @@ package org.pdtoolkit.ctl.client;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -85,6 +86,11 @@ public final class ProtoMessage {
         return add(field, value.getBytes(StandardCharsets.UTF_8));
     }
 
+    /** Adds a bytes field. */
+    public ProtoMessage with(int field, byte[] value) {
+        return add(field, value);
+    }
+
     /** Adds a nested message field. */
     public ProtoMessage with(int field, ProtoMessage value) {
         return add(field, value.bytes());
@@ -140,7 +146,13 @@ public final class ProtoMessage {
         return messages;
     }
 
-    byte[] bytes() {
+    /** Returns the values by field number: a varint as {@code Long}, others as {@code byte[]}. */
+    public Map<Integer, List<Object>> fields() {
+        return Collections.unmodifiableMap(fields);
+    }
+
+    /** Encodes the message. */
+    public byte[] bytes() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         fields.forEach((field, values) -> values.forEach(value -> write(out, field, value)));
         return out.toByteArray();

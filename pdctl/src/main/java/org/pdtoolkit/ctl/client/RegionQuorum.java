@@ -1,16 +1,14 @@
 package org.pdtoolkit.ctl.client;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.Quorum;
+import org.pdtoolkit.schedule.region.Region;
 
 /**
  * The regions that lack a quorum of voters on live stores.
@@ -35,11 +33,6 @@ public record RegionQuorum(
         List<Long> examples,
         List<Long> failedStores) {
     private static final int EXAMPLES_MAX = 5;
-
-    // The values of metapb.PeerRole; a voter is 0.
-    private static final long LEARNER = 1;
-    private static final long INCOMING_VOTER = 2;
-    private static final long DEMOTING_VOTER = 3;
 
     /** Reads the stores, and the regions of those that are dead. */
     public static RegionQuorum read(PdClient client) {
@@ -69,13 +62,10 @@ public record RegionQuorum(
     /**
      * Returns whether a majority of a region's voters is on stores that are not dead. In joint
      * consensus, both the old and the new voters need a majority.
-     *
-     * @param region a region in PD's JSON format
      */
-    public static boolean hasQuorum(Object region, StoreLiveness stores) {
-        List<?> peers = Json.list(region, "peers");
-        return hasMajority(peers, INCOMING_VOTER, stores)
-                && hasMajority(peers, DEMOTING_VOTER, stores);
+    private static boolean hasQuorum(Region region, StoreLiveness stores) {
+        List<Peer> peers = region.peers();
+        return peers.isEmpty() || Quorum.holds(peers, i -> !stores.dead(peers.get(i).storeId()));
     }
 
     /** Returns false while a new PD leader still waits for the first heartbeat of a store. */
@@ -83,66 +73,18 @@ public record RegionQuorum(
         return stores.in(StoreLiveness.State.UNKNOWN).isEmpty();
     }
 
-    private static boolean hasMajority(List<?> peers, long exceptRole, StoreLiveness stores) {
-        int voters = 0;
-        int live = 0;
-        for (Object peer : peers) {
-            if (!isLearner(peer) && JsonNumbers.unsigned(peer, "role") != exceptRole) {
-                voters++;
-                live += stores.dead(JsonNumbers.unsigned(peer, "store_id")) ? 0 : 1;
-            }
-        }
-        return voters == 0 || 2 * live > voters;
-    }
-
-    private static boolean isLearner(Object peer) {
-        return JsonNumbers.unsigned(peer, "role") == LEARNER
-                || Json.text(peer, "is_learner").equals("true");
-    }
-
     /** Counts the regions in a list, except those with a peer on a store scanned before. */
     private static Tally scan(InputStream body, StoreLiveness stores, List<Long> scanned)
             throws IOException {
         Tally tally = new Tally();
-        try (JsonParser parser = new JsonFactory().createParser(body)) {
-            while (parser.nextToken() != null) {
-                if (parser.currentToken() == JsonToken.FIELD_NAME
-                        && parser.currentName().equals("regions")
-                        && parser.nextToken() == JsonToken.START_ARRAY) {
-                    while (parser.nextToken() == JsonToken.START_OBJECT) {
-                        Object region = fields(parser);
-                        if (Json.list(region, "peers").stream()
-                                .noneMatch(
-                                        p ->
-                                                scanned.contains(
-                                                        JsonNumbers.unsigned(p, "store_id")))) {
-                            tally.add(region, stores);
-                        }
+        RegionScan.parse(
+                body,
+                (region, count) -> {
+                    if (region.peers().stream().noneMatch(p -> scanned.contains(p.storeId()))) {
+                        tally.add(region, count, stores);
                     }
-                }
-            }
-        }
+                });
         return tally;
-    }
-
-    /** Reads the scalar fields and the peers of a region or a peer, and skips the rest. */
-    private static Map<String, Object> fields(JsonParser parser) throws IOException {
-        Map<String, Object> fields = new HashMap<>();
-        while (parser.nextToken() == JsonToken.FIELD_NAME) {
-            String name = parser.currentName();
-            if (parser.nextToken() == JsonToken.START_ARRAY && name.equals("peers")) {
-                List<Object> peers = new ArrayList<>();
-                while (parser.nextToken() == JsonToken.START_OBJECT) {
-                    peers.add(fields(parser));
-                }
-                fields.put(name, peers);
-            } else if (parser.currentToken().isScalarValue()) {
-                fields.put(name, parser.getText());
-            } else {
-                parser.skipChildren();
-            }
-        }
-        return fields;
     }
 
     private static final class Tally {
@@ -151,18 +93,16 @@ public record RegionQuorum(
         private final List<Long> examples = new ArrayList<>();
         private final SortedSet<Long> failed = new TreeSet<>(Long::compareUnsigned);
 
-        void add(Object region, StoreLiveness stores) {
-            long count = Math.max(1, JsonNumbers.unsigned(region, "same_placement"));
+        void add(Region region, long count, StoreLiveness stores) {
             if (hasQuorum(region, stores)) {
                 degraded += count;
                 return;
             }
             lost += count;
-            addExample(JsonNumbers.unsigned(region, "id"));
-            for (Object peer : Json.list(region, "peers")) {
-                long store = JsonNumbers.unsigned(peer, "store_id");
-                if (!isLearner(peer) && stores.dead(store)) {
-                    failed.add(store);
+            addExample(region.id());
+            for (Peer peer : region.peers()) {
+                if (!peer.isLearner() && stores.dead(peer.storeId())) {
+                    failed.add(peer.storeId());
                 }
             }
         }

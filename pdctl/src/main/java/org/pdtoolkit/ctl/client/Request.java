@@ -14,6 +14,8 @@ import java.util.TreeMap;
  */
 public record Request(
         String what, String method, String path, String body, Map<String, String> headers) {
+    private static final String LOCAL_HEADER = "PD-Allow-follower-handle";
+
     public Request {
         headers = Map.copyOf(headers);
     }
@@ -29,15 +31,20 @@ public record Request(
         return new Request(what, method, path, body, all);
     }
 
+    /** Returns whether the request is for the receiving member itself; see {@link #local}. */
+    public boolean isLocal() {
+        return headers.containsKey(LOCAL_HEADER);
+    }
+
     /**
      * Returns a copy of this request that asks a follower to handle it locally instead of
      * forwarding it to the leader.
      */
     public Request local() {
-        return withHeader("PD-Allow-follower-handle", "true");
+        return withHeader(LOCAL_HEADER, "true");
     }
 
-    boolean isRead() {
+    public boolean isRead() {
         return method.equals("GET");
     }
 }

@@ -7,7 +7,7 @@ package org.pdtoolkit.ctl.client;
  * @param status the HTTP status
  * @param body the body, decoded as UTF-8
  */
-public record Response(Endpoint from, int status, String body) {
+public record Response(Endpoint from, int status, String body, ErrorDetails error) {
     /** Returns whether the status is 2xx. */
     public boolean ok() {
         return status >= 200 && status < 300;

@@ -52,16 +52,13 @@ public record StoreLiveness(Map<Long, State> states, Map<Long, Object> stores) {
      */
     public static StoreLiveness of(PdClient client, Object storeList) {
         Map<Long, Object> stores = new TreeMap<>(Long::compareUnsigned);
-        // Prefer the newest heartbeat of a live store as the current time, because the local clock
-        // may differ from the leader's.
-        long newest = 0;
         for (Object item : Json.list(storeList, "stores")) {
             stores.put(JsonNumbers.unsigned(Json.field(item, "store"), "id"), item);
-            if (stateName(item).equals("Up") && hasStatistics(item)) {
-                newest = Math.max(newest, heartbeatMillis(item));
-            }
         }
-        long now = newest > 0 ? newest : System.currentTimeMillis();
+        // Prefer the newest heartbeat of a live store as the current time, because the local clock
+        // may differ from the leader's.
+        long newest = newestHeartbeatMillis(stores);
+        long now = newest > 0 ? newest : client.now().toEpochMilli();
         Map<Long, State> states = new TreeMap<>(Long::compareUnsigned);
         Duration leaderAge = null;
         for (Map.Entry<Long, Object> store : stores.entrySet()) {
@@ -93,6 +90,22 @@ public record StoreLiveness(Map<Long, State> states, Map<Long, Object> stores) {
     public boolean dead(long store) {
         State state = states.get(store);
         return state != State.LIVE && state != State.UNKNOWN;
+    }
+
+    /** Returns the time of a store's last heartbeat, by the PD leader's clock. */
+    long lastHeartbeatMillis(long store) {
+        return heartbeatMillis(stores.get(store));
+    }
+
+    /** Returns the time of the newest heartbeat of a live store, or 0 if there is none. */
+    static long newestHeartbeatMillis(Map<Long, Object> stores) {
+        long newest = 0;
+        for (Object item : stores.values()) {
+            if (stateName(item).equals("Up") && hasStatistics(item)) {
+                newest = Math.max(newest, heartbeatMillis(item));
+            }
+        }
+        return newest;
     }
 
     private static State state(Object item, long silenceMillis) {

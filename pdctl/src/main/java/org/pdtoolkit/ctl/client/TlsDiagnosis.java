@@ -21,10 +21,11 @@ final class TlsDiagnosis extends SSLException {
     private static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
     private static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
     private static final String ANY_USAGE = "2.5.29.37.0";
-    private static final String RENEW = "renew it with 'pd-node certs renew', or check the clocks";
+    private static final String RENEW =
+            "renew it (for pd-node's certificates: 'pd-node certs renew'), or check the clocks";
     private static final String REISSUE =
-            "run 'pd-node --config FILE --config-check' on that member, and replace its"
-                    + " certificate; see pd-node-certs(8)";
+            "replace that member's certificate; on pd-node, 'pd-node --config FILE --config-check'"
+                    + " checks it; see pd-node-certs(8)";
 
     private final String hint;
 
@@ -110,7 +111,8 @@ final class TlsDiagnosis extends SSLException {
         List<X509Certificate> chain = TlsFiles.certificates("--cert", Path.of(connection.cert()));
         X509Certificate leaf = chain.get(0);
         String subject = "the client certificate " + connection.cert() + " ";
-        String create = "create one with 'pd-node certs add DIR --client NAME'";
+        String create =
+                "create one (for pd-node's certificates: 'pd-node certs add DIR --client NAME')";
         String invalid = validity(leaf);
         if (invalid != null) {
             return new TlsDiagnosis(subject + invalid, RENEW, alert);

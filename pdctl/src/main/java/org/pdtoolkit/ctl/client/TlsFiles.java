@@ -1,10 +1,8 @@
 package org.pdtoolkit.ctl.client;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
@@ -33,8 +31,7 @@ final class TlsFiles {
     /**
      * Creates the TLS context for a connection.
      *
-     * @throws CtlException with {@link ExitCode#CANNOT_CONNECT} if a file is missing or invalid, or
-     *     with {@link ExitCode#PERMISSION} if the key is world-readable
+     * @throws CtlException with {@link ExitCode#CANNOT_CONNECT} if a file is missing or invalid
      */
     static SSLContext context(Connection connection) {
         if (connection.cert().isEmpty() != connection.key().isEmpty()) {
@@ -89,7 +86,8 @@ final class TlsFiles {
                     "does not match the certificate",
                     "pass the private key of " + certFile);
         }
-        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+        // The store exists only in memory. PKCS12 would spend 0.2 s on encrypting the key.
+        KeyStore store = KeyStore.getInstance("JKS");
         store.load(null, null);
         store.setKeyEntry("client", key, NO_PASSWORD, chain);
         KeyManagerFactory factory =
@@ -134,7 +132,7 @@ final class TlsFiles {
 
     private static PrivateKey privateKey(Path file) throws GeneralSecurityException {
         PemText pem = new PemText(read("--key", file));
-        rejectWorldReadableKey(file);
+
         if (pem.isEncrypted()) {
             throw bad(
                     "--key",
@@ -154,22 +152,9 @@ final class TlsFiles {
         return key;
     }
 
-    private static void rejectWorldReadableKey(Path file) {
-        try {
-            if (Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ)) {
-                throw new CtlException(
-                        ExitCode.PERMISSION,
-                        "--key " + file + " is readable by all users",
-                        "chmod 600 " + file);
-            }
-        } catch (IOException | UnsupportedOperationException e) {
-            // Skip the check on a file system without POSIX permissions.
-        }
-    }
-
     private static byte[] read(String option, Path file) {
         try {
-            return Files.readAllBytes(file);
+            return CredentialFiles.read(file);
         } catch (NoSuchFileException e) {
             throw bad(option, file, "does not exist", "check the path");
         } catch (IOException e) {

@@ -48,6 +48,7 @@ public final class CommandRunner implements Session.Runner {
                             line.last("--file"),
                             line.has("--continue-on-error"),
                             line.has("--interact"));
+            session.warnOfExposedSecrets(start.settings().connection());
             if (!start.command()) {
                 session.use(start.settings());
                 return starter.run(session, start);
@@ -99,6 +100,7 @@ public final class CommandRunner implements Session.Runner {
                         "the line has flags but no command", "'help' lists the commands");
             }
             Settings settings = GlobalOptions.resolve(line, session);
+            session.warnOfExposedSecrets(settings.connection());
             line.action().run(new Invocation(session, settings, line));
             return ExitCode.OK;
         } catch (CtlException e) {

@@ -29,11 +29,17 @@ final class ErrorReport {
             error.put("code", failure.exit().word());
             error.put("message", place + failure.getMessage());
             error.put("hint", hint);
+            if (!failure.serverCode().isEmpty()) {
+                error.put("server_code", failure.serverCode());
+            }
             session.console().note(Json.compact(Map.of("error", error)));
             return failure.exit();
         }
         StringBuilder text = new StringBuilder("pdctl: ").append(place);
         text.append(SafeText.oneLine(failure.getMessage()));
+        if (!failure.serverCode().isEmpty()) {
+            text.append(" [").append(failure.serverCode()).append(']');
+        }
         if (!hint.isEmpty()) {
             text.append("\nhint: ").append(SafeText.oneLine(hint));
         }

@@ -4,7 +4,9 @@ import java.util.List;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.command.cluster.AuditCommand;
 import org.pdtoolkit.ctl.command.context.ContextCommand;
+import org.pdtoolkit.ctl.command.debug.DebugCommand;
 import org.pdtoolkit.ctl.command.doctor.DoctorCommand;
+import org.pdtoolkit.ctl.command.kv.KvCommand;
 import org.pdtoolkit.ctl.command.live.EventsCommand;
 import org.pdtoolkit.ctl.command.live.TopCommand;
 import org.pdtoolkit.ctl.command.live.WaitCommand;
@@ -29,8 +31,10 @@ final class ExtraCommands {
                     "context",
                     "explain",
                     "key",
+                    "kv",
                     "wait",
                     "snapshot",
+                    "debug",
                     "watch",
                     "source",
                     "timing",
@@ -48,6 +52,7 @@ final class ExtraCommands {
             case "audit" -> AuditCommand.node();
             case "wait" -> WaitCommand.node();
             case "snapshot" -> SnapshotCommand.node();
+            case "debug" -> DebugCommand.node(new CommandRunner());
             case "source" -> SourceCommand.node();
             case "timing" -> TimingCommand.node();
             case "context" -> ContextCommand.node();
@@ -56,6 +61,7 @@ final class ExtraCommands {
             case "migrate" -> MigrateCommand.node();
             case "top" -> TopCommand.node();
             case "key" -> KeyCommand.node();
+            case "kv" -> KvCommand.node();
             case "explain" -> ExplainCommand.node();
             case "watch" -> WatchCommand.node();
             case "schema" -> SchemaCommand.node();

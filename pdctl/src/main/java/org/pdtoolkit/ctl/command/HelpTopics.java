@@ -34,11 +34,11 @@ final class HelpTopics {
         Map<String, List<String>> groups = new LinkedHashMap<>();
         groups.put(
                 "overview",
-                List.of("top", "events", "audit", "doctor", "health", "explain", "hot"));
+                List.of("top", "events", "audit", "doctor", "health", "explain", "hot", "debug"));
         groups.put(
                 "members",
                 List.of("member", "ping", "cluster", "log", "snapshot", "recover", "migrate"));
-        groups.put("data", List.of("store", "region", "label", "keyspace", "key"));
+        groups.put("data", List.of("store", "region", "label", "keyspace", "key", "kv"));
         groups.put("balance", List.of("scheduler", "operator", "config"));
         groups.put("time", List.of("tso", "min-resolved-ts", "service-gc-safepoint", "gc-state"));
         groups.put(

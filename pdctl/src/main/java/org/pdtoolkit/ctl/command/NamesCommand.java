@@ -1,7 +1,5 @@
 package org.pdtoolkit.ctl.command;
 
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.pdtoolkit.ctl.cli.CommandNode;
@@ -22,7 +20,6 @@ public final class NamesCommand {
     static final String NAME = "__names";
 
     private static final int LOGICAL_BITS = 18;
-    private static final Duration HOUR = Duration.ofHours(1);
 
     private NamesCommand() {}
 
@@ -60,9 +57,8 @@ public final class NamesCommand {
             case CONTEXTS -> ConfigFile.read(console).contexts();
             // The shell completes file names itself.
             case FILES -> List.of();
-            case TIMESTAMP -> List.of(Long.toString(System.currentTimeMillis() << LOGICAL_BITS));
-            case NOW -> List.of(Long.toString(Instant.now().getEpochSecond()));
-            case AN_HOUR_AGO -> List.of(Long.toString(Instant.now().minus(HOUR).getEpochSecond()));
+            case TIMESTAMP -> List.of(Long.toString(client.now().toEpochMilli() << LOGICAL_BITS));
+            case NOW -> List.of(Long.toString(client.now().getEpochSecond()));
             case MEMBERS ->
                     Members.parse(client.get("get the members", Members.PATH).body()).names();
             default -> ClusterNames.read(live.word(), client);

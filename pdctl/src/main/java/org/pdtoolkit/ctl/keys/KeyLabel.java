@@ -1,6 +1,7 @@
 package org.pdtoolkit.ctl.keys;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
@@ -8,6 +9,9 @@ import java.util.HexFormat;
  * KeyText}) if possible, otherwise as ASCII or hex.
  */
 public final class KeyLabel {
+    /** The group that ends an encoded key whose other groups are full. */
+    private static final byte[] END = Memcomparable.encode(new byte[0]);
+
     private KeyLabel() {}
 
     /**
@@ -22,7 +26,7 @@ public final class KeyLabel {
         } catch (IllegalArgumentException e) {
             return hex;
         }
-        byte[] inner = Memcomparable.decode(stored);
+        byte[] inner = decode(stored);
         byte[] key = inner == null ? stored : inner;
         String name = KeyText.named(key);
         if (name != null) {
@@ -31,6 +35,22 @@ public final class KeyLabel {
         return isText(key)
                 ? new String(key, StandardCharsets.US_ASCII)
                 : HexFormat.of().withUpperCase().formatHex(key);
+    }
+
+    /** Returns the label of a range's start key, which names the start of the key space too. */
+    public static String ofStart(String hex) {
+        return hex.isEmpty() ? "(start)" : of(hex);
+    }
+
+    /** Decodes a key, also if it was cut after several whole groups. Returns null otherwise. */
+    private static byte[] decode(byte[] stored) {
+        byte[] inner = Memcomparable.decode(stored);
+        if (inner != null || stored.length < 2 * END.length || stored.length % END.length != 0) {
+            return inner;
+        }
+        byte[] ended = Arrays.copyOf(stored, stored.length + END.length);
+        System.arraycopy(END, 0, ended, stored.length, END.length);
+        return Memcomparable.decode(ended);
     }
 
     private static boolean isText(byte[] key) {

@@ -38,7 +38,7 @@ public final class Console {
         }
     }
 
-    private static final List<String> HEADS = List.of("pdctl:", "hint:", "note:");
+    private static final List<String> HEADS = List.of("pdctl:", "hint:", "note:", "warning:");
 
     private final InputStream in;
     private OutputStream out;
@@ -163,8 +163,13 @@ public final class Console {
     }
 
     void write(String text) {
+        write(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Writes bytes unchanged. Untrusted bytes must not be written to a terminal. */
+    public void write(byte[] bytes) {
         try {
-            out.write(text.getBytes(StandardCharsets.UTF_8));
+            out.write(bytes);
             out.flush();
         } catch (IOException e) {
             String why = String.valueOf(e.getMessage());
@@ -189,7 +194,13 @@ public final class Console {
             write(text + "\n");
             return;
         }
-        String lines = text.replace("\n", "\033[K\n");
+        StringBuilder lines = new StringBuilder();
+        for (String line : text.lines().toList()) {
+            // After a full line the cursor is on its last character, which erasing would remove.
+            int width = SafeText.width(line.replaceAll("\033\\[[\\d;]*m", ""));
+            lines.append(line)
+                    .append(tty.columns() > 0 && width >= tty.columns() ? "\n" : "\033[K\n");
+        }
         write((first ? "\033[H\033[2J" : "\033[H") + "\033[?7l" + lines + "\033[J\033[?7h");
     }
 

@@ -14,14 +14,11 @@ import org.pdtoolkit.ctl.client.CtlException;
  * on standard input, which takes the first key of whatever reads next.
  */
 public final class FullScreen implements AutoCloseable {
-    /** Returned by {@link #key} if no key was pressed. */
-    public static final int NO_KEY = -1;
-
-    private static final int ESCAPE = 0x1b;
     private static final String ENTER = "\033[?1049h\033[?25l";
     private static final String LEAVE = "\033[?25h\033[?1049l";
 
     private final Console console;
+    private final Keyboard keyboard;
     private final Thread hook = new Thread(this::restore, "pdctl-restore");
 
     /** The terminal mode to restore; empty if keys cannot be read. */
@@ -32,6 +29,7 @@ public final class FullScreen implements AutoCloseable {
 
     public FullScreen(Console console) {
         this.console = console;
+        keyboard = new Keyboard(console.in());
         savedMode = console.tty().in() && console.canRedraw() ? stty("-g") : "";
         Runtime.getRuntime().addShutdownHook(hook);
         start();
@@ -48,18 +46,13 @@ public final class FullScreen implements AutoCloseable {
         return !savedMode.isEmpty();
     }
 
-    /** Returns the next key without blocking. Escape sequences, as of cursor keys, are dropped. */
+    /** Returns the next key without waiting for one; see {@link Keyboard}. */
     public int key() {
         try {
-            int key = hasKeys() && console.in().available() > 0 ? console.in().read() : NO_KEY;
-            if (key != ESCAPE) {
-                return key;
-            }
-            console.in().readNBytes(console.in().available());
-            return NO_KEY;
+            return hasKeys() ? keyboard.next() : Keyboard.NONE;
         } catch (IOException e) {
             // The terminal has hung up. The next draw fails and ends the command.
-            return NO_KEY;
+            return Keyboard.NONE;
         }
     }
 

@@ -10,7 +10,7 @@ import java.util.List;
 public final class Sections {
     private static final int LINES_MIN = 2;
 
-    private record Part(String title, List<String> lines, int weight) {}
+    private record Part(String title, List<String> lines, int weight, int focus) {}
 
     private final Screen screen;
     private final Colors paint;
@@ -44,9 +44,9 @@ public final class Sections {
                 .forEach(line -> head.add(paint.as(style, cut(line))));
     }
 
-    /** Adds a line at the bottom of the screen. */
+    /** Adds a line at the bottom of the screen, above those added earlier. */
     public void foot(String text) {
-        foot.add(paint.as(Colors.Style.FAINT, cut(text)));
+        foot.add(0, paint.as(Colors.Style.FAINT, cut(text)));
     }
 
     /**
@@ -67,8 +67,13 @@ public final class Sections {
      * @param lines the rendered lines, already sanitized
      */
     public void section(String title, int weight, List<String> lines) {
+        section(title, weight, lines, 0);
+    }
+
+    /** Adds a section that scrolls, if it is truncated, to the line at the index {@code focus}. */
+    public void section(String title, int weight, List<String> lines, int focus) {
         if (!lines.isEmpty()) {
-            parts.add(new Part(title, lines, weight));
+            parts.add(new Part(title, lines, weight, focus));
         }
     }
 
@@ -80,18 +85,24 @@ public final class Sections {
             Part part = parts.get(i);
             page.add("");
             page.add(paint.as(Colors.Style.HEADING, cut(part.title())));
-            boolean all = shown[i] == part.lines().size();
-            page.addAll(part.lines().subList(0, all ? shown[i] : shown[i] - 1));
-            if (!all) {
-                int left = part.lines().size() - shown[i] + 1;
-                page.add(paint.as(Colors.Style.FAINT, "and " + left + " more"));
-            }
+            page.addAll(
+                    shown[i] == part.lines().size() ? part.lines() : window(part, shown[i] - 1));
         }
         while (!foot.isEmpty() && page.size() + foot.size() < screen.rows()) {
             page.add("");
         }
         page.addAll(foot);
         return String.join("\n", page) + "\n";
+    }
+
+    /** Returns the page of a section that has its focus, and a line that counts the others. */
+    private List<String> window(Part part, int size) {
+        int above = Math.min(part.focus() / size * size, part.lines().size() - size);
+        int below = part.lines().size() - above - size;
+        List<String> lines = new ArrayList<>(part.lines().subList(above, above + size));
+        String rest = above == 0 ? below + " more" : above + " above, " + below + " below";
+        lines.add(paint.as(Colors.Style.FAINT, "and " + rest));
+        return lines;
     }
 
     /**

@@ -9,7 +9,7 @@ import org.pdtoolkit.ctl.client.Json;
  * Formats a JSON value as YAML. All strings are quoted, so that a key such as 74E5 is not read as a
  * number.
  */
-final class Yaml {
+public final class Yaml {
     private static final YAMLFactory FACTORY =
             YAMLFactory.builder()
                     .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER)
@@ -19,7 +19,7 @@ final class Yaml {
 
     private Yaml() {}
 
-    static String text(Object tree) {
+    public static String text(Object tree) {
         String text = Json.text(tree, FACTORY);
         return text.endsWith("\n") ? text : text + "\n";
     }

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import org.pdtoolkit.ctl.cli.StateDirectory;
 import org.pdtoolkit.ctl.render.Console;
 
 /** Creates the shell's history file with permissions that let only the current user read it. */
@@ -17,22 +18,8 @@ final class HistoryFile {
      * @return the file, or {@code null} if it cannot be created safely
      */
     static Path prepare(Console console) {
-        String state = console.env("XDG_STATE_HOME");
-        String home = console.env("HOME");
-        if (state.isEmpty() && home.isEmpty()) {
-            return null;
-        }
         try {
-            Path base = state.isEmpty() ? Path.of(home, ".local", "state") : Path.of(state);
-            if (!base.isAbsolute()) {
-                return null;
-            }
-            Path directory = base.resolve("pdctl");
-            Files.createDirectories(
-                    directory,
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rwx------")));
-            Path file = directory.resolve("history");
+            Path file = StateDirectory.create(console).resolve("history");
             if (Files.notExists(file, LinkOption.NOFOLLOW_LINKS)) {
                 Files.createFile(
                         file,

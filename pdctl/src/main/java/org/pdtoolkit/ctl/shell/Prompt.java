@@ -3,6 +3,7 @@ package org.pdtoolkit.ctl.shell;
 import org.pdtoolkit.ctl.cli.Context;
 import org.pdtoolkit.ctl.cli.Settings;
 import org.pdtoolkit.ctl.client.Members;
+import org.pdtoolkit.ctl.client.Times;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.SafeText;
 
@@ -14,9 +15,13 @@ final class Prompt {
 
     /**
      * Returns a prompt such as {@code 10.0.1.5:2379 (pd1)> } or, with a context, {@code prod (pd1)>
-     * }.
+     * }. For a bundle, it shows the bundle's time.
      */
     static String of(Settings settings, ClusterCache.Snapshot look, Colors paint) {
+        if (settings.connection().isOffline()) {
+            String time = Times.utc(settings.connection().now());
+            return paint.as(Colors.Style.HEADING, "bundle") + " (" + time + ")> ";
+        }
         Context context = settings.context();
         String name = context.name().isEmpty() ? address(settings) : context.name();
         String state = state(look);

@@ -14,7 +14,10 @@ import org.jline.terminal.TerminalBuilder;
 import org.jline.terminal.impl.DumbTerminal;
 import org.jline.utils.Signals;
 import org.pdtoolkit.ctl.cli.CompletionSource;
+import org.pdtoolkit.ctl.cli.ConfigFile;
+import org.pdtoolkit.ctl.cli.ContextMatcher;
 import org.pdtoolkit.ctl.cli.Session;
+import org.pdtoolkit.ctl.cli.Settings;
 import org.pdtoolkit.ctl.cli.ShellWords;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -83,7 +86,6 @@ public final class Shell {
         try (Terminal terminal = terminal()) {
             Shell shell =
                     new Shell(session, terminal, cluster, HistoryFile.prepare(session.console()));
-            Runtime.getRuntime().addShutdownHook(new Thread(shell::resetTerminal, "pdctl-leave"));
             if (terminal instanceof DumbTerminal) {
                 // Install a SIGINT handler. JLine installs none for a dumb terminal, so Ctrl-C
                 // would otherwise exit the process.
@@ -116,14 +118,11 @@ public final class Shell {
         while (!session.ended()) {
             String text;
             try {
-                reading = true;
-                text = reader.readLine(prompt(cluster.current()));
+                text = readLine();
             } catch (UserInterruptException e) {
                 continue;
             } catch (EndOfFileException e) {
                 break;
-            } finally {
-                reading = false;
             }
             // Read the terminal size again, because the window may have been resized while the line
             // was typed.
@@ -140,11 +139,32 @@ public final class Shell {
     }
 
     /**
-     * Shutdown hook that resets the terminal if the shell is killed while reading a line. Otherwise
-     * application cursor keys and bracketed paste would stay enabled.
+     * Reads a line, and resets the terminal if the shell is killed meanwhile. The hook cannot test
+     * a flag instead: JLine's own hook closes the terminal, which may end the read first.
      */
+    private String readLine() {
+        Thread hook = new Thread(this::resetTerminal, "pdctl-leave");
+        try {
+            Runtime.getRuntime().addShutdownHook(hook);
+        } catch (IllegalStateException e) {
+            throw new EndOfFileException(e);
+        }
+        try {
+            reading = true;
+            return reader.readLine(prompt(cluster.current()));
+        } finally {
+            reading = false;
+            try {
+                Runtime.getRuntime().removeShutdownHook(hook);
+            } catch (IllegalStateException e) {
+                // The JVM is shutting down, and the hook is running.
+            }
+        }
+    }
+
+    /** Turns off application cursor keys and bracketed paste. */
     private void resetTerminal() {
-        if (reading && !terminal.getType().startsWith(Terminal.TYPE_DUMB)) {
+        if (!terminal.getType().startsWith(Terminal.TYPE_DUMB)) {
             session.console().writeStyled("\033[?1l\033>\033[?2004l\n");
         }
     }
@@ -177,7 +197,19 @@ public final class Shell {
     }
 
     private String prompt(ClusterCache.Snapshot look) {
-        return Prompt.of(session.settings(), look, session.console().paint());
+        Settings shown = session.settings();
+        if (shown.connection().isOffline()) {
+            // Matching a context may resolve host names.
+            return Prompt.of(shown, look, session.console().paint());
+        }
+        try {
+            shown =
+                    new ContextMatcher(ConfigFile.read(session.console()))
+                            .marked(shown, look.members());
+        } catch (CtlException e) {
+            // The file was edited meanwhile. The next command that needs it reports the mistake.
+        }
+        return Prompt.of(shown, look, session.console().paint());
     }
 
     /** Runs one line, or several pasted lines up to the first failure. */

@@ -73,7 +73,10 @@ class RegionQuorumTest {
         "1v 4v 9v, false"
     })
     void aRegionNeedsAMajorityOfLiveVotersInEachConfiguration(String peers, boolean quorum) {
-        assertEquals(quorum, RegionQuorum.hasQuorum(Json.parse(region(1, peers, "")), twoDead()));
+        pd.on(API + "regions/store/4?distinct", 200, "{\"regions\":[" + region(1, peers, "") + "]}")
+                .on(API + "regions/store/5?distinct", 200, "{}");
+
+        assertEquals(quorum ? 0 : 1, RegionQuorum.read(client, twoDead()).lost());
     }
 
     @Test

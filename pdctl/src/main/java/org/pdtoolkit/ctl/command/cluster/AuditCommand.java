@@ -4,17 +4,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.TabularResponse;
 import org.pdtoolkit.ctl.cli.WriteResults;
+import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.Table;
+import org.pdtoolkit.ctl.timeline.AuditEvents;
 
 /** {@code audit}: shows and verifies pd-node's audit records. */
 public final class AuditCommand {
@@ -58,6 +58,26 @@ public final class AuditCommand {
         return ApiCommands.getPdNodeOnly(call, "audit records", PATH + query);
     }
 
+    /** Like {@link #fetch}, but without a quorum returns the records that one member has. */
+    private static String fetchEvenIfStale(Invocation call, String query) {
+        try {
+            return fetch(call, query);
+        } catch (CtlException failure) {
+            if (failure.exit() != ExitCode.NO_LEADER) {
+                throw failure;
+            }
+            try {
+                String path = PATH + query + "&serializable=true";
+                String body = call.failFastClient().getLocal("get the audit records", path).body();
+                call.note("there is no PD leader, so the newest records may be missing");
+                return body + "\n";
+            } catch (CtlException e) {
+                Cancellation.check();
+                throw failure;
+            }
+        }
+    }
+
     private static long positive(String text, String example) {
         if (!text.matches("0*[1-9][0-9]{0,17}")) {
             throw CtlException.usage(
@@ -68,13 +88,18 @@ public final class AuditCommand {
 
     private static void list(Invocation call) {
         long limit = positive(Objects.requireNonNullElse(call.option("--limit"), "20"), EXAMPLE);
-        call.show(new TabularResponse(fetch(call, Long.toString(limit)), AuditCommand::columns));
+        call.show(
+                new TabularResponse(
+                        fetchEvenIfStale(call, Long.toString(limit)), AuditCommand::columns));
     }
 
     private static void show(Invocation call) {
         long number = call.arguments().isEmpty() ? 0 : positive(call.argument(0), SHOW);
         List<?> found =
-                (List<?>) Json.parse(fetch(call, number == 0 ? "1" : "1&before=" + (number + 1)));
+                (List<?>)
+                        Json.parse(
+                                fetchEvenIfStale(
+                                        call, number == 0 ? "1" : "1&before=" + (number + 1)));
         if (found.isEmpty()
                 || (number != 0
                         && !Json.text(found.get(0), "number").equals(Long.toString(number)))) {
@@ -90,7 +115,7 @@ public final class AuditCommand {
         List<?> all = (List<?>) Json.parse(fetch(call, Integer.toString(Integer.MAX_VALUE)));
         List<String> broken =
                 all.stream()
-                        .filter(record -> !intact(record))
+                        .filter(record -> !AuditEvents.intact(record))
                         .map(record -> Json.text(record, "number"))
                         .toList();
         if (!broken.isEmpty()) {
@@ -107,48 +132,21 @@ public final class AuditCommand {
         call.show(new WriteResults.Done("Intact records: " + all.size() + "."));
     }
 
-    private static boolean intact(Object record) {
-        return Boolean.TRUE.equals(Json.field(record, "intact"));
-    }
-
     private static Table columns(Object records) {
         List<List<String>> rows = new ArrayList<>();
         for (Object record : (List<?>) records) {
-            String who =
-                    Stream.of("etcd_user", "certificate", "user", "address")
-                            .map(name -> Json.text(record, name))
-                            .filter(name -> !name.isEmpty())
-                            .findFirst()
-                            .orElse("");
-            // The name of an RPC is enough; an HTTP request needs its method too.
-            String target = Json.text(record, "target");
-            String method = Json.text(record, "method");
-            String request =
-                    method
-                            + " "
-                            + target.replaceFirst(
-                                    method.equals("gRPC") ? "^.*/" : "^/[a-z-]+/api/v./", "");
-
+            String request = AuditEvents.request(record);
             rows.add(
                     List.of(
                             Json.text(record, "number"),
                             Json.text(record, "time").replaceFirst("^.{5}(.{5})T(.{8}).*", "$1 $2"),
-                            who,
+                            AuditEvents.who(record),
                             request.length() > REQUEST_CHARS_MAX
                                     ? request.substring(0, REQUEST_CHARS_MAX - 3) + "..."
                                     : request,
-                            intact(record) ? result(record) : "ALTERED"));
+                            AuditEvents.intact(record) ? AuditEvents.result(record) : "ALTERED"));
         }
         return new Table(List.of("NO", "TIME (UTC)", "WHO", "REQUEST", "RESULT"), rows);
-    }
-
-    private static String result(Object record) {
-        String status = Json.text(record, "status");
-        // PD also responds with 403 to some requests that it finds invalid.
-        if (status.equals("401") || Json.text(record, "result").startsWith("permission denied")) {
-            return "denied";
-        }
-        return Map.of("200", "ok", "0", "started").getOrDefault(status, status);
     }
 
     private static Table details(Object record) {
@@ -156,32 +154,11 @@ public final class AuditCommand {
         for (Object key : ((Map<?, ?>) record).keySet()) {
             String name = key.toString();
             if (Json.field(record, name) instanceof List<?> changes) {
-                changes.forEach(change -> rows.add(List.of("changed", change(change))));
+                changes.forEach(change -> rows.add(List.of("changed", AuditEvents.change(change))));
             } else if (!name.equals("previous_hash") && !Json.text(record, name).isEmpty()) {
                 rows.add(List.of(name, Json.text(record, name)));
             }
         }
         return new Table(List.of(), rows);
-    }
-
-    private static String change(Object change) {
-        String field = Json.text(change, "field");
-        String head = field.isEmpty() ? "" : field + ": ";
-        Object before = Json.field(change, "before");
-        Object after = Json.field(change, "after");
-        if (before instanceof List<?> old
-                && after instanceof List<?> now
-                && old.size() != now.size()) {
-            return head
-                    + Stream.concat(missing("-", old, now), missing("+", now, old))
-                            .collect(Collectors.joining(" "));
-        }
-        return head + Json.compact(before) + " -> " + Json.compact(after);
-    }
-
-    private static Stream<String> missing(String sign, List<?> items, List<?> others) {
-        return items.stream()
-                .filter(item -> !others.contains(item))
-                .map(item -> sign + Json.compact(item));
     }
 }

@@ -16,14 +16,14 @@ import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.MemberStates;
 import org.pdtoolkit.ctl.client.Probe;
 import org.pdtoolkit.ctl.client.ProtoMessage;
+import org.pdtoolkit.ctl.client.SchedulingPause;
 
 /** The subcommands of {@code maintenance} that resolve findings of {@code doctor}. */
 final class MaintenanceActions {
     private static final String API = "/pd/api/v1/";
     private static final String SERVICE = "etcdserverpb.Maintenance/";
     private static final List<String> MARKERS = List.of("snapshot-recovering", "pitr-restore-mode");
-    private static final List<String> CHECKERS =
-            List.of("rule", "replica", "learner", "joint-state", "split", "merge", "affinity");
+    private static final List<String> CHECKERS = SchedulingPause.CHECKERS;
 
     /** The values of etcd's AlarmType, from 1. */
     private static final List<String> ALARMS = List.of("NOSPACE", "CORRUPT");

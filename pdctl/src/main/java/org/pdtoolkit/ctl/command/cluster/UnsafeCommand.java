@@ -15,6 +15,7 @@ import org.pdtoolkit.ctl.cli.RecoveryProgress;
 import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.Request;
 
 /**
  * {@code unsafe}: recovers regions that lost their quorum, and deletes invalid records. Both can
@@ -43,7 +44,10 @@ public final class UnsafeCommand {
                                 "SECONDS",
                                 "timeout for each recovery step")
                         .flag("--auto-detect", "detect the failed stores")
-                        .flag("--disable-paranoid-check", "let new empty regions overlap old peers")
+                        .flag(
+                                "--disable-paranoid-check",
+                                "let new empty regions overlap old peers, or cover keys of"
+                                        + " unknown stores")
                         .about(
                                 "Use it when a region has lost most of its replicas."
                                         + " Data that only the failed stores had is lost.",
@@ -117,14 +121,14 @@ public final class UnsafeCommand {
         if (call.flag("--disable-paranoid-check")) {
             body.put("disable-paranoid-check", true);
         }
-        if (Confirmation.isRequired(call)) {
-            String who = detect ? "the detected failed stores" : "stores " + words.get(0);
-            Confirmation.require(
-                    call,
-                    "data that exists only on " + who + " will be lost permanently",
-                    detect ? "auto-detect" : words.get(0));
-        }
-        WriteResults.post(call, "start the recovery", RECOVERY, body);
+        Request start = new Request("start the recovery", "POST", RECOVERY, Json.compact(body));
+        String who = detect ? "the detected failed stores" : "stores " + words.get(0);
+        Confirmation.ask(
+                call,
+                "data that exists only on " + who + " will be lost permanently",
+                detect ? "auto-detect" : words.get(0),
+                List.of(start));
+        WriteResults.show(call, call.client().call(start));
     }
 
     private static void seconds(Invocation call, String name, Map<String, Object> body) {

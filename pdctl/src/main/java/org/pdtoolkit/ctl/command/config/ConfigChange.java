@@ -66,6 +66,9 @@ final class ConfigChange {
         try {
             post(call, key, value);
         } catch (CtlException e) {
+            if (e.getMessage().contains("need to clean up TTL first")) {
+                throw TemporaryCommands.explainRefusal(call, key, e);
+            }
             boolean unknown = e.getMessage().matches(".*config (item|prefix) .* not found.*");
             if (!unknown && !SettingValues.isUndecodable(e)) {
                 throw e;
@@ -92,7 +95,7 @@ final class ConfigChange {
                                 .map(now -> new Effect(now.path(), now.value(), value))
                                 .stream()
                                 .toList());
-        call.client().post(CHANGE, ApiCommands.CONFIG, Json.compact(Map.of(key, value)));
+        WriteResults.send(call, CHANGE, ApiCommands.CONFIG, Map.of(key, value));
     }
 
     /** Returns the current settings under a path, or none if the server lacks that endpoint. */
@@ -111,9 +114,8 @@ final class ConfigChange {
     private static CtlException withSuggestion(CtlException e, List<Setting> settings, String key) {
         String meant = SettingValues.closest(settings, key);
         return meant.isEmpty() || meant.equals(key)
-                ? new CtlException(
-                        e.exit(), e.getMessage(), "'pdctl config show all' lists the settings")
-                : new CtlException(e.exit(), e.getMessage(), "did you mean '" + meant + "'?");
+                ? e.withHint("'pdctl config show all' lists the settings")
+                : e.withHint("did you mean '" + meant + "'?");
     }
 
     private static void warnIfFewerReplicas(Invocation call, Json.Num wanted) {
@@ -132,6 +134,7 @@ final class ConfigChange {
 
     static CommandNode delete() {
         return CommandNode.group("delete", "Removes a setting.")
+                .with(TemporaryCommands.delete())
                 .with(
                         property("delete", "Removes a label property, such as reject-leader.")
                                 .example(

@@ -42,6 +42,9 @@ public final class ConfigCommand {
                 .with(show())
                 .with(ConfigChange.set())
                 .with(ConfigChange.delete())
+                .with(SettingsCommands.export())
+                .with(SettingsCommands.diff())
+                .with(SettingsCommands.apply())
                 .with(PlacementRules.node())
                 .with(AffinityCommand.node());
     }
@@ -56,6 +59,7 @@ public final class ConfigCommand {
                 .with(fromPd(part("all", "Shows the leader's full configuration.", "")))
                 .with(fromPd(part("schedule", "Shows the schedule settings.", "/schedule")))
                 .with(fromPd(part("replication", "Shows the replication settings.", "/replicate")))
+                .with(TemporaryCommands.show())
                 .with(part("label-property", "Shows the label properties.", "/label-property"))
                 .with(part("cluster-version", "Shows the cluster's version.", "/cluster-version"))
                 .with(part("replication-mode", "Shows the replication mode.", "/replication-mode"))
@@ -70,9 +74,15 @@ public final class ConfigCommand {
     }
 
     private static CommandNode part(String name, String summary, String page) {
-        return CommandNode.command(
-                        name, summary, call -> ApiCommands.show(call, request(call, page)))
+        return CommandNode.command(name, summary, call -> showPart(call, page))
                 .example("pdctl config show " + name);
+    }
+
+    private static void showPart(Invocation call, String page) {
+        ApiCommands.show(call, request(call, page));
+        if (page.isEmpty() || page.equals("/schedule")) {
+            TemporaryCommands.noteOverrides(call);
+        }
     }
 
     static CommandNode fromPd(CommandNode node) {
@@ -100,5 +110,6 @@ public final class ConfigCommand {
             schedule.keySet().removeAll(HIDDEN);
         }
         call.show(View.body(Json.pretty(shown)));
+        TemporaryCommands.noteOverrides(call);
     }
 }

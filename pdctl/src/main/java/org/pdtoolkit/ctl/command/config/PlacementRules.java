@@ -8,8 +8,10 @@ import org.pdtoolkit.ctl.cli.Confirmation;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.UserFiles;
+import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.render.View;
 
 /** {@code config placement-rules}: manages the placement rules. */
@@ -75,7 +77,7 @@ final class PlacementRules {
     private static void enable(Invocation call, boolean enabled) {
         // PD expects this setting as a string, not a JSON boolean.
         Map<String, String> body = Map.of("enable-placement-rules", Boolean.toString(enabled));
-        call.client().post(SWITCH, ApiCommands.CONFIG, Json.compact(body));
+        WriteResults.send(call, SWITCH, ApiCommands.CONFIG, body);
         call.success(body);
     }
 
@@ -136,9 +138,8 @@ final class PlacementRules {
                 new RuleFile(fileOr(call, "--in", "rules.json")).rules(call::note);
         RuleChanges changes = new RuleChanges(call);
         rules.forEach(changes::apply);
-        changes.confirmDeletions();
-        call.client()
-                .post("save the rules", ApiCommands.CONFIG + "/rules/batch", Json.compact(rules));
+        String path = ApiCommands.CONFIG + "/rules/batch";
+        changes.send(new Request("save the rules", "POST", path, Json.compact(rules)));
         changes.show(View.success(Map.of("rules", rules.size())));
     }
 }

@@ -13,6 +13,8 @@ import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.Request;
+import org.pdtoolkit.ctl.client.Response;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.View;
 
@@ -144,23 +146,26 @@ final class RuleChanges {
         return effects;
     }
 
-    /** Shows the changes and asks for confirmation, if they delete a rule. */
-    void confirmDeletions() {
+    /** Sends the request that makes the changes. Asks for confirmation if they delete a rule. */
+    Response send(Request write) {
         long deleted =
                 before.keySet().stream()
                         .filter(key -> key.rule() != null && !after.containsKey(key))
                         .count();
-        if (deleted > 0) {
-            confirm(deleted + (deleted == 1 ? " rule" : " rules") + " will be deleted", "delete");
+        if (deleted == 0) {
+            return Confirmation.send(call, write);
         }
+        String warning = deleted + (deleted == 1 ? " rule" : " rules") + " will be deleted";
+        return send(write, warning, "delete");
     }
 
-    /** Shows the changes and asks for confirmation; see {@link Confirmation#ask}. */
-    void confirm(String warning, String expected) {
+    /** Shows the changes and their forecast, asks for confirmation, and sends the request. */
+    Response send(Request write, String warning, String expected) {
         if (Confirmation.isRequired(call)) {
             print();
         }
-        Confirmation.ask(call, warning, expected);
+        Confirmation.ask(call, warning, expected, List.of(write));
+        return call.client().call(write);
     }
 
     private void print() {

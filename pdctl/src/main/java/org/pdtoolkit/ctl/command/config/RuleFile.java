@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import org.pdtoolkit.ctl.cli.ClosestMatch;
 import org.pdtoolkit.ctl.cli.JsonFile;
 import org.pdtoolkit.ctl.cli.JsonFile.Value;
+import org.pdtoolkit.ctl.cli.YamlFile;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 
@@ -90,8 +91,18 @@ final class RuleFile {
 
     private final JsonFile file;
 
+    /** Whether every scalar is a string, as {@link YamlFile} returns them. */
+    private final boolean untyped;
+
     RuleFile(String name) {
         file = JsonFile.read(name);
+        untyped = false;
+    }
+
+    /** Reads the rules within a settings file. */
+    RuleFile(JsonFile yaml) {
+        file = yaml;
+        untyped = true;
     }
 
     String text() {
@@ -182,18 +193,25 @@ final class RuleFile {
         List<Object> rules = new ArrayList<>();
         Set<Object> ids = new HashSet<>();
         for (Value entry : items(list, Type.RULES.expected)) {
-            Map<String, Object> rule = object(entry, RULE);
-            require(entry, rule, "id", "the rule");
+            Map<String, Object> rule = ruleOfBundle(entry);
             requireNew(entry, ids, "rule " + rule.get("id"));
-            if (rule.containsKey("delete_by_id_prefix") || "del".equals(rule.get("action"))) {
-                throw file.error(
-                        entry,
-                        "a rule bundle cannot contain a deletion",
-                        "to delete a rule, leave it out of the bundle");
-            }
             rules.add(rule);
         }
         return rules;
+    }
+
+    /** Reads one rule of a bundle. */
+    Map<String, Object> ruleOfBundle(Value entry) {
+        Map<String, Object> rule = object(entry, RULE);
+        require(entry, rule, "id", "the rule");
+        if (rule.containsKey("delete_by_id_prefix") || "del".equals(rule.get("action"))) {
+            throw file.error(
+                    entry,
+                    "a rule bundle cannot contain a deletion",
+                    "to delete a rule, "
+                            + (untyped ? "set its count to 0" : "leave it out of the bundle"));
+        }
+        return rule;
     }
 
     /** Rejects a file that another command takes, and names that command. */
@@ -259,6 +277,9 @@ final class RuleFile {
 
     private Object typed(Value value, String name, Type type) {
         Object content = value.content();
+        if (untyped && (type == Type.INTEGER || type == Type.BOOLEAN)) {
+            content = (type == Type.INTEGER ? ValueType.NUMBER : ValueType.SWITCH).parse(content);
+        }
         boolean fits =
                 switch (type) {
                     case STRING -> content instanceof String;
@@ -301,7 +322,7 @@ final class RuleFile {
         return file.error(
                 value,
                 "expected " + expected + where + ", but found " + found,
-                "the matching 'load' command writes a valid file");
+                untyped ? "" : "the matching 'load' command writes a valid file");
     }
 
     private void require(Value entry, Map<String, Object> fields, String name, String subject) {

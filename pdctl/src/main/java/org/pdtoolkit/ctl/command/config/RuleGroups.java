@@ -99,9 +99,9 @@ final class RuleGroups {
         RuleChanges changes = new RuleChanges(call);
         changes.deleteGroups(
                 call.flag("--regexp") ? matcher(call.argument(0)) : call.argument(0)::equals);
-        changes.confirm(
-                what + call.argument(0) + " will be deleted with all its rules", call.argument(0));
-        changes.show(WriteResults.raw(call.client().delete("delete the rule group", path + query)));
+        Request request = new Request("delete the rule group", "DELETE", path + query, null);
+        String warning = what + call.argument(0) + " will be deleted with all its rules";
+        changes.show(WriteResults.raw(changes.send(request, warning, call.argument(0))));
     }
 
     /** Predicts the groups that PD's regular expression matches. PD reports an invalid one. */
@@ -193,10 +193,11 @@ final class RuleGroups {
         RuleChanges changes = new RuleChanges(call);
         changes.deleteGroups(group::equals);
         changes.addBundle(bundle);
-        changes.confirmDeletions();
         String path = BUNDLES + "/" + ApiCommands.segment(group);
         changes.show(
-                WriteResults.raw(call.client().post("save the rule bundle", path, file.text())));
+                WriteResults.raw(
+                        changes.send(
+                                new Request("save the rule bundle", "POST", path, file.text()))));
     }
 
     private static void save(Invocation call) {
@@ -208,9 +209,10 @@ final class RuleGroups {
         RuleChanges changes = new RuleChanges(call);
         changes.deleteGroups(group -> !partial || named.contains(group));
         bundles.forEach(changes::addBundle);
-        changes.confirmDeletions();
         String path = BUNDLES + (partial ? "?partial=true" : "");
         changes.show(
-                WriteResults.raw(call.client().post("save the rule bundles", path, file.text())));
+                WriteResults.raw(
+                        changes.send(
+                                new Request("save the rule bundles", "POST", path, file.text()))));
     }
 }

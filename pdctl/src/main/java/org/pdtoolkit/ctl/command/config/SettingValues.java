@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.pdtoolkit.ctl.cli.ClosestMatch;
 import org.pdtoolkit.ctl.cli.Values;
@@ -36,15 +37,24 @@ final class SettingValues {
     private static final Pattern UNDECODABLE =
             Pattern.compile("unmarshal|, but got |invalid syntax|\\btime: |invalid duration");
 
-    private static final String DURATION = "(\\d+(\\.\\d+)?(ns|µs|us|ms|s|m|h))+";
+    static final String DURATION = "(\\d+(\\.\\d+)?(ns|µs|us|ms|s|m|h))+";
 
     private SettingValues() {}
 
     /** A setting and its current value. */
     record Setting(String path, Object value) {}
 
-    private static String name(String key) {
+    /** Returns the name of a setting without its section. */
+    static String name(String key) {
         return key.substring(key.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
+    }
+
+    static boolean isInMib(String key) {
+        return IN_MIB.contains(name(key));
+    }
+
+    static boolean hasChoices(String key) {
+        return CHOICES.containsKey(name(key));
     }
 
     /**
@@ -97,6 +107,24 @@ final class SettingValues {
         return settings;
     }
 
+    /** Returns the sections of settings that are given by dotted path, sorted by name. */
+    static Map<String, Object> nest(Map<String, Object> settings) {
+        Map<String, Object> tree = new TreeMap<>();
+        Map<String, Map<String, Object>> sections = new TreeMap<>();
+        settings.forEach(
+                (path, value) -> {
+                    String[] parts = path.split("\\.", 2);
+                    if (parts.length == 1) {
+                        tree.put(path, value);
+                    } else {
+                        sections.computeIfAbsent(parts[0], name -> new TreeMap<>())
+                                .put(parts[1], value);
+                    }
+                });
+        sections.forEach((name, section) -> tree.put(name, nest(section)));
+        return tree;
+    }
+
     /** Returns the setting that PD selects for a key, which may omit the section. */
     static Optional<Setting> find(List<Setting> settings, String key) {
         return settings.stream()
@@ -122,7 +150,7 @@ final class SettingValues {
         } else if (now instanceof Json.Num) {
             boolean whole = cause.getMessage().matches(".*(type u?int|a whole number).*");
             expected =
-                    IN_MIB.contains(name(setting.path()))
+                    isInMib(setting.path())
                             ? "a whole number of MiB, without a unit"
                             : whole && text.startsWith("-")
                                     ? "a whole number, 0 or more"

@@ -15,10 +15,13 @@ import org.pdtoolkit.ctl.cli.GlobalOptions;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.BomText;
 import org.pdtoolkit.ctl.client.Connection;
+import org.pdtoolkit.ctl.client.CredentialFiles;
 import org.pdtoolkit.ctl.client.Credentials;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.Members;
+import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.View;
 
@@ -62,7 +65,10 @@ public final class ContextCommand {
                                         "With --confirm always, destructive commands ask"
                                                 + " on the terminal even in a pipe or script, and"
                                                 + " need --yes where there is no terminal. Use it"
-                                                + " for production.")
+                                                + " for production.",
+                                        "With --production or --confirm always, also reads and"
+                                                + " saves the cluster id, so that both apply at"
+                                                + " every address of the cluster.")
                                 .example(
                                         "pdctl -u https://10.0.1.5:2379 --cacert ca.pem context add"
                                                 + " prod --production --confirm always"))
@@ -133,6 +139,9 @@ public final class ContextCommand {
             // Append to the file, to preserve its comments and order.
             BomText.append(
                     file, section(call, name) + credentials(call, PasswordFile.of(file, name)));
+            if (call.flag(PRODUCTION) || "always".equals(confirm)) {
+                BomText.append(file, clusterId(call, name));
+            }
         } catch (IOException e) {
             throw CtlException.usage(
                     "cannot write the configuration file: " + e.getMessage(),
@@ -188,22 +197,52 @@ public final class ContextCommand {
         return text.append(call.flag(PRODUCTION) ? "production = true\n" : "").toString();
     }
 
+    /** Returns the key with the id of a saved context's cluster; empty if it cannot be read. */
+    private static String clusterId(Invocation call, String name) {
+        ConfigFile config = ConfigFile.read(call.session().console());
+        Connection saved = GlobalOptions.inContext(config, name).connection();
+        PdClient client = new PdClient(saved.withTimeout(call.settings().connection().timeout()));
+        String problem = "the response has no cluster id";
+        StringBuilder text = new StringBuilder();
+        try {
+            Members members = Members.parse(client.get("get the cluster id", Members.PATH).body());
+            add(text, ConfigFile.CLUSTER_ID, members.hasClusterId() ? members.clusterId() : "");
+        } catch (CtlException e) {
+            problem = e.getMessage();
+        }
+        if (text.isEmpty()) {
+            call.note(
+                    "the context is saved without a cluster-id, so it is recognised only by its"
+                            + " addresses; remove it and add it again when the cluster responds: "
+                            + problem);
+        }
+        return text.toString();
+    }
+
     /** Returns the keys for the user of the command line, and saves the password if needed. */
     private static String credentials(Invocation call, Path ownFile) throws IOException {
         StringBuilder text = new StringBuilder();
         if (call.flag("--user")) {
             Credentials credentials = call.settings().connection().credentials();
-            String given = call.option("--password-file");
-            if (given == null) {
-                PasswordFile.save(ownFile, credentials, call.session().console());
+            String given = call.flag("--password-file") ? credentials.passwordFile() : null;
+            // A pipe is gone after this command, so its password is saved like a typed one.
+            boolean save = given == null || CredentialFiles.isDescriptor(given);
+            if (save) {
+                String password = given == null ? credentials.password() : credentials.secret();
+                PasswordFile.save(ownFile, credentials.user(), password, call.session().console());
             }
             add(text, "user", credentials.user());
-            add(text, "password-file", absolute(given == null ? ownFile.toString() : given));
+            add(text, "password-file", absolute(save ? ownFile.toString() : given));
         }
         return text.toString();
     }
 
     private static String absolute(String file) {
+        if (CredentialFiles.isDescriptor(file)) {
+            throw CtlException.usage(
+                    "a context cannot refer to " + file + ", which exists only for this command",
+                    "save the certificate or key in a file, and pass that file");
+        }
         return file.isEmpty() ? "" : Path.of(file).toAbsolutePath().toString();
     }
 

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import org.pdtoolkit.ctl.client.Credentials;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.render.Console;
 
@@ -16,15 +15,15 @@ final class PasswordFile {
         return config.resolveSibling(context + ".password");
     }
 
-    /** Saves the password from the environment, or else from a prompt, for its owner only. */
-    static void save(Path file, Credentials credentials, Console console) throws IOException {
-        String password = credentials.password();
+    /** Saves the given password, or one from a prompt if it is empty, for its owner only. */
+    static void save(Path file, String user, String given, Console console) throws IOException {
+        String password = given;
         if (password.isEmpty()) {
-            password = console.askTerminal("Password of " + credentials.user() + ": ", false);
+            password = console.askTerminal("Password of " + user + ": ", false);
         }
         if (password == null || password.isEmpty() || password.lines().count() > 1) {
             throw CtlException.usage(
-                    "user '" + credentials.user() + "' needs a password of one line",
+                    "user '" + user + "' needs a password of one line",
                     "type it at a terminal, set PDCTL_PASSWORD, or pass --password-file FILE");
         }
         Files.deleteIfExists(file);

@@ -119,9 +119,9 @@ final class ClockChecks {
         if (known == null || known.sum("pd_cluster_tso", "") < 0) {
             return;
         }
-        long before = System.currentTimeMillis();
+        long before = cluster.connection().now().toEpochMilli();
         double tso = Metrics.read(cluster.clientOf(leader)).sum("pd_cluster_tso", "type=\"tso\"");
-        long halfTrip = (System.currentTimeMillis() - before) / 2;
+        long halfTrip = (cluster.connection().now().toEpochMilli() - before) / 2;
         double gap = tso - (before + halfTrip + leader.probe().offsetMillis());
         if (tso <= 0) {
             report.warning(TIMESTAMPS, "not checked: the leader has changed", "run doctor again");

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
@@ -21,7 +22,9 @@ import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.client.Metrics;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.ServerProgram;
 import org.pdtoolkit.ctl.client.StoreLiveness;
+import org.pdtoolkit.ctl.client.StoreMaintenance;
 
 /** What several checks need to know about the cluster, and the clients to ask for more. */
 final class ClusterView {
@@ -42,6 +45,7 @@ final class ClusterView {
     private final String leaderFailure;
     private final Map<String, Object> responses = new HashMap<>();
     private Map<MemberStates.Member, Reply<Metrics>> metrics;
+    private ServerProgram program;
 
     /**
      * The outcome of a request to one member.
@@ -91,6 +95,7 @@ final class ClusterView {
             ClusterView view = new ClusterView(call, states, members, failure);
             if (view.hasLeader() && leaderless == 0
                     || !canElect(states)
+                    || connection.isOffline()
                     || System.nanoTime() - end > 0) {
                 return view;
             }
@@ -129,7 +134,7 @@ final class ClusterView {
         for (int round = 0; ; round++) {
             StoreLiveness stores = StoreLiveness.read(client);
             List<Long> unknown = stores.in(StoreLiveness.State.UNKNOWN);
-            if (unknown.isEmpty() || System.nanoTime() - end > 0) {
+            if (unknown.isEmpty() || connection.isOffline() || System.nanoTime() - end > 0) {
                 return stores;
             }
             if (round == 1) {
@@ -147,6 +152,29 @@ final class ClusterView {
 
     PdClient client() {
         return client;
+    }
+
+    /** Returns the program of the members; empty if none reports it. */
+    Optional<ServerProgram> program() {
+        if (program == null) {
+            try {
+                program = ServerProgram.of(new PdClient(preferReachable(connection, states)));
+            } catch (CtlException e) {
+                Cancellation.check();
+            }
+        }
+        return Optional.ofNullable(program);
+    }
+
+    /** Returns true only if the members are known to run the given program. */
+    boolean runs(ServerProgram expected) {
+        return program().filter(expected::equals).isPresent();
+    }
+
+    /** Reports a check for which the members provide no data. */
+    void notReported(CheckReport report, String check, String data, String step) {
+        String who = runs(ServerProgram.PD_SERVER) ? "pd-server does" : "the members do";
+        report.warning(check, "not checked: " + who + " not report " + data, step);
     }
 
     MemberStates states() {
@@ -195,6 +223,11 @@ final class ClusterView {
     /** Returns whether a request failed because the server lacks the endpoint or the object. */
     static boolean isMissing(CtlException e) {
         return e.exit() == ExitCode.NOT_FOUND || e.getMessage().contains("[404]");
+    }
+
+    /** Returns the stores in maintenance, by id. */
+    Map<Long, StoreMaintenance.Entry> storesInMaintenance() {
+        return StoreMaintenance.listIfPossible(client);
     }
 
     /** Returns the scheduling settings. */

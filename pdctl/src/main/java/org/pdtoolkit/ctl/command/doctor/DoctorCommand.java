@@ -18,7 +18,8 @@ public final class DoctorCommand {
                         DoctorCommand::run)
                 .about(
                         "Checks the members (quorum, clocks, certificates, disks,"
-                                + " alarms), the stores, the regions and scheduling, and prints a"
+                                + " alarms), the stores, the regions, scheduling and"
+                                + " GC, and prints a"
                                 + " next step for each problem. Works without a quorum. Changes"
                                 + " nothing.",
                         "A check fails if something is unavailable or about to be. A"
@@ -35,15 +36,15 @@ public final class DoctorCommand {
         new HostChecks(cluster, report).run();
         new ClockChecks(cluster, commands, report).run();
         new StorageChecks(cluster, commands, report).run();
+        report.attempt(UrlChecks.CHECK, new UrlChecks(cluster, commands, report)::run);
         if (cluster.hasLeader()) {
-            report.attempt(UrlChecks.CHECK, new UrlChecks(cluster, report)::run);
             report.attempt("stores", () -> checkData(call, cluster, commands, report));
             report.attempt(MarkerChecks.CHECK, new MarkerChecks(cluster, commands, report)::run);
         } else {
             report.warning(
                     "stores",
-                    "URLs, stores, regions and scheduling were not checked, because that needs"
-                            + " a PD leader",
+                    "client URLs, stores, regions and scheduling were not checked, because that"
+                            + " needs a PD leader",
                     "run doctor again when there is a leader");
         }
         report.attempt(FailureChecks.ERRORS, new FailureChecks(cluster, commands, report)::run);
@@ -72,10 +73,15 @@ public final class DoctorCommand {
         }
         RegionChecks regions = new RegionChecks(cluster, stores, commands, report);
         regions.run();
+        report.attempt(
+                ToleranceChecks.TOLERANCE,
+                () -> new ToleranceChecks(cluster, stores, commands, report).run(call::note));
         new StoreChecks(cluster, stores, commands, report).run(regions.allHaveQuorum());
         report.attempt(
                 EvictionChecks.CHECK, new EvictionChecks(cluster, stores, commands, report)::run);
         report.attempt(
-                SchedulingChecks.CHECK, new SchedulingChecks(cluster, commands, report)::run);
+                SchedulingChecks.CHECK,
+                () -> new SchedulingChecks(cluster, commands, report).run(stores));
+        report.attempt(GcChecks.CHECK, new GcChecks(cluster, commands, report)::run);
     }
 }

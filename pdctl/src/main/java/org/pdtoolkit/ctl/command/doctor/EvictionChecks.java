@@ -8,9 +8,14 @@ import java.util.Set;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.ctl.client.LeaderEvictions;
 import org.pdtoolkit.ctl.client.StoreLiveness;
+import org.pdtoolkit.ctl.client.StoreMaintenance;
 
-/** Checks for slow stores, and for schedulers that keep leaders off a store or on it. */
+/**
+ * Checks for slow stores, stores in maintenance, and for schedulers that keep leaders off a store
+ * or on it.
+ */
 final class EvictionChecks {
     static final String CHECK = "evictions";
 
@@ -35,8 +40,10 @@ final class EvictionChecks {
     }
 
     void run() {
-        pinned("evict-leader-scheduler", "keeps all leaders off store ");
-        pinned("grant-leader-scheduler", "moves all leaders to store ");
+        Map<Long, StoreMaintenance.Entry> maintenance = cluster.storesInMaintenance();
+        maintenance.values().forEach(this::inMaintenance);
+        pinned(LeaderEvictions.MANUAL, "keeps all leaders off store ", maintenance.keySet());
+        pinned("grant-leader-scheduler", "moves all leaders to store ", Set.of());
         Object slow = config(SLOW_STORE);
         ids(slow, "evict-stores").forEach(id -> slowDisk(id, slow));
         for (long id : ids(slow, "evicted-network-slow-stores")) {
@@ -89,9 +96,21 @@ final class EvictionChecks {
         return JsonNumbers.unsigned(Json.field(stores.stores().get(id), "status"), "slow_score");
     }
 
-    private void pinned(String scheduler, String effect) {
+    private void inMaintenance(StoreMaintenance.Entry entry) {
+        String id = Long.toUnsignedString(entry.store());
+        report.warning(
+                CHECK,
+                "store " + id + " is in maintenance: " + entry.describe(cluster.client().now()),
+                "when the work on that store is done, end the maintenance",
+                commands.pdctl("store maintenance end", id));
+    }
+
+    private void pinned(String scheduler, String effect, Set<Long> reported) {
         if (Json.field(config(scheduler), "store-id-ranges") instanceof Map<?, ?> ranges) {
             for (Object store : ranges.keySet()) {
+                if (reported.contains(Long.parseUnsignedLong(store.toString()))) {
+                    continue;
+                }
                 report.warning(
                         CHECK,
                         scheduler + " " + effect + store,

@@ -36,6 +36,7 @@ final class FailureChecks {
     void run() {
         int before = report.size();
         int responses = 0;
+        boolean lacking = false;
         for (Map.Entry<MemberStates.Member, ClusterView.Reply<String>> entry :
                 cluster.askEach(client -> client.getLocal("get the failures", PATH).body())
                         .entrySet()) {
@@ -46,9 +47,14 @@ final class FailureChecks {
                 invalidRecords(Json.list(failures, "invalid_records"));
                 internalErrors(entry.getKey().name(), Json.list(failures, "internal_errors"));
             } else if (!ClusterView.isMissing(failure)) {
-                // An original PD lacks the endpoint, and is skipped.
                 report.notChecked(ERRORS, failure);
+            } else {
+                lacking = true;
             }
+        }
+        if (lacking) {
+            cluster.notReported(
+                    report, ERRORS, "internal errors", "search each member's log for ERROR");
         }
         if (responses > 0 && report.size() == before) {
             // Only the leader reads the stored records.
@@ -96,7 +102,7 @@ final class FailureChecks {
     private void internalErrors(String member, List<?> errors) {
         for (Object error : errors) {
             String time = Json.text(error, "last_time");
-            if (Instant.parse(time).isAfter(Instant.now().minus(RECENT))) {
+            if (Instant.parse(time).isAfter(cluster.connection().now().minus(RECENT))) {
                 report.warning(
                         ERRORS,
                         "%s: internal error in %s (%s so far, the last at %s): %s"

@@ -91,7 +91,7 @@ final class HostChecks {
     }
 
     private void warnOfExpiry(String certificate, Instant expiry, String step) {
-        if (Instant.now().plus(CERTIFICATE_NOTICE).isAfter(expiry)) {
+        if (cluster.connection().now().plus(CERTIFICATE_NOTICE).isAfter(expiry)) {
             report.warning(CERTIFICATES, certificate + " expires on " + day(expiry), step);
         }
     }
@@ -173,6 +173,8 @@ final class HostChecks {
                     "disable swap or add memory; a leader that waits for swap can be replaced");
         } else if (known) {
             report.ok("swap", "no running member uses swap");
+        } else if (!cluster.metrics().isEmpty()) {
+            cluster.notReported(report, "swap", "swap usage", "run 'swapon --show' on each host");
         }
     }
 }

@@ -10,14 +10,17 @@ import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.cli.CheckReport.Verdict;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.HistoryGroup;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.MemberStates;
 import org.pdtoolkit.ctl.client.MemberStates.Member;
 import org.pdtoolkit.ctl.client.MemberStates.Role;
 import org.pdtoolkit.ctl.client.Members;
+import org.pdtoolkit.ctl.client.ServerProgram;
 
 /** Checks which members respond, whether they form a quorum, and their roles and versions. */
 final class MembershipChecks {
+    private static final String HISTORIES = "histories";
     private static final String PORTS = "ports";
     private static final String QUORUM = "quorum";
     private static final String MEMBERS = "members";
@@ -40,6 +43,7 @@ final class MembershipChecks {
     }
 
     void run() {
+        report.attempt(HISTORIES, this::histories);
         report.attempt(PORTS, this::ports);
         report.attempt(QUORUM, this::quorum);
         report.attempt(MEMBERS, this::roles);
@@ -49,7 +53,42 @@ final class MembershipChecks {
         }
     }
 
+    private void histories() {
+        for (HistoryGroup other : states.foreign()) {
+            report.failed(
+                    HISTORIES,
+                    "members of another cluster respond (%s, %s): %s"
+                            .formatted(
+                                    other.label(),
+                                    other.hasQuorum() ? "serving" : "no quorum",
+                                    other.found()),
+                    "do not repair or wipe a member; let recover compare the histories",
+                    commands.pdctl("recover"));
+        }
+        for (String refusal : states.refusals()) {
+            report.warning(
+                    HISTORIES,
+                    refusal,
+                    "if that peer still runs, pass its client URL to recover with the others",
+                    commands.pdctl("recover"));
+        }
+    }
+
     private void ports() {
+        for (Member member : states.members()) {
+            if (member.respondsElsewhere()) {
+                report.failed(
+                        PORTS,
+                        "%s responds at %s, but not at its stored client URL: %s"
+                                .formatted(
+                                        member.name(),
+                                        member.address(),
+                                        member.failure().getMessage()),
+                        "if the member has moved, let recover check its URLs; otherwise check the"
+                                + " network and the TLS settings in between",
+                        commands.pdctl("recover"));
+            }
+        }
         List<Member> silent =
                 states.members().stream()
                         .filter(member -> !member.reachable() && !member.name().isEmpty())
@@ -72,14 +111,20 @@ final class MembershipChecks {
                     || failure.getMessage().contains("another member")) {
                 report.failed(PORTS, finding, failure.hint());
             } else {
-                List<String> restart =
-                        Commands.onHost(member, "sudo systemctl restart pd-node@NAME");
+                boolean unit = cluster.runs(ServerProgram.PD_NODE);
+                String program = cluster.runs(ServerProgram.PD_SERVER) ? "pd-server " : "";
                 report.add(
                         PORTS,
                         Verdict.FAILED,
                         finding,
-                        "start " + member.name() + "; if it exits again, its log says why",
-                        restart);
+                        "start "
+                                + program
+                                + member.name()
+                                + (unit ? "" : " with the tool that deployed it")
+                                + "; if it exits again, its log says why",
+                        unit
+                                ? Commands.onHost(member, "sudo systemctl restart pd-node@NAME")
+                                : List.of());
             }
         }
         report.okIfSilent(
@@ -112,7 +157,8 @@ final class MembershipChecks {
     private void quorum() {
         List<Member> voters = states.voters();
         List<Member> down = voters.stream().filter(member -> !isUp(member)).toList();
-        if (!cluster.hasLeader()) {
+        // A leader that has just lost its quorum still responds to requests.
+        if (!cluster.hasLeader() || !(states.hasQuorum() || states.majorityReachable())) {
             noLeader(voters.size(), down);
             return;
         }
@@ -182,10 +228,21 @@ final class MembershipChecks {
                                 + member.id()
                                 + at
                                 + " was added but never started"
-                                + (member.learner() ? "" : "; it counts toward the quorum"),
+                                + (member.learner()
+                                        ? "; this is probably a failed join, and it does not count"
+                                                + " toward the quorum"
+                                        : "; it counts toward the quorum"),
                         "start it, or remove it",
                         commands.pdctl("member delete id", member.id()));
-            } else if (member.learner() && member.reachable()) {
+            } else if (member.learner() && !isUp(member)) {
+                report.warning(
+                        MEMBERS,
+                        member.name()
+                                + " is a learner that does not respond; this is probably a failed"
+                                + " join, and it does not count toward the quorum",
+                        "start it again, or remove it",
+                        commands.pdctl("member delete id", member.id()));
+            } else if (member.learner()) {
                 report.warning(
                         MEMBERS,
                         member.name()

@@ -3,69 +3,21 @@ package org.pdtoolkit.ctl.command.doctor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CheckReport;
+import org.pdtoolkit.ctl.cli.ScaleOut;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.ctl.client.SchedulingBlock;
+import org.pdtoolkit.ctl.client.SchedulingPause;
+import org.pdtoolkit.ctl.client.StoreBalance;
+import org.pdtoolkit.ctl.client.StoreLiveness;
+import org.pdtoolkit.ctl.client.TemporarySettings;
 
 /** Checks for settings and pauses that stop scheduling or a part of it. */
 final class SchedulingChecks {
     static final String CHECK = "scheduling";
-
-    /**
-     * A setting that stops something at the value {@code off}.
-     *
-     * @param defaultValue PD's default value
-     */
-    private record Switch(String name, String off, String defaultValue, String effect) {}
-
-    private static final List<Switch> SWITCHES =
-            List.of(
-                    new Switch(
-                            "halt-scheduling",
-                            "true",
-                            "false",
-                            "PD repairs, drains and balances nothing"),
-                    new Switch(
-                            "replica-schedule-limit",
-                            "0",
-                            "64",
-                            "PD repairs no replicas and drains no stores"),
-                    new Switch(
-                            "leader-schedule-limit",
-                            "0",
-                            "4",
-                            "PD neither balances nor evicts leaders"),
-                    new Switch("region-schedule-limit", "0", "2048", "PD does not balance regions"),
-                    new Switch(
-                            "hot-region-schedule-limit",
-                            "0",
-                            "4",
-                            "PD does not balance hot regions"),
-                    new Switch("merge-schedule-limit", "0", "8", "PD merges no regions"));
-
-    /** The switches of the replica checker, which runs only without placement rules. */
-    private static final List<Switch> REPLICA_SWITCHES =
-            List.of(
-                    new Switch(
-                            "enable-remove-down-replica",
-                            "false",
-                            "true",
-                            "peers on down stores are not replaced"),
-                    new Switch(
-                            "enable-replace-offline-replica",
-                            "false",
-                            "true",
-                            "stores that are being removed do not drain"),
-                    new Switch(
-                            "enable-make-up-replica",
-                            "false",
-                            "true",
-                            "missing replicas are not added"));
-
-    private static final List<String> CHECKERS =
-            List.of("rule", "replica", "learner", "joint-state", "split", "merge");
-    private static final List<String> BALANCERS =
-            List.of("balance-leader-scheduler", "balance-region-scheduler");
+    private static final String SCALE_OUT = "scale-out";
 
     /** Below this many peers per minute, a store limit in effect stops a repair or a drain. */
     private static final double RATE_MIN = 1;
@@ -76,37 +28,83 @@ final class SchedulingChecks {
     private final Commands commands;
     private final CheckReport report;
 
+    /** The balancing that is left to do; null if there is none. */
+    private ScaleOut scaleOut;
+
+    private boolean balancingBlocked;
+
     SchedulingChecks(ClusterView cluster, Commands commands, CheckReport report) {
         this.cluster = cluster;
         this.commands = commands;
         this.report = report;
     }
 
-    void run() {
+    void run(StoreLiveness stores) {
+        report.attempt(SCALE_OUT, () -> scaleOut = readScaleOut(stores));
         boolean recovering = unsafeRecovery();
-        List<Switch> switches = new ArrayList<>(SWITCHES);
-        if (Json.text(cluster.replication(), "enable-placement-rules").equals("false")) {
-            switches.addAll(REPLICA_SWITCHES);
+        TemporarySettings temporary = TemporarySettings.read(cluster.client());
+        if (temporary.failure() != null) {
+            report.notChecked(CHECK, temporary.failure());
         }
-        for (Switch setting : switches) {
-            // Unsafe recovery halts scheduling on purpose, and ends the halt by itself.
-            boolean expected = recovering && setting.name().equals("halt-scheduling");
-            if (!expected && Json.text(cluster.schedule(), setting.name()).equals(setting.off())) {
-                report.warning(
-                        CHECK,
-                        setting.name() + " is " + setting.off() + ": " + setting.effect(),
-                        "unless that is intended, restore the default of " + setting.name(),
-                        commands.pdctl("config set", setting.name(), setting.defaultValue()));
-            }
-        }
-        // Version 2 of the store limit ignores the rates.
-        if (!Json.text(cluster.schedule(), "store-limit-version").equals("v2")) {
+        boolean rules = !Json.text(cluster.replication(), "enable-placement-rules").equals("false");
+        SchedulingBlock.inSettings(cluster.schedule(), temporary, rules).stream()
+                // Unsafe recovery halts scheduling on purpose, and ends the halt by itself.
+                .filter(block -> !recovering || !block.name().equals("halt-scheduling"))
+                .forEach(block -> warn(block, "restore the default of " + block.name()));
+        if (ratesApply()) {
             storeLimits("add-peer");
             storeLimits("remove-peer");
         }
         schedulers();
-        checkers();
+        for (SchedulingPause pause : SchedulingPause.read(cluster.client())) {
+            warn(
+                    SchedulingBlock.of(pause),
+                    "delete the rule with DELETE "
+                            + ClusterView.API
+                            + "config/region-label/rule/"
+                            + ApiCommands.segment(pause.name()));
+        }
         report.okIfSilent(CHECK, "nothing is halted, paused or limited to 0");
+        if (scaleOut != null && !balancingBlocked && !recovering) {
+            report.ok(
+                    SCALE_OUT,
+                    scaleOut.progress() + scaleOut.timeLeft(0) + "; see 'pdctl wait balanced'");
+        }
+    }
+
+    private ScaleOut readScaleOut(StoreLiveness stores) {
+        StoreBalance balance = new StoreBalance(stores, cluster.schedule());
+        if (!stores.in(StoreLiveness.State.SILENT).isEmpty()
+                || balance.regionsEven()
+                || !balance.readRules(cluster.client()).unfinished(0)) {
+            return null;
+        }
+        long empty = StoreBalance.emptyRegions(cluster.client());
+        Object limits = ratesApply() ? cluster.cached("the store limits", "stores/limit") : null;
+        return balance.unfinished(empty) ? new ScaleOut(balance.shares(empty), limits) : null;
+    }
+
+    /** Version 2 of the store limit ignores the rates. */
+    private boolean ratesApply() {
+        return !Json.text(cluster.schedule(), "store-limit-version").equals("v2");
+    }
+
+    /** Reports a block. {@code remedy} is the step if the block does not expire. */
+    private void warn(SchedulingBlock block, String remedy) {
+        String[] arguments = block.arguments().toArray(String[]::new);
+        boolean delays =
+                scaleOut != null && block.stops().contains(SchedulingBlock.Work.REGION_BALANCE);
+        balancingBlocked |= delays;
+        report.add(
+                CHECK,
+                CheckReport.Verdict.WARNING,
+                block.describe() + (delays ? "; " + scaleOut.progress() : ""),
+                block.temporary()
+                        ? "unless a running backup, restore or import needs it, end it now"
+                        : "unless that is intended, " + remedy,
+                block.command().isEmpty()
+                        ? List.of()
+                        : List.of(commands.pdctl(block.command(), arguments)));
     }
 
     private boolean unsafeRecovery() {
@@ -171,15 +169,7 @@ final class SchedulingChecks {
                 cluster.cached("the schedulers", "schedulers") instanceof List<?> list
                         ? list
                         : List.of();
-        for (String name : BALANCERS) {
-            if (!names.contains(name)) {
-                report.warning(
-                        CHECK,
-                        name + " is not running",
-                        "unless that is intended, add the scheduler",
-                        commands.pdctl("scheduler add", name));
-            }
-        }
+        SchedulingBlock.missingSchedulers(names).forEach(block -> warn(block, "add the scheduler"));
         for (Object name : names) {
             if (name.toString().startsWith("shuffle-") || name.toString().startsWith("random-")) {
                 report.warning(
@@ -187,33 +177,6 @@ final class SchedulingChecks {
                         name + " is running, which schedules at random and is meant for tests",
                         "remove the scheduler",
                         commands.pdctl("scheduler remove", name.toString()));
-            }
-        }
-        if (cluster.get("the paused schedulers", "schedulers?status=paused&timestamp=true")
-                instanceof List<?> paused) {
-            for (Object pause : paused) {
-                String name = Json.text(pause, "name");
-                report.warning(
-                        CHECK,
-                        name + " is paused until " + Json.text(pause, "resume_at"),
-                        "unless a running import or restore has paused it, resume the scheduler",
-                        commands.pdctl("scheduler resume", name));
-            }
-        }
-    }
-
-    private void checkers() {
-        for (String name : CHECKERS) {
-            if (Json.text(
-                            cluster.find(
-                                    "the state of the " + name + " checker", "checker/" + name),
-                            "paused")
-                    .equals("true")) {
-                report.warning(
-                        CHECK,
-                        "the " + name + " checker is paused",
-                        "unless a running import or restore has paused it, resume the checker",
-                        commands.pdctl("maintenance resume-checker", name));
             }
         }
     }

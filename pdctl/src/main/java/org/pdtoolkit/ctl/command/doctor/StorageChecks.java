@@ -15,6 +15,7 @@ import org.pdtoolkit.ctl.cli.Sizes;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.MemberStates.Member;
 import org.pdtoolkit.ctl.client.Metrics;
+import org.pdtoolkit.ctl.client.ServerProgram;
 
 /** Checks the members' alarms, storage quota and free disk space. */
 final class StorageChecks {
@@ -33,10 +34,6 @@ final class StorageChecks {
     /** Matches an alarm in etcd's status errors, or in the reason of its health endpoint. */
     private static final Pattern ALARM =
             Pattern.compile("(?:memberID:(\\d+) +)?(?:alarm:|ALARM )(NOSPACE|CORRUPT)");
-
-    private static final String SHRINK =
-            "delete keys that are not needed and compact the history, or raise"
-                    + " quota-backend-bytes and the heap on every member";
 
     private final ClusterView cluster;
     private final Commands commands;
@@ -87,6 +84,8 @@ final class StorageChecks {
         if (Double.isFinite(least)) {
             report.okIfSilent(
                     DATA_DIR, "at least " + Sizes.text(least) + " is free on each running member");
+        } else if (!cluster.metrics().isEmpty()) {
+            cluster.notReported(report, DATA_DIR, "free disk space", "run df on each data-dir");
         }
     }
 
@@ -124,10 +123,18 @@ final class StorageChecks {
                         + "% of its storage quota of "
                         + quota;
         if (share > FULL_SHARE) {
-            report.warning(QUOTA, finding, SHRINK, commands.pdctl("maintenance compact"));
+            report.warning(QUOTA, finding, shrink(), commands.pdctl("maintenance compact"));
         } else {
             report.ok(QUOTA, finding);
         }
+    }
+
+    private String shrink() {
+        return cluster.runs(ServerProgram.PD_SERVER)
+                ? "delete keys that are not needed, compact the history and run 'etcdctl defrag' on"
+                        + " one member at a time, or raise quota-backend-bytes on every member"
+                : "delete keys that are not needed and compact the history, or raise"
+                        + " quota-backend-bytes and the heap on every member";
     }
 
     private void alarms() {
@@ -145,7 +152,7 @@ final class StorageChecks {
                     ALARMS,
                     "the NOSPACE alarm is raised: the storage quota was reached, and new"
                             + " keys, stores and rules are refused",
-                    SHRINK + "; then clear the alarm",
+                    shrink() + "; then clear the alarm",
                     commands.pdctl("maintenance compact"),
                     commands.pdctl("maintenance disarm NOSPACE"));
         }
@@ -197,6 +204,20 @@ final class StorageChecks {
                             + effect,
                     "clear the alarm",
                     disarm);
+        } else if (!cluster.runs(ServerProgram.PD_NODE)) {
+            String name = member.get().label();
+            report.failed(
+                    ALARMS,
+                    "the CORRUPT alarm is raised: the data of "
+                            + name
+                            + " differs from the other members'"
+                            + effect,
+                    "stop "
+                            + name
+                            + ", clear the alarm and remove the member; then move its data-dir"
+                            + " aside and start it with --join",
+                    disarm,
+                    commands.pdctl("member delete id", alarm.memberId()));
         } else {
             String name = member.get().label();
             List<String> steps =

@@ -11,10 +11,15 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.StoreLiveness;
 import org.pdtoolkit.ctl.client.StoreLiveness.State;
+import org.pdtoolkit.ctl.client.UnregisteredStores;
 
-/** Checks the stores: heartbeats, free space, and the progress of their removal. */
+/**
+ * Checks the stores: registration, heartbeats, the GC hold, free space, and the progress of their
+ * removal.
+ */
 final class StoreChecks {
     private static final String STORES = "stores";
+    private static final String GC = "gc";
     private static final String SPACE = "space";
     private static final String SCALE_IN = "scale-in";
     private static final double DEFAULT_LOW_SPACE_RATIO = 0.8;
@@ -39,13 +44,46 @@ final class StoreChecks {
      *     store cannot move its peers, and is not advised
      */
     void run(boolean regionsHaveQuorum) {
+        report.attempt(STORES, this::unregistered);
         report.attempt(STORES, () -> heartbeats(regionsHaveQuorum));
+        report.attempt(GC, this::gcHold);
         report.attempt(SPACE, this::space);
         for (long id : stores.states().keySet()) {
             if (isOffline(id)) {
                 report.attempt(SCALE_IN, () -> removal(id));
             }
         }
+    }
+
+    private void unregistered() {
+        UnregisteredStores unregistered =
+                UnregisteredStores.of(cluster.find("the stores", "stores?unregistered"));
+        if (!unregistered.ids().isEmpty()) {
+            report.failed(STORES, unregistered.finding(), UnregisteredStores.RESTART);
+        }
+    }
+
+    private void gcHold() {
+        Object hold = cluster.find("the hold of the GC safe point", "gc/hold");
+        if (!Json.text(hold, "held").equals("true")) {
+            return;
+        }
+        List<Long> running =
+                Json.list(hold, "stores_not_restarted").stream()
+                        .map(id -> Long.parseUnsignedLong(id.toString()))
+                        .toList();
+        report.warning(
+                GC,
+                "PD has withheld the GC safe point from the stores since its recovery at "
+                        + Json.text(hold, "since")
+                        + ", because the stored value may be below theirs; they collect no new"
+                        + " garbage",
+                "wait until GC advances the safe point past that time: with TiDB, about"
+                        + " tidb_gc_life_time, unless 'pdctl service-gc-safepoint' shows an older"
+                        + " barrier. Or "
+                        + (running.isEmpty() ? "" : "restart " + Words.stores(running) + " and ")
+                        + "end the hold",
+                commands.pdctl("gc-state hold release"));
     }
 
     private Object meta(long id) {
@@ -64,8 +102,24 @@ final class StoreChecks {
         return stores.in(state).stream().filter(id -> !isOffline(id)).toList();
     }
 
+    /** Reports the silent stores that are in maintenance as a warning, and returns the others. */
+    private List<Long> withoutPlannedStops(List<Long> silent, boolean regionsHaveQuorum) {
+        if (silent.isEmpty() || !regionsHaveQuorum) {
+            return silent;
+        }
+        List<Long> planned =
+                silent.stream().filter(cluster.storesInMaintenance()::containsKey).toList();
+        if (!planned.isEmpty()) {
+            report.warning(
+                    STORES,
+                    "no heartbeats from " + Words.stores(planned) + ", in maintenance",
+                    "start " + Words.stores(planned) + " when the work is done");
+        }
+        return silent.stream().filter(id -> !planned.contains(id)).toList();
+    }
+
     private void heartbeats(boolean regionsHaveQuorum) {
-        List<Long> silent = staying(State.SILENT);
+        List<Long> silent = withoutPlannedStops(staying(State.SILENT), regionsHaveQuorum);
         int up = staying(State.LIVE).size();
         if (!silent.isEmpty()) {
             String finding =

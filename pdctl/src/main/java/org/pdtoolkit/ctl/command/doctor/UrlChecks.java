@@ -2,28 +2,78 @@ package org.pdtoolkit.ctl.command.doctor;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.MemberStates;
+import org.pdtoolkit.ctl.client.PeerView;
 
 /**
- * Checks that each client URL in the member list reaches that member. Clients connect to these
- * URLs, so a wrong one makes the cluster unreachable for some clients only.
+ * Checks that the URLs in the member list are those that the members are configured with. A wrong
+ * client URL makes the cluster unreachable for some clients only, and a wrong peer URL cuts a
+ * member off although it runs.
  */
 final class UrlChecks {
     static final String CHECK = "urls";
 
     private final ClusterView cluster;
+    private final Commands commands;
     private final CheckReport report;
     private final List<String> wrong = new ArrayList<>();
 
-    UrlChecks(ClusterView cluster, CheckReport report) {
+    UrlChecks(ClusterView cluster, Commands commands, CheckReport report) {
         this.cluster = cluster;
+        this.commands = commands;
         this.report = report;
     }
 
     void run() {
+        peerUrls();
+        if (cluster.hasLeader()) {
+            clientUrls();
+        }
+    }
+
+    /** Needs no quorum, and finds a moved member also if only its peers hear from it. */
+    private void peerUrls() {
+        List<PeerView> views = new ArrayList<>();
+        for (ClusterView.Reply<Optional<PeerView>> reply :
+                cluster.askEach(PeerView::read).values()) {
+            if (reply.failure() == null) {
+                reply.value().ifPresent(views::add);
+            } else if (cluster.hasLeader()) {
+                report.notChecked(CHECK, reply.failure());
+            }
+        }
+        Map<String, PeerView.Peer> moved = new TreeMap<>();
+        for (PeerView view : views) {
+            view.peers().stream()
+                    .filter(peer -> !peer.configuredUrls().isEmpty())
+                    .filter(peer -> !peer.isStoredAs(peer.configuredUrls()))
+                    .forEach(peer -> moved.putIfAbsent(peer.label(), peer));
+        }
+        for (PeerView.Peer peer : moved.values()) {
+            String configured = String.join(",", peer.configuredUrls());
+            boolean single = moved.size() == 1 && cluster.hasLeader() && !peer.name().isEmpty();
+            report.warning(
+                    CHECK,
+                    "%s is configured with the peer URLs %s, but the members dial it at %s"
+                            .formatted(
+                                    peer.label(), configured, String.join(",", peer.storedUrls())),
+                    "correct its advertise-peer-urls, or, if it has moved, store the new URLs"
+                            + (single
+                                    ? ""
+                                    : "; pass the current client URLs of all members with -u"),
+                    single
+                            ? commands.pdctl("member update --peer-urls", configured, peer.name())
+                            : commands.pdctl("member update --all"));
+        }
+    }
+
+    private void clientUrls() {
         cluster.askEach(
                         client ->
                                 client.getLocal("get the configuration", ClusterView.API + "config")

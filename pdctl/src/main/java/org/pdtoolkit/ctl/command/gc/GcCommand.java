@@ -10,6 +10,7 @@ import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Confirmation;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.TabularResponse;
 import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Response;
@@ -62,7 +63,9 @@ public final class GcCommand {
                 Comparator.comparing(each -> new BigInteger("0" + Json.text(each, "safe_point"))));
         Map<Object, Object> shown = new LinkedHashMap<>(all);
         shown.replace(SERVICES, services);
-        call.show(View.body(Json.pretty(shown)));
+        call.show(
+                new TabularResponse(
+                        Json.pretty(shown), tree -> GcTables.services(tree, call.client().now())));
     }
 
     private static void deleteSafePoint(Invocation call) {

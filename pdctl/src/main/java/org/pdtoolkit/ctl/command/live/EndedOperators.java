@@ -12,14 +12,13 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.timeline.OperatorRecords;
 
 /**
  * Polls PD for finished operators and returns each operator only once. PD keeps finished operators
  * for ten minutes, so an operator that starts and ends between two polls is still reported.
  */
 final class EndedOperators {
-    private static final String PATH = "/pd/api/v1/operators/records";
-
     /** A wall-clock time that is followed by a monotonic one, as in Go's format. */
     private static final Pattern WALL_TIME =
             Pattern.compile("\\d{4}-\\d\\d-\\d\\d [\\d:.]+ \\S+ \\S+ (?=m=)");
@@ -62,7 +61,7 @@ final class EndedOperators {
     private List<String> read(PdClient client) {
         List<String> all = new ArrayList<>();
         try {
-            String path = PATH + (latest == 0 ? "" : "?from=" + latest);
+            String path = OperatorRecords.PATH + (latest == 0 ? "" : "?from=" + latest);
             Object tree = Json.parse(client.get("get the finished operators", path).body());
             if (tree instanceof List<?> list) {
                 list.forEach(text -> all.add(String.valueOf(text)));

@@ -14,6 +14,7 @@ import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.ctl.timeline.EventFilter;
 
 /**
  * One line of {@code events}. Every event has all fields, so that CSV has a single header.
@@ -30,6 +31,15 @@ record Event(Instant at, String kind, String subject, String text) implements Vi
     static Event ofOperator(String description, String what) {
         OperatorText operator = OperatorText.of(description);
         return of("operator", operator.region(), operator.sentence(what));
+    }
+
+    /** Returns whether a filter selects this event. No filter hides a lost connection. */
+    boolean matches(EventFilter filter) {
+        return kind.equals("connection")
+                || (filter.includesKind(kind)
+                        && filter.matchesIds(
+                                kind.equals("store") ? List.of(subject) : List.of(),
+                                kind.equals("operator") ? List.of(subject) : List.of()));
     }
 
     @Override

@@ -1,53 +1,151 @@
 package org.pdtoolkit.ctl.command.live;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.CompletionSource;
+import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.OperatorText;
+import org.pdtoolkit.ctl.cli.TimeOptions;
 import org.pdtoolkit.ctl.client.ClusterState;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.TimeParser;
+import org.pdtoolkit.ctl.client.TimeRange;
+import org.pdtoolkit.ctl.timeline.EventFilter;
+import org.pdtoolkit.ctl.timeline.Timeline;
+import org.pdtoolkit.ctl.timeline.TimelinePrinter;
 
-/** {@code events}: prints one line for each change in the cluster. */
+/** {@code events}: prints one line for each past or new change in the cluster. */
 public final class EventsCommand {
     private static final String FOLLOW = "--follow";
+    private static final String STORE = "--store";
+    private static final String REGION = "--region";
+    private static final String KIND = "--kind";
+    private static final String EXAMPLE = "pdctl events --since 03:00 --until 04:00 --store 4";
     private static final long PAUSE_MILLIS = 1_000;
 
     private EventsCommand() {}
 
     public static CommandNode node() {
-        return CommandNode.command(
-                        "events",
-                        "Prints changes in the cluster as they happen.",
-                        EventsCommand::run)
-                .flag("-f", FOLLOW, "print the current state, then follow until Ctrl-C")
+        CommandNode node =
+                CommandNode.command(
+                        "events", "Prints past or new changes in the cluster.", EventsCommand::run);
+        TimeOptions.addTo(node, "start of the period; with another filter, default: 24h")
+                .option(STORE, "ID", "only events of these stores", CompletionSource.STORES)
+                .option(REGION, "ID", "only events of these regions")
+                .option(KIND, "KIND", "only events of these kinds", EventFilter.KINDS);
+        return TimelinePrinter.withLimit(node)
+                .flag("-f", FOLLOW, "keep printing new events until Ctrl-C")
                 .about(
-                        "Reports leader changes, member and store state changes, and"
-                                + " operators that start or finish. Polls PD once a second."
-                                + " Without --follow, exits after the first change.")
-                .example("pdctl events -f", "pdctl events -f --jq 'select(.kind == \"store\")'");
+                        "With --since or a filter, merges the histories of all members, also"
+                                + " without a quorum. KIND is leader, member, store, operator,"
+                                + " split, merge, quorum or change (audited); a 'gap' line names a"
+                                + " missing period. Without them, polls the cluster and exits"
+                                + " after the first change, unless --follow is given.",
+                        TimeParser.HELP)
+                .example(EXAMPLE, "pdctl events --since 10m --kind store,quorum -f");
     }
 
     private static void run(Invocation call) {
+        if (Stream.of(TimeOptions.SINCE, TimeOptions.UNTIL, STORE, REGION, KIND, "--limit")
+                        .allMatch(name -> call.option(name) == null)
+                && !call.client().connection().isOffline()) {
+            watch(call, event -> true);
+            return;
+        }
+        boolean follow = call.flag(FOLLOW);
+        boolean endsNow = call.option(TimeOptions.UNTIL) == null;
+        if (follow && (!endsNow || call.client().connection().isOffline())) {
+            throw CtlException.usage(
+                    FOLLOW + " cannot be combined with " + (endsNow ? "--bundle" : "--until"),
+                    "leave out " + FOLLOW);
+        }
+        boolean onlyNew =
+                follow && call.option(TimeOptions.SINCE) == null && call.option("--limit") == null;
+        TimeRange period = TimeOptions.range(call, onlyNew ? Duration.ZERO : Duration.ofDays(1));
+        EventFilter filter =
+                new EventFilter(
+                        Timeline.openEnded(period, endsNow),
+                        kinds(call),
+                        ids(call, STORE, "store id"),
+                        ids(call, REGION, "region id"),
+                        null);
+        int limit = TimelinePrinter.limit(call);
+        Instant readAt = call.client().now();
+        Timeline.Result result = Timeline.open(call.client().connection()).read(filter, limit);
+        TimelinePrinter printer = new TimelinePrinter(call);
+        if (onlyNew) {
+            printer.print(result.events(), result.gaps());
+        } else {
+            printer.print(result, period);
+        }
+        if (follow && !result.supported()) {
+            call.note("this server keeps no history; polling its state instead");
+            watch(call, event -> event.matches(filter));
+        } else if (follow) {
+            RecordedEvents events =
+                    new RecordedEvents(call.client(), filter, printer, result, readAt);
+            while (true) {
+                call.client().pause(PAUSE_MILLIS);
+                events.poll();
+            }
+        }
+    }
+
+    private static Stream<String> values(Invocation call, String option) {
+        return call.options(option).stream()
+                .flatMap(list -> Stream.of(list.split(",", -1)))
+                .map(String::strip);
+    }
+
+    private static List<String> ids(Invocation call, String option, String what) {
+        return values(call, option).map(id -> Ids.decimal(id, what, EXAMPLE)).toList();
+    }
+
+    private static List<String> kinds(Invocation call) {
+        List<String> kinds = values(call, KIND).toList();
+        for (String kind : kinds) {
+            if (!EventFilter.KINDS.contains(kind)) {
+                throw CtlException.usage(
+                        "'"
+                                + kind
+                                + "' is not a valid kind; expected "
+                                + String.join(", ", EventFilter.KINDS),
+                        "elections have the kind leader, and audited requests the kind change");
+            }
+        }
+        return kinds;
+    }
+
+    /** Prints the differences between polls of the cluster's state. */
+    private static void watch(Invocation call, Predicate<Event> wanted) {
         EndedOperators ended = new EndedOperators();
         if (call.flag(FOLLOW)) {
             // Fetch only the member list and print the leader right away, because reading the full
             // cluster state can be slow on a busy PD.
             String body = call.client().get("get the members", Members.PATH).body();
             String leader = Members.parse(body).leader();
-            call.show(
+            Event current =
                     Event.of(
                             "leader",
                             leader,
                             leader.isEmpty()
                                     ? "there is no PD leader"
-                                    : leader + " is the PD leader"));
+                                    : leader + " is the PD leader");
+            if (wanted.test(current)) {
+                call.show(current);
+            }
         }
         ClusterState before = ClusterState.read(call.client());
         if (call.flag(FOLLOW)) {
-            ClusterChanges.initialSummary(before).forEach(call::show);
+            ClusterChanges.initialSummary(before).stream().filter(wanted).forEach(call::show);
         }
         if (!before.stores().isEmpty()) {
             ended.next(call.client());
@@ -85,7 +183,7 @@ public final class EventsCommand {
                                 : List.of();
                 answers = false;
             }
-            changes.forEach(call::show);
+            changes.stream().filter(wanted).forEach(call::show);
             if (!changes.isEmpty() && !call.flag(FOLLOW)) {
                 return;
             }

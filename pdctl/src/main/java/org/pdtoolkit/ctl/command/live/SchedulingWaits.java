@@ -8,6 +8,7 @@ import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Explanation;
 import org.pdtoolkit.ctl.client.Explanation.Finding;
@@ -15,12 +16,15 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.RegionQuorum;
+import org.pdtoolkit.ctl.client.SchedulingBlock;
+import org.pdtoolkit.ctl.client.Times;
 
 /** {@code wait idle} and {@code wait store}: wait for scheduling to finish. */
 final class SchedulingWaits {
     private static final List<String> STATES = List.of("Up", "Offline", "Tombstone");
     private static final String API = "/pd/api/v1/";
     private static final Duration REFRESH = Duration.ofSeconds(5);
+    private static final Duration ESTIMATE_MAX = Duration.ofDays(365);
     private static final String RECOVER =
             "start these stores; if their data is lost for good, run 'pdctl recover'";
 
@@ -28,8 +32,6 @@ final class SchedulingWaits {
     private String diagnosis = "";
     private long diagnosedAt;
     private long leftBefore = -1;
-
-    private SchedulingWaits() {}
 
     static CommandNode idleNode() {
         return WaitCommand.limited(
@@ -49,7 +51,10 @@ final class SchedulingWaits {
                         "Waits until a store reaches a state.",
                         SchedulingWaits::store,
                         "pdctl store delete 4 && pdctl wait store 4 Tombstone")
-                .about("While a store is drained, prints what is left and why it is stuck.")
+                .about(
+                        "While a store is drained, prints what is left and why it is stuck.",
+                        "A store stays Up for 20 s after its last heartbeat; use 'wait restart' to"
+                                + " prove a restart.")
                 .argument("ID", "the store id", CompletionSource.STORES)
                 .argument("STATE", "Up, Offline or Tombstone", STATES);
     }
@@ -86,9 +91,14 @@ final class SchedulingWaits {
         Explanation explanation = Explanation.read(client, "store", id);
         List<Finding> remaining = explanation.withCause("remaining");
         if (remaining.isEmpty()) {
-            return left == 0
-                    ? ""
-                    : ": " + count(left, "region") + " left" + describe(withoutExplain(client));
+            if (left == 0) {
+                return "";
+            }
+            List<Finding> causes = withoutExplain(client);
+            return ": "
+                    + count(left, "region")
+                    + " left"
+                    + (causes.isEmpty() ? timeLeft(client, id) : describe(causes));
         }
         List<Finding> causes = explanation.blocking();
         if (causes.isEmpty() && stalled) {
@@ -101,9 +111,27 @@ final class SchedulingWaits {
         return ": " + remaining.get(0).reason() + describe(causes);
     }
 
+    /** Returns PD's estimate for a store that is being added or removed, if it has one. */
+    private static String timeLeft(PdClient client, String id) {
+        try {
+            String body = client.get("get the progress", API + "stores/progress?id=" + id).body();
+            double seconds = JsonNumbers.decimal(Json.parse(body), "left_seconds", 0);
+            return seconds > 0 && seconds < ESTIMATE_MAX.toSeconds()
+                    ? ", about "
+                            + Times.span(Duration.ofSeconds((long) Math.ceil(seconds)))
+                            + " to go"
+                    : "";
+        } catch (CtlException e) {
+            // PD returns an error until it has measured the progress.
+            Cancellation.check();
+            return "";
+        }
+    }
+
     /** Returns the causes of a stuck drain that an original PD reveals. */
     private static List<Finding> withoutExplain(PdClient client) {
         List<Finding> causes = new ArrayList<>(SchedulingStops.inSettings(client));
+        causes.addAll(pausedRepair(client));
         RegionQuorum quorum = RegionQuorum.read(client);
         if (quorum.lost() > 0) {
             causes.add(new Finding("quorum", noQuorum(quorum), "", "no-quorum", true, RECOVER));
@@ -111,8 +139,22 @@ final class SchedulingWaits {
         return causes;
     }
 
+    private static List<Finding> pausedRepair(PdClient client) {
+        return SchedulingStops.stopping(
+                SchedulingBlock.Work.REPAIR, SchedulingStops.pauses(client));
+    }
+
     private String whyNotIdle(PdClient client) {
         int busy = Json.parse(get(client, "operators")) instanceof List<?> list ? list.size() : 0;
+        return whyNotRepaired(client, busy);
+    }
+
+    /** Returns why a region needs repair, whatever operators run, or an empty string. */
+    String whyNotRepaired(PdClient client) {
+        return whyNotRepaired(client, 0);
+    }
+
+    private String whyNotRepaired(PdClient client, int busy) {
         RegionQuorum quorum = RegionQuorum.read(client);
         if (quorum.lost() > 0) {
             return noQuorum(quorum) + "; next step: " + RECOVER;
@@ -166,16 +208,16 @@ final class SchedulingWaits {
     /** Returns why the first region of a list is not repaired. */
     private static List<Finding> why(PdClient client, Object page) {
         List<?> regions = Json.list(page, "regions");
-        return regions.isEmpty()
-                ? List.of()
-                : Explanation.read(client, "region", Json.text(regions.get(0), "id"))
+        if (regions.isEmpty()) {
+            return List.of();
+        }
+        List<Finding> causes =
+                Explanation.read(client, "region", Json.text(regions.get(0), "id"))
                         .findings()
                         .stream()
-                        .filter(
-                                finding ->
-                                        finding.blocking()
-                                                || finding.cause().equals("store-silent"))
+                        .filter(one -> one.blocking() || one.cause().equals("store-silent"))
                         .toList();
+        return causes.isEmpty() ? pausedRepair(client) : causes;
     }
 
     /**
@@ -210,7 +252,7 @@ final class SchedulingWaits {
                 + String.join(", ", stores);
     }
 
-    private static String describe(List<Finding> causes) {
+    static String describe(List<Finding> causes) {
         StringBuilder text = new StringBuilder();
         for (Finding cause : causes) {
             text.append(cause.blocking() ? "; stuck: " : "; waiting: ");

@@ -10,6 +10,7 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.render.Console;
 import org.pdtoolkit.ctl.render.FullScreen;
+import org.pdtoolkit.ctl.render.Keyboard;
 
 /** {@code top}: a live dashboard of the cluster. */
 public final class TopCommand {
@@ -17,6 +18,10 @@ public final class TopCommand {
     private static final String ONCE = "--once";
     private static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(2);
     private static final Duration TIMEOUT_MAX = Duration.ofSeconds(3);
+
+    /** The default timeout for the regions of a store, which can be a large response. */
+    private static final Duration DETAIL_TIMEOUT = Duration.ofSeconds(30);
+
     private static final long KEY_POLL_MILLIS = 50;
     private static final Duration REDRAW = Duration.ofSeconds(1);
 
@@ -34,8 +39,14 @@ public final class TopCommand {
                         "Shows the members, the leader and its TSO rate, the stores, hot"
                                 + " regions and running operators. Warns of a lost quorum, halted"
                                 + " scheduling, stuck drains and leader evictions. A large"
-                                + " terminal adds history.")
-                .about("Keys: q quits, s sorts the stores, p pauses, ? shows help.")
+                                + " terminal adds history.",
+                        "The fault tolerance is refreshed when a store changes its state, and"
+                                + " otherwise at most every 10 s.")
+                .about(
+                        "Keys: q quits, s sorts, / filters, p pauses, ? shows help. The arrows"
+                                + " select a store. Enter lists its regions (the first 1,000 by"
+                                + " the filter and order), and then shows a region's explanation"
+                                + " and history. Esc goes back.")
                 .example("pdctl top", "pdctl top --interval 5s");
     }
 
@@ -49,33 +60,35 @@ public final class TopCommand {
                 && (first.members().isEmpty() || first.failure().exit() == ExitCode.PERMISSION)) {
             throw first.failure();
         }
+        Connection patient = call.client(DETAIL_TIMEOUT).connection();
+        TopOverview overview = new TopOverview(first, patient, pause);
         if (console.tty().out() && !call.flag(ONCE)) {
-            follow(call, poller, first, pause);
+            follow(call, poller, overview, pause);
             return;
         }
         console.refreshSize();
         TopPage page = new TopPage(call.settings(), first, console.screen(), console.paint());
-        console.writeStyled(page.snapshot());
+        console.writeStyled(page.snapshot(overview));
         if (first.failure() != null) {
             throw first.failure();
         }
     }
 
-    private static void follow(Invocation call, TopPoller poller, TopSample first, Duration pause) {
+    private static void follow(
+            Invocation call, TopPoller poller, TopOverview overview, Duration pause) {
         Console console = call.session().console();
         PdClient sleeper = call.failFastClient();
-        TopControls controls = new TopControls();
-        TopHistory history = new TopHistory();
-        TopSample sample = first;
         long sampledAt = System.nanoTime();
         long drawnAt = sampledAt;
         try (FullScreen screen = new FullScreen(console);
-                TopFeed feed = new TopFeed(poller, first, pause)) {
-            for (int key = screen.key(); ; key = screen.key()) {
+                TopControls controls = new TopControls(overview);
+                TopFeed<TopSample> feed =
+                        new TopFeed<>(poller::poll, overview.sample(), pause, sample -> 0)) {
+            while (true) {
                 boolean wasPaused = controls.paused();
-                controls.press(key);
+                boolean pressed = pressKeys(screen, controls);
                 if (wasPaused && !controls.paused()) {
-                    history.addGap();
+                    overview.history().addGap();
                 }
                 if (controls.quit()) {
                     return;
@@ -83,26 +96,44 @@ public final class TopCommand {
                 long now = System.nanoTime();
                 TopSample fresh = controls.paused() ? null : feed.take();
                 if (fresh != null) {
-                    history.add(fresh);
-                    sample = fresh;
+                    overview.add(fresh);
                     sampledAt = now;
                 }
+                boolean changed = controls.view().refresh(controls.paused()) || fresh != null;
                 // The timed redraw follows a resize, and would only repeat the page on a dumb
                 // terminal.
                 boolean due = console.canRedraw() && now - drawnAt >= REDRAW.toNanos();
-                if (fresh != null || key != FullScreen.NO_KEY || due) {
+                if (changed || pressed || due) {
                     console.refreshSize();
                     boolean late = now - sampledAt > pause.plus(SLOW_POLL).toNanos();
                     TopPage page =
-                            new TopPage(call.settings(), sample, console.screen(), console.paint());
-                    screen.draw(page.live(controls, history, late, screen.hasKeys()));
+                            new TopPage(
+                                    call.settings(),
+                                    overview.sample(),
+                                    console.screen(),
+                                    console.paint());
+                    screen.draw(page.live(controls, late, screen.hasKeys()));
                     drawnAt = now;
                 }
-                sleeper.pause(key == FullScreen.NO_KEY ? KEY_POLL_MILLIS : 0);
+                sleeper.pause(pressed ? 0 : KEY_POLL_MILLIS);
             }
         } catch (CtlException e) {
             throw e.exit() == ExitCode.INTERRUPTED ? CtlException.alreadyReported(e.exit()) : e;
         }
+    }
+
+    /** Handles all waiting keys before the next redraw, so that a held key does not lag behind. */
+    private static boolean pressKeys(FullScreen screen, TopControls controls) {
+        boolean pressed = false;
+        while (!controls.quit()) {
+            int key = screen.key();
+            if (key == Keyboard.NONE) {
+                break;
+            }
+            controls.press(key);
+            pressed = true;
+        }
+        return pressed;
     }
 
     /** Caps the request timeout, so that a failure shows within seconds. */

@@ -2,28 +2,43 @@ package org.pdtoolkit.ctl.command.live;
 
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import org.pdtoolkit.ctl.client.Cancellation;
 
 /** Polls on its own thread, so that the keys of {@code top} work while PD does not respond. */
-final class TopFeed implements AutoCloseable {
-    private final AtomicReference<TopSample> latest;
+final class TopFeed<T> implements AutoCloseable {
+    private final AtomicReference<T> latest;
     private final Cancellation cancellation = new Cancellation();
     private final Thread thread;
     private volatile RuntimeException failure;
 
-    TopFeed(TopPoller poller, TopSample first, Duration interval) {
+    /**
+     * Starts polling.
+     *
+     * @param first the first result; {@code null} to poll at once
+     * @param backOff gives for a result how many times as long as its poll the next pause must be
+     */
+    TopFeed(Supplier<T> poll, T first, Duration interval, ToIntFunction<T> backOff) {
         latest = new AtomicReference<>(first);
-        thread = new Thread(() -> run(poller, interval), "pdctl-top");
+        long millis = Math.max(1, interval.toMillis());
+        thread = new Thread(() -> run(poll, first == null ? 1 : millis, millis, backOff));
+        thread.setName("pdctl-top");
         thread.setDaemon(true);
         thread.start();
     }
 
-    private void run(TopPoller poller, Duration interval) {
+    private void run(Supplier<T> poll, long firstPause, long interval, ToIntFunction<T> backOff) {
         cancellation.begin();
         try {
+            long pause = firstPause;
             while (true) {
-                Thread.sleep(Math.max(1, interval.toMillis()));
-                latest.set(poller.poll());
+                Thread.sleep(pause);
+                long start = System.nanoTime();
+                T result = poll.get();
+                latest.set(result);
+                long took = (System.nanoTime() - start) / 1_000_000;
+                pause = Math.max(interval, backOff.applyAsInt(result) * took);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -32,8 +47,8 @@ final class TopFeed implements AutoCloseable {
         }
     }
 
-    /** Returns the newest sample, or {@code null} if it was already taken. */
-    TopSample take() {
+    /** Returns the newest result, or {@code null} if it was already taken. */
+    T take() {
         if (failure != null) {
             throw failure;
         }

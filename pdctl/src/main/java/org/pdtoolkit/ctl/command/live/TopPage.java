@@ -2,9 +2,9 @@ package org.pdtoolkit.ctl.command.live;
 
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.ToLongFunction;
 import org.pdtoolkit.ctl.cli.OperatorText;
 import org.pdtoolkit.ctl.cli.Settings;
 import org.pdtoolkit.ctl.cli.Sizes;
@@ -16,6 +16,7 @@ import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Sections;
 import org.pdtoolkit.ctl.render.Sparkline;
+import org.pdtoolkit.ctl.render.Table;
 
 /** Renders one screen of {@code top}. */
 record TopPage(Settings settings, TopSample sample, Screen screen, Colors paint) {
@@ -25,6 +26,8 @@ record TopPage(Settings settings, TopSample sample, Screen screen, Colors paint)
     private static final int STORE_CHART_COLUMNS_MIN = 16;
     private static final int CHART_ROWS_MAX = 5;
     private static final int CHART_LABEL_COLUMNS = 26;
+    private static final int WRAP_COLUMNS_MIN = 10;
+    private static final int ID_COLUMNS = 6;
     private static final int ALERTS_MAX = 5;
     private static final double FULL_SHARE = 0.8;
     private static final double CRITICAL_SHARE = 0.95;
@@ -38,10 +41,10 @@ record TopPage(Settings settings, TopSample sample, Screen screen, Colors paint)
             List.of(Metric.TSO, Metric.WRITE, Metric.READ, Metric.REGIONS, Metric.OPERATORS);
 
     /** Renders the page without history and keys. */
-    String snapshot() {
+    String snapshot(TopOverview overview) {
         Sections page = new Sections(screen, paint);
         page.head(head());
-        addTables(page, new TopControls(), null);
+        addTables(page, overview, null);
         return page.text();
     }
 
@@ -51,7 +54,7 @@ record TopPage(Settings settings, TopSample sample, Screen screen, Colors paint)
      * @param late whether the next sample is overdue
      * @param keys whether keys can be read
      */
-    String live(TopControls controls, TopHistory history, boolean late, boolean keys) {
+    String live(TopControls controls, boolean late, boolean keys) {
         Sections page = new Sections(screen, paint);
         page.head(head());
         if (controls.paused()) {
@@ -60,12 +63,12 @@ record TopPage(Settings settings, TopSample sample, Screen screen, Colors paint)
             page.alarm("waiting for PD; the data below is from " + time());
         }
         if (keys) {
-            page.foot(controls.footer());
+            page.foot(controls.footer(paint));
         }
         if (controls.help()) {
             page.section("HELP", 1, TopControls.HELP);
         } else {
-            addTables(page, controls, history);
+            controls.view().addTo(page, this);
         }
         return page.text();
     }
@@ -74,7 +77,38 @@ record TopPage(Settings settings, TopSample sample, Screen screen, Colors paint)
         return DateTimeFormatter.ISO_LOCAL_TIME.format(sample.time());
     }
 
-    private void addTables(Sections page, TopControls controls, TopHistory history) {
+    /** Sanitizes a text and wraps it to the width of the screen. */
+    List<String> wrapped(String text) {
+        return wrapped("", text);
+    }
+
+    /** Like {@link #wrapped(String)}, after an ASCII label below which the lines are indented. */
+    List<String> wrapped(String label, String text) {
+        int width = Math.max(WRAP_COLUMNS_MIN, screen.width() - label.length());
+        List<String> lines = new ArrayList<>();
+        Table cell = new Table(List.of(), List.of(List.of(text)));
+        for (String line : cell.wrapped(width, paint).lines().toList()) {
+            // A table does not split a long word, such as a key.
+            for (String rest = line; !rest.isEmpty(); ) {
+                String part = SafeText.cut(rest, width);
+                lines.add((lines.isEmpty() ? label : " ".repeat(label.length())) + part);
+                rest = rest.substring(part.length());
+            }
+        }
+        return lines;
+    }
+
+    /** Adds the severe alerts, which every view shows. */
+    void addAlarms(Sections page) {
+        sample.alerts().stream().filter(TopSample.Alert::severe).forEach(a -> page.alarm(a.text()));
+    }
+
+    /**
+     * Adds the tables of the whole cluster.
+     *
+     * @param history {@code null} for a page without charts and without a selection
+     */
+    void addTables(Sections page, TopOverview overview, TopHistory history) {
         List<TopSample.Alert> alerts = sample.alerts();
         for (TopSample.Alert alert : alerts.subList(0, Math.min(ALERTS_MAX, alerts.size()))) {
             if (alert.severe()) {
@@ -86,10 +120,13 @@ record TopPage(Settings settings, TopSample sample, Screen screen, Colors paint)
         if (alerts.size() > ALERTS_MAX) {
             page.warning("and " + (alerts.size() - ALERTS_MAX) + " more; run 'pdctl doctor'");
         }
+        if (!sample.tolerance().isEmpty()) {
+            wrapped(sample.tolerance()).forEach(page::head);
+        }
         page.section("MEMBER        STATE      ROLE     PRIO  ADDRESS", 2, members());
         ClusterState state = sample.state();
         if (state != null) {
-            addStores(page, controls, history);
+            addStores(page, overview, history);
         }
         if (history != null) {
             addCharts(page, history);
@@ -98,7 +135,11 @@ record TopPage(Settings settings, TopSample sample, Screen screen, Colors paint)
             return;
         }
         List<String> hot = new ArrayList<>();
+        List<String> listed = overview.stores().stream().map(ClusterState.Store::id).toList();
         for (ClusterState.Hot each : state.hot()) {
+            if (!overview.filter().isEmpty() && !listed.contains(each.store())) {
+                continue;
+            }
             hot.add(
                     SafeText.cell(paint.sanitize(each.region()), 14)
                             + SafeText.cell(paint.sanitize(each.store()), 11)
@@ -131,7 +172,7 @@ record TopPage(Settings settings, TopSample sample, Screen screen, Colors paint)
                 time());
     }
 
-    private static String number(double value) {
+    static String number(double value) {
         return String.format(Locale.ROOT, "%,.0f", value);
     }
 
@@ -154,27 +195,38 @@ record TopPage(Settings settings, TopSample sample, Screen screen, Colors paint)
         return lines;
     }
 
-    private void addStores(Sections page, TopControls controls, TopHistory history) {
-        List<ClusterState.Store> stores = new ArrayList<>(sample.state().stores());
-        // List the stores that need attention first, so that a small screen does not cut them off.
-        stores.sort(
-                Comparator.comparing((ClusterState.Store store) -> state(store).equals("Up"))
-                        .thenComparing(controls.order()));
-        long leaders =
-                Math.max(1, stores.stream().mapToLong(ClusterState.Store::leaders).max().orElse(0));
-        long regions =
-                Math.max(1, stores.stream().mapToLong(ClusterState.Store::regions).max().orElse(0));
-        int spare = Math.max(0, screen.width() - NARROW_COLUMNS);
-        int bar = Math.min(BAR_COLUMNS_MAX, BAR_COLUMNS + spare / 10);
+    private void addStores(Sections page, TopOverview overview, TopHistory history) {
+        List<ClusterState.Store> all = sample.stores();
+        List<ClusterState.Store> stores = overview.stores();
+        int selected = history == null ? -1 : overview.selected();
+        if (!overview.filter().isEmpty()) {
+            page.warning(
+                    "filter '%s': %s of %s stores; Esc clears it"
+                            .formatted(overview.filter().text(), stores.size(), all.size()));
+        }
+        if (selected >= 0) {
+            page.foot(paint.sanitize(sample.storeLine(stores.get(selected).id())));
+        }
+        long leaders = Math.max(1, max(all, ClusterState.Store::leaders));
+        long regions = Math.max(1, max(all, ClusterState.Store::regions));
+        int ids = (int) Math.max(ID_COLUMNS, 1 + max(all, store -> store.id().length()));
+        // Long ids take their columns from the three bars.
+        int spare = Math.max(0, screen.width() - NARROW_COLUMNS) - (ids - ID_COLUMNS);
+        int growth = spare < 0 ? Math.floorDiv(spare, 3) : spare / 10;
+        int bar = Math.max(1, Math.min(BAR_COLUMNS_MAX, BAR_COLUMNS + growth));
         int chart = (spare - 3 * (bar - BAR_COLUMNS)) / STORE_CHARTS.size();
         List<Metric> charts =
                 history == null || chart < STORE_CHART_COLUMNS_MIN ? List.of() : STORE_CHARTS;
         ColorScale ramp = new ColorScale(paint);
         List<String> lines = new ArrayList<>();
         for (ClusterState.Store store : stores) {
-            Colors.Style style = state(store).equals("Up") ? Colors.Style.GOOD : Colors.Style.BAD;
-            StringBuilder line = new StringBuilder(SafeText.cell(paint.sanitize(store.id()), 6));
-            line.append(paint.as(style, SafeText.cell(paint.sanitize(state(store)), 13)))
+            String state = sample.stateOf(store);
+            Colors.Style style = state.equals("Up") ? Colors.Style.GOOD : Colors.Style.BAD;
+            StringBuilder line =
+                    new StringBuilder(
+                            selected < 0 ? "" : TopCursor.marker(lines.size() == selected));
+            line.append(SafeText.cell(paint.sanitize(store.id()), ids))
+                    .append(paint.as(style, SafeText.cell(paint.sanitize(state), 13)))
                     .append(ramp.bar((double) store.leaders() / leaders, bar))
                     .append(SafeText.cell(" " + store.leaders(), 8))
                     .append(ramp.bar((double) store.regions() / regions, bar))
@@ -189,7 +241,17 @@ record TopPage(Settings settings, TopSample sample, Screen screen, Colors paint)
             }
             lines.add(line.toString().stripTrailing());
         }
-        StringBuilder title = new StringBuilder(SafeText.cell("STORE", 6));
+        String indent = selected < 0 ? "" : TopCursor.marker(false);
+        page.section(indent + storeTitle(ids, bar, charts, chart), 3, lines, Math.max(0, selected));
+    }
+
+    private static long max(
+            List<ClusterState.Store> all, ToLongFunction<ClusterState.Store> value) {
+        return all.stream().mapToLong(value).max().orElse(0);
+    }
+
+    private static String storeTitle(int ids, int bar, List<Metric> charts, int chart) {
+        StringBuilder title = new StringBuilder(SafeText.cell("STORE", ids));
         title.append(SafeText.cell("STATE", 13))
                 .append(SafeText.cell("LEADERS", bar + 8))
                 .append(SafeText.cell("REGIONS", bar + 8))
@@ -202,12 +264,7 @@ record TopPage(Settings settings, TopSample sample, Screen screen, Colors paint)
                     .append(name)
                     .append("  ");
         }
-        page.section(title.toString().stripTrailing(), 3, lines);
-    }
-
-    private String state(ClusterState.Store store) {
-        boolean evicted = store.state().equals("Up") && sample.evicted().contains(store.id());
-        return evicted ? "Up, evicted" : store.state();
+        return title.toString().stripTrailing();
     }
 
     static double usedShare(ClusterState.Store store) {

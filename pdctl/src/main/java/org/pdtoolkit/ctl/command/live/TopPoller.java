@@ -22,7 +22,9 @@ import org.pdtoolkit.ctl.client.MemberStates;
 import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.RegionQuorum;
+import org.pdtoolkit.ctl.client.SchedulingBlock;
 import org.pdtoolkit.ctl.client.StoreLiveness;
+import org.pdtoolkit.ctl.client.TemporarySettings;
 import org.pdtoolkit.ctl.client.TsoMeter;
 import org.pdtoolkit.ctl.command.live.TopSample.Alert;
 import org.pdtoolkit.ctl.command.live.TopSample.MemberRow;
@@ -43,11 +45,13 @@ final class TopPoller {
     private final PdClient client;
 
     private final TsoMeter meter;
+    private final TopTolerance tolerance;
     private List<MemberRow> known = List.of();
 
     TopPoller(Connection connection) {
         this.connection = connection;
         client = new PdClient(connection);
+        tolerance = new TopTolerance(client);
         meter = new TsoMeter(connection);
     }
 
@@ -77,7 +81,8 @@ final class TopPoller {
             Cancellation.check();
             alerts.add(new Alert(false, "alerts may be missing: " + e.getMessage()));
         }
-        return new TopSample(now(), state, null, known, rate, alerts, evicted);
+        return new TopSample(
+                now(), state, null, known, rate, alerts, evicted, tolerance.line(state));
     }
 
     private static LocalTime now() {
@@ -108,13 +113,19 @@ final class TopPoller {
         if (quorum.lost() > 0) {
             alerts.add(new Alert(true, SchedulingWaits.noQuorum(quorum) + "; run 'pdctl recover'"));
         }
-        for (Explanation.Finding stop : SchedulingStops.all(client, stores)) {
+        List<SchedulingBlock> blocks =
+                SchedulingStops.blocksInSettings(client, TemporarySettings.read(client));
+        for (Explanation.Finding stop : SchedulingStops.all(client, stores, blocks)) {
             alerts.add(new Alert(false, stop.reason()));
         }
-        if (!alerts.isEmpty()) {
-            // These conditions also stop every drain.
-            return;
+        // The conditions above also stop every drain.
+        if (alerts.isEmpty()) {
+            addStuckDrains(state, alerts);
         }
+        SchedulingStops.others(blocks).forEach(text -> alerts.add(new Alert(false, text)));
+    }
+
+    private void addStuckDrains(ClusterState state, List<Alert> alerts) {
         state.stores().stream()
                 .filter(store -> store.state().equals("Offline"))
                 .map(ClusterState.Store::id)
@@ -170,7 +181,7 @@ final class TopPoller {
                             .toList();
         }
         alerts.add(new Alert(true, "stores and regions are unknown: " + failure.getMessage()));
-        return new TopSample(now(), null, failure, rows, -1, alerts, Set.of());
+        return new TopSample(now(), null, failure, rows, -1, alerts, Set.of(), "");
     }
 
     /** Returns the given endpoints and those of the known members, in case the former are down. */

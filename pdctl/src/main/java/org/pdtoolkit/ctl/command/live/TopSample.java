@@ -7,12 +7,13 @@ import org.pdtoolkit.ctl.client.ClusterState;
 import org.pdtoolkit.ctl.client.CtlException;
 
 /**
- * The result of one poll of {@code top}. Nothing in it is carried over from an earlier poll.
+ * The result of one poll of {@code top}. Only the fault tolerance may come from an earlier poll.
  *
  * @param state {@code null} if the poll failed
  * @param failure {@code null} if the poll succeeded
  * @param tsoRate timestamps per second; negative if unknown
  * @param evicted the ids of the stores whose leaders are evicted
+ * @param tolerance the line of {@link TopTolerance}; empty if the poll failed
  */
 record TopSample(
         LocalTime time,
@@ -21,12 +22,38 @@ record TopSample(
         List<MemberRow> members,
         double tsoRate,
         List<Alert> alerts,
-        Set<String> evicted) {
+        Set<String> evicted,
+        String tolerance) {
 
     static final String HEALTHY = "healthy";
 
     /** The state of a member that is reachable while the cluster does not serve requests. */
     static final String RESPONDS = "responds";
+
+    /** Returns the stores; none if the poll failed. */
+    List<ClusterState.Store> stores() {
+        return state == null ? List.of() : state.stores();
+    }
+
+    String stateOf(ClusterState.Store store) {
+        boolean isEvicted = store.state().equals("Up") && evicted.contains(store.id());
+        return isEvicted ? "Up, evicted" : store.state();
+    }
+
+    /** Returns a store's state, address and labels. */
+    String describe(ClusterState.Store store) {
+        String labels = String.join(" ", store.labels());
+        return String.join("  ", stateOf(store), store.address(), labels).strip();
+    }
+
+    /** Returns a line about the store with this id, which need not be listed. */
+    String storeLine(String id) {
+        return stores().stream()
+                .filter(store -> store.id().equals(id))
+                .map(store -> "store " + id + "  " + describe(store))
+                .findFirst()
+                .orElse("store " + id);
+    }
 
     record MemberRow(String name, String state, String role, String priority, List<String> urls) {}
 

@@ -5,22 +5,21 @@ import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.ctl.cli.Action;
 import org.pdtoolkit.ctl.cli.CommandNode;
-import org.pdtoolkit.ctl.cli.Durations;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Poller;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.PeerView;
 
 /** {@code wait}: blocks a script until the cluster reaches a given state. */
 public final class WaitCommand {
-    private static final String LIMIT = "--limit";
     private static final Duration DEFAULT_LIMIT = Duration.ofMinutes(5);
     private static final String MEMBERS = "--members";
     private static final String CAUGHT_UP = "--caught-up";
-    private static final long PAUSE_MILLIS = 500;
 
     private WaitCommand() {}
 
@@ -54,18 +53,17 @@ public final class WaitCommand {
                                         "With --caught-up, pdctl connects to each"
                                                 + " member and checks that it has applied the log"
                                                 + " and loaded the regions."))
+                .with(RestartWait.node())
                 .with(SchedulingWaits.idleNode())
+                .with(BalanceWait.node())
                 .with(SchedulingWaits.storeNode());
     }
 
     /** Returns a subcommand that has the {@code --limit} option. */
     static CommandNode limited(String name, String summary, Action action, String example) {
-        return CommandNode.command(name, summary, action)
-                .option(
-                        LIMIT,
-                        "TIME",
-                        "maximum time to wait, default 5m",
-                        List.of("1m", "10m", "1h"))
+        return Poller.withLimit(
+                        CommandNode.command(name, summary, action),
+                        "maximum time to wait, default 5m")
                 .example(example);
     }
 
@@ -88,13 +86,20 @@ public final class WaitCommand {
         if (members.names().size() < expected) {
             return members.names().size() + " of " + expected + " members have joined";
         }
+        for (PeerView.Peer peer : PeerView.read(client).map(PeerView::peers).orElse(List.of())) {
+            if (peer.joining()) {
+                return peer.describeJoin();
+            }
+        }
         String health = client.get("get the member health", "/pd/api/v1/health").body();
         if (Json.parse(health) instanceof List<?> all) {
             for (Object member : all) {
                 if (!Json.text(member, "health").equals("true")) {
                     String name = Json.text(member, "name");
                     return name.isEmpty()
-                            ? "a member was added but has not started"
+                            ? "a member was added but has not started; start it, or remove it:"
+                                    + " pdctl member delete id "
+                                    + Json.text(member, "member_id")
                             : name + " is not healthy";
                 }
             }
@@ -133,47 +138,10 @@ public final class WaitCommand {
 
     /** Polls until the condition holds, and prints each new reason why it does not. */
     static void await(Invocation call, Condition condition) {
-        String limit = call.option(LIMIT);
-        Duration longest = limit == null ? DEFAULT_LIMIT : Durations.parse(LIMIT, limit);
         long start = System.nanoTime();
         PdClient client = call.failFastClient();
-        String told = "";
-        while (true) {
-            String missing = poll(client, condition);
-            if (missing.isEmpty()) {
-                call.success(Map.of("waited_ms", (System.nanoTime() - start) / 1_000_000));
-                return;
-            }
-            if (System.nanoTime() - start > longest.toNanos()) {
-                throw new CtlException(
-                        ExitCode.UNKNOWN_OUTCOME,
-                        "timed out: " + missing,
-                        "run 'pdctl doctor' to find the cause, or raise --limit");
-            }
-            if (!missing.equals(told)) {
-                call.note(missing);
-                told = missing;
-            }
-            client.pause(PAUSE_MILLIS);
-        }
-    }
-
-    /**
-     * Polls the condition once. An unreachable or leaderless cluster counts as not ready, because
-     * it may be restarting.
-     */
-    private static String poll(PdClient client, Condition condition) {
-        try {
-            return condition.missing(client);
-        } catch (CtlException e) {
-            boolean passes =
-                    e.exit() == ExitCode.CANNOT_CONNECT
-                            || e.exit() == ExitCode.NO_LEADER
-                            || e.exit() == ExitCode.UNKNOWN_OUTCOME;
-            if (!passes) {
-                throw e;
-            }
-            return e.exit() == ExitCode.NO_LEADER ? "there is no leader" : "PD is not responding";
-        }
+        new Poller(client, Poller.limit(call, DEFAULT_LIMIT), call::note)
+                .await(() -> condition.missing(client));
+        call.success(Map.of("waited_ms", (System.nanoTime() - start) / 1_000_000));
     }
 }

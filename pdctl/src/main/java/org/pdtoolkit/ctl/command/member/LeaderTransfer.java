@@ -190,7 +190,7 @@ final class LeaderTransfer {
         return unknownMember(name, members(call.client()));
     }
 
-    private static CtlException unknownMember(String name, Members members) {
+    static CtlException unknownMember(String name, Members members) {
         List<String> names = new java.util.ArrayList<>(members.names());
         Collections.sort(names);
         String nearest = ClosestMatch.to(name, names);

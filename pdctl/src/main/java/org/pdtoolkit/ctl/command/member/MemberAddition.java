@@ -1,6 +1,7 @@
 package org.pdtoolkit.ctl.command.member;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +16,9 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.PeerView;
 import org.pdtoolkit.ctl.client.ProtoMessage;
+import org.pdtoolkit.ctl.client.ServerProgram;
 
 /** {@code member add}: adds a member to the Raft group and prints how to start it. */
 final class MemberAddition {
@@ -41,24 +44,31 @@ final class MemberAddition {
                         "A new voter counts towards the quorum before it has"
                                 + " started. A learner does not, so a wrong URL does no"
                                 + " harm. Repeating the command before the member has"
-                                + " started prints the instructions again.")
+                                + " started prints the instructions again.",
+                        "A member that is started with join needs neither this command nor"
+                                + " 'member promote'. It adds itself as a learner, and becomes a"
+                                + " voter when it has caught up.")
                 .example(EXAMPLE);
     }
 
     private static void run(Invocation call) {
         String name = name(call.argument(0));
-        List<String> urls = peerUrls(call.argument(1));
+        List<String> urls = PeerUrls.parse(call.argument(1), EXAMPLE);
         boolean learner = call.flag(LEARNER);
         Membership before = Membership.read(call.client(), false);
+        List<PeerView.Peer> joiners = joiners(call.client(), before);
+        joiners.forEach(joiner -> checkJoiner(call, joiner, name, urls));
+        before = withoutFailed(before, joiners);
+        ServerProgram program = ServerProgram.of(call.client());
         Optional<Membership.Member> pending =
                 before.find(
                         m -> !m.started() && m.peerUrls().equals(urls) && m.learner() == learner);
         if (pending.isPresent()) {
             call.note("this member was already added and has not started; nothing was changed");
-            call.show(instructions(name, pending.get(), before));
+            call.show(instructions(program, name, pending.get(), before));
             return;
         }
-        before = Membership.read(call.client(), true);
+        before = withoutFailed(Membership.read(call.client(), true), joiners);
         before.members().forEach(member -> requireNoConflict(member, name, urls));
         String what = "add " + name + (learner ? " as a learner" : " as a voter");
         if (call.isDryRun()) {
@@ -73,7 +83,7 @@ final class MemberAddition {
                             + name
                             + " starts; "
                             + LEARNER
-                            + " avoids that");
+                            + " avoids that, and so does starting it with join alone");
         }
         GrpcDryRun.stopBefore(
                 call,
@@ -82,7 +92,41 @@ final class MemberAddition {
                 "{\"peerURLs\":" + Json.compact(urls) + ",\"isLearner\":" + learner + "}");
         ProtoMessage request = new ProtoMessage().with(2, learner ? 1 : 0);
         urls.forEach(url -> request.with(1, url));
-        call.show(instructions(name, add(call, what, request, before), before));
+        call.show(instructions(program, name, add(call, what, request, before), before));
+    }
+
+    /** Returns the learners that added themselves. Only pd-node 0.4.0 and later mark them. */
+    private static List<PeerView.Peer> joiners(PdClient client, Membership members) {
+        if (members.find(Membership.Member::learner).isEmpty()) {
+            return List.of();
+        }
+        return PeerView.read(client).map(PeerView::peers).orElse(List.of()).stream()
+                .filter(PeerView.Peer::joining)
+                .toList();
+    }
+
+    /** Rejects the addition if a joining learner has the name or a URL, or else mentions it. */
+    private static void checkJoiner(
+            Invocation call, PeerView.Peer joiner, String name, List<String> urls) {
+        if (joiner.name().equals(name) || !Collections.disjoint(joiner.storedUrls(), urls)) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "the learner at "
+                            + String.join(",", joiner.storedUrls())
+                            + " has this name or peer URL, and has not completed its join",
+                    "start it again with join, which needs no 'member add', or remove it: pdctl"
+                            + " member delete id "
+                            + joiner.id());
+        }
+        call.note(joiner.describeJoin());
+    }
+
+    /** Leaves out the learners of failed joins, which the server does not count either. */
+    private static Membership withoutFailed(Membership all, List<PeerView.Peer> joiners) {
+        List<String> failed =
+                joiners.stream().filter(peer -> !peer.connected()).map(PeerView.Peer::id).toList();
+        return new Membership(
+                all.members().stream().filter(m -> !failed.contains(m.id())).toList());
     }
 
     private static Membership.Member add(
@@ -99,7 +143,9 @@ final class MemberAddition {
                             ExitCode.REFUSED,
                             e.getMessage(),
                             "promote or delete the existing learner first; 'pdctl"
-                                    + " member list' shows it");
+                                    + " member list' shows it",
+                            null,
+                            e.serverCode());
                 }
                 if (!e.getMessage().contains("unhealthy cluster")
                         || System.nanoTime() - start > SETTLE_NANOS) {
@@ -146,7 +192,8 @@ final class MemberAddition {
         }
     }
 
-    private static Summary instructions(String name, Membership.Member added, Membership before) {
+    private static Summary instructions(
+            ServerProgram program, String name, Membership.Member added, Membership before) {
         List<String> join = new ArrayList<>();
         before.voters().forEach(voter -> join.addAll(voter.clientUrls()));
         Map<String, Object> config = new LinkedHashMap<>();
@@ -162,14 +209,19 @@ final class MemberAddition {
                                 + " with id "
                                 + MemberView.hex(added.id())
                                 + ".\n");
+        boolean unit = program == ServerProgram.PD_NODE;
         text.append(
-                "In /etc/pd-node/"
-                        + name
-                        + ".toml on its host, remove initial-cluster and set:\n\n");
+                unit
+                        ? "In /etc/pd-node/" + name + ".toml on its host"
+                        : "In the configuration of its pd-server");
+        text.append(", remove initial-cluster and set:\n\n");
         config.forEach(
                 (key, value) -> text.append("  " + key + " = " + Json.compact(value) + "\n"));
         text.append("\nSet client-urls and peer-urls too. Then, with an empty data directory:\n\n");
-        text.append("  sudo systemctl enable --now pd-node@" + name + "\n");
+        text.append(
+                unit
+                        ? "  sudo systemctl enable --now pd-node@" + name + "\n"
+                        : "  pd-server --config FILE\n");
         text.append(
                 added.learner()
                         ? "  pdctl member promote " + name + "\n"
@@ -197,33 +249,5 @@ final class MemberAddition {
                     "for example: " + EXAMPLE);
         }
         return text;
-    }
-
-    /** Returns the URLs in the server's order. */
-    private static List<String> peerUrls(String text) {
-        List<String> urls = List.of(text.split(",", -1));
-        for (String url : urls) {
-            if (!isPeerUrl(url)) {
-                throw CtlException.usage(
-                        "'"
-                                + url
-                                + "' is not a valid peer URL; expected http://HOST:PORT or"
-                                + " https://HOST:PORT, with a host that the other members can"
-                                + " reach",
-                        "for example: " + EXAMPLE);
-            }
-        }
-        return urls.stream().distinct().sorted().toList();
-    }
-
-    private static boolean isPeerUrl(String text) {
-        if (!text.matches("https?://([\\w.-]+|\\[[0-9A-Fa-f:.]+]):[1-9][0-9]{0,4}")) {
-            return false;
-        }
-        int colon = text.lastIndexOf(':');
-        String host = text.substring(text.indexOf("://") + 3, colon);
-        return Integer.parseInt(text.substring(colon + 1)) <= 65_535
-                && !host.equals("0.0.0.0")
-                && !host.equals("[::]");
     }
 }

@@ -26,8 +26,11 @@ public final class MemberCommand {
                 .with(MemberRemoval.node())
                 .with(priority())
                 .with(MemberList.node())
+                .with(MemberOkToStop.node())
                 .with(MemberAddition.node())
-                .with(MemberPromotion.node());
+                .with(MemberPromotion.node())
+                .with(MemberUpdate.node())
+                .with(MemberReload.node());
     }
 
     private static CommandNode showLeader() {

@@ -12,6 +12,7 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.PeerView;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 
 /**
@@ -72,6 +73,22 @@ record Membership(List<Member> members) {
                         .toList());
     }
 
+    /** Returns one member's own list, which may be out of date. */
+    static Membership of(PeerView view) {
+        return new Membership(
+                view.peers().stream()
+                        .map(
+                                peer ->
+                                        new Member(
+                                                peer.id(),
+                                                peer.name(),
+                                                peer.storedUrls(),
+                                                peer.clientUrls(),
+                                                peer.learner()))
+                        .sorted(Comparator.comparing(Member::name))
+                        .toList());
+    }
+
     /** Returns the ids of the members that PD reports as not responding. */
     static Set<String> unhealthyIds(PdClient client) {
         Set<String> ids = new HashSet<>();
@@ -115,6 +132,24 @@ record Membership(List<Member> members) {
                     "add another member first with 'pdctl member add'");
         }
         requireQuorum("removal", rest, rest.size(), unhealthy);
+    }
+
+    /** Throws if the others have no quorum while the member is not reachable at its new URLs. */
+    void checkUpdate(Member moving, Set<String> unhealthy) {
+        List<Member> voters = voters();
+        long others =
+                voters.stream()
+                        .filter(voter -> !voter.equals(moving) && !unhealthy.contains(voter.id()))
+                        .count();
+        if (!moving.learner() && voters.size() > 1 && 2 * others <= voters.size()) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    ("the update would cost the quorum: %s does not run at the new URLs, and only"
+                                    + " %d of %d voters would be healthy")
+                            .formatted(moving.label(), others, voters.size()),
+                    "restart the member at its new address first, then run 'pdctl member update"
+                            + " --all' with all client URLs in -u");
+        }
     }
 
     private static void requireQuorum(

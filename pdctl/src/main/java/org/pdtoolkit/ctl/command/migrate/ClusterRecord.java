@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.ctl.client.ClusterConfig;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.LeaderRpc;
 import org.pdtoolkit.ctl.client.ProtoMessage;
@@ -20,7 +21,16 @@ final class ClusterRecord {
     static final String TIMESTAMP = "timestamp";
     static final String ID = "id";
     static final String SAFE_POINTS = "safe points";
+    static final String MEMBERS = "members";
+
+    /** The peer URLs of each member that has not published its client URLs yet. */
+    static final String UNSTARTED = "unstarted members";
+
+    /** The bounds of the key ranges that have no route. */
+    static final String ROUTES = "routes";
+
     static final String SETTINGS = "settings";
+    static final String SCHEDULERS = "schedulers";
     static final String SCHEDULER_SETTINGS = "scheduler settings";
 
     private static final String API = "/pd/api/v1/";
@@ -37,12 +47,14 @@ final class ClusterRecord {
     static Map<String, Object> read(LiveCluster cluster) {
         Map<String, Object> record = new LinkedHashMap<>();
         record.put(CLUSTER_ID, new Json.Num(cluster.id()));
+        List<?> members = Json.list(cluster.get(API + "members"), "members");
         record.put(
-                "members",
+                MEMBERS,
                 index(
-                        Json.list(cluster.get(API + "members"), "members"),
+                        started(members),
                         "name",
                         member -> pick(member, "client_urls", "peer_urls", "leader_priority")));
+        record.put(UNSTARTED, unstarted(members));
         record.put("stores", stores(cluster));
         record.put("rules", rules(cluster));
         record.put(
@@ -51,7 +63,7 @@ final class ClusterRecord {
                         cluster.list(API + "config/region-label/rules"),
                         "id",
                         rule -> pick(rule, "index", "labels", "rule_type", "data")));
-        record.put(SETTINGS, settings(cluster.config()));
+        record.put(SETTINGS, ClusterConfig.settings(cluster.config()));
         schedulers(cluster, record);
         record.put("keyspaces", keyspaces(cluster));
         record.put(
@@ -61,6 +73,7 @@ final class ClusterRecord {
                         "name",
                         ClusterRecord::resourceGroup));
         record.put(SAFE_POINTS, safePoints(cluster.find(API + "gc/safepoint")));
+        record.put(ROUTES, Routes.missing(cluster).bounds());
         ProtoMessage timestamp =
                 LeaderRpc.call(
                                 cluster.client(),
@@ -81,23 +94,15 @@ final class ClusterRecord {
         return record;
     }
 
-    /** Returns the cluster-wide settings of a configuration by their dotted names. */
-    static Map<String, Object> settings(Object config) {
-        Map<String, Object> settings = new TreeMap<>();
-        for (String section :
-                List.of("schedule", "replication", "replication-mode", "pd-server", "keyspace")) {
-            addFields(settings, section, Json.field(config, section));
-        }
-        // Stores and schedulers have their own sections, and pd-server chooses the Dashboard's
-        // host.
-        List.of(
-                        "schedule.store-limit",
-                        "schedule.schedulers-v2",
-                        "schedule.schedulers-payload",
-                        "pd-server.dashboard-address")
-                .forEach(settings::remove);
-        settings.putAll(pick(config, "cluster-version", "label-property"));
-        return settings;
+    private static List<?> started(List<?> members) {
+        return members.stream().filter(one -> !Json.list(one, "client_urls").isEmpty()).toList();
+    }
+
+    private static List<?> unstarted(List<?> members) {
+        return members.stream()
+                .filter(one -> Json.list(one, "client_urls").isEmpty())
+                .map(one -> Json.list(one, "peer_urls"))
+                .toList();
     }
 
     private static Map<String, Object> stores(LiveCluster cluster) {
@@ -153,7 +158,7 @@ final class ClusterRecord {
                     name,
                     cluster.find(API + "scheduler-config/" + ApiCommands.segment(name) + "/list"));
         }
-        record.put("schedulers", names);
+        record.put(SCHEDULERS, names);
         record.put(SCHEDULER_SETTINGS, settings);
     }
 

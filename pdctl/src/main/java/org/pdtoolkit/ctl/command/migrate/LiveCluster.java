@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.client.ClusterConfig;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
@@ -13,6 +14,7 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.MemberStates;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
+import org.pdtoolkit.ctl.client.ServerProgram;
 
 /** Reads a running cluster of either program, and caches the responses. */
 final class LiveCluster {
@@ -20,9 +22,14 @@ final class LiveCluster {
     private final Map<String, Object> responses = new HashMap<>();
     private MemberStates states;
     private Object config;
+    private ServerProgram program;
 
     LiveCluster(Invocation call) {
-        this.client = call.client();
+        this(call.client());
+    }
+
+    LiveCluster(PdClient client) {
+        this.client = client;
     }
 
     PdClient client() {
@@ -34,13 +41,23 @@ final class LiveCluster {
         return Json.text(Json.field(get("/pd/api/v1/members"), "header"), "cluster_id");
     }
 
-    /** Tests for an endpoint that only pd-node has, because the announced version is a setting. */
     boolean isPdNode() {
-        return find("/pd/api/v1/members/elections") != null;
+        return program() == ServerProgram.PD_NODE;
     }
 
-    String program() {
-        return isPdNode() ? "pd-node" : "pd-server";
+    ServerProgram program() {
+        if (program == null) {
+            program = ServerProgram.of(client);
+        }
+        return program;
+    }
+
+    /**
+     * Returns the version that the cluster announces, or an empty string if it is not a release.
+     */
+    String version() {
+        String version = Json.text(find("/pd/api/v1/version"), "version");
+        return version.matches("v?\\d+\\.\\d+\\.\\d+") ? version : "";
     }
 
     /** Returns the members, sorted by name. */
@@ -98,12 +115,7 @@ final class LiveCluster {
 
     Object get(String path) {
         return responses.computeIfAbsent(
-                path, key -> parse(client.get("get " + path, path).body()));
-    }
-
-    /** Parses a response. PD sends plain text with status 200 for a scheduler without settings. */
-    private static Object parse(String body) {
-        return body.strip().equals("not implements") ? null : Json.parse(body);
+                path, key -> ClusterConfig.parse(client.get("get " + path, path).body()));
     }
 
     /** Returns {@code null} if the server lacks the endpoint, or no store has joined yet. */

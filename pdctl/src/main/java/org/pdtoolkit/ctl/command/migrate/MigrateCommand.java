@@ -39,30 +39,68 @@ public final class MigrateCommand {
                                 .argument("FILE", "the JSON file to create or replace")
                                 .about("Allocates one timestamp and one id.")
                                 .example("pdctl migrate record before.json"))
-                .with(
-                        CommandNode.command(
-                                        "verify",
-                                        "Compares the cluster with its state before a move.",
-                                        MigrateCommand::verify)
-                                .argument("FILE", "the file from 'migrate record'")
-                                .option("--wait", "DURATION", "repeat while there are differences")
-                                .about(
-                                        "The cluster id, members, stores, rules,"
-                                                + " settings, schedulers,"
-                                                + " keyspaces and resource groups must be equal."
-                                                + " Safe points,"
-                                                + " timestamps and ids must not have gone back."
-                                                + " Allocates one"
-                                                + " timestamp and one id. Exits with 9 if"
-                                                + " anything differs.")
-                                .example("pdctl migrate verify before.json"))
+                .with(verifyNode())
                 .with(
                         CommandNode.command(
                                         "leader",
                                         "Prints the confirmed Raft leader, for the"
                                                 + " script from 'plan'.",
                                         MigrateCommand::leader)
-                                .hidden());
+                                .hidden())
+                .with(saveRegionsNode())
+                .with(loadRegionsNode())
+                .with(checkDiscardNode());
+    }
+
+    private static CommandNode verifyNode() {
+        return CommandNode.command(
+                        "verify",
+                        "Compares the cluster with its state before a move.",
+                        MigrateCommand::verify)
+                .argument("FILE", "the file from 'migrate record'")
+                .option("--wait", "DURATION", "repeat while there are differences")
+                .about(
+                        "The cluster id, members, stores, rules, settings, schedulers, keyspaces"
+                                + " and resource groups must be equal. Safe points, timestamps and"
+                                + " ids must not have gone back. Every key that had a region with"
+                                + " a leader must have one again. Allocates one timestamp and one"
+                                + " id. Exits with 9 if anything differs.")
+                .example("pdctl migrate verify before.json");
+    }
+
+    private static CommandNode saveRegionsNode() {
+        return CommandNode.command(
+                        "save-regions",
+                        "Saves the regions and their leaders, for the script from 'plan'.",
+                        RegionTransfer::save)
+                .argument("FILE", "the file to create or replace")
+                .hidden();
+    }
+
+    private static CommandNode loadRegionsNode() {
+        return CommandNode.command(
+                        "load-regions",
+                        "Sends saved regions to the leader, for the script from 'plan'.",
+                        call -> RegionTransfer.load(call, waitNanos(call)))
+                .argument("FILE", "the file from 'migrate save-regions'")
+                .option("--wait", "DURATION", "how long to wait for a leader and for the routes")
+                .about("Exits with 9 if the cluster serves, but some of the routes are missing.")
+                .hidden();
+    }
+
+    private static CommandNode checkDiscardNode() {
+        return CommandNode.command(
+                        "check-discard",
+                        "Checks that new members never had a leader, for the script from 'plan'.",
+                        DiscardCheck::run)
+                .argument("DIR", "the directory with the members' data")
+                .varargs("NAME", "the names of all members")
+                .hidden();
+    }
+
+    private static long waitNanos(Invocation call) {
+        String wait = call.option("--wait");
+        return wait == null ? 0 : Durations.parse("--wait", wait).toNanos();
     }
 
     private static CommandNode checkNode() {
@@ -130,7 +168,7 @@ public final class MigrateCommand {
 
     private static void verify(Invocation call) {
         String wait = call.option("--wait");
-        long waitNanos = wait == null ? 0 : Durations.parse("--wait", wait).toNanos();
+        long waitNanos = waitNanos(call);
         String file = UserFiles.expandHome(call, call.argument(0));
         Object before = Json.parse(JsonFile.read(file).text());
         if (!ClusterRecord.isRecord(before)) {
@@ -171,7 +209,7 @@ public final class MigrateCommand {
         LiveCluster cluster = new LiveCluster(call);
         MemberStates.Member leader = cluster.confirmedLeader();
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("program", cluster.program());
+        fields.put("program", cluster.program().toString());
         fields.put("cluster_id", cluster.id());
         fields.put("leader", leader.name());
         fields.put("term", leader.status().term());

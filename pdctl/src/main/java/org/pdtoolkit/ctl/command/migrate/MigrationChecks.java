@@ -11,11 +11,14 @@ import org.pdtoolkit.ctl.cli.Resources;
 import org.pdtoolkit.ctl.cli.ShellCommands;
 import org.pdtoolkit.ctl.cli.Sizes;
 import org.pdtoolkit.ctl.client.Cancellation;
+import org.pdtoolkit.ctl.client.ClusterConfig;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.MemberStates;
 import org.pdtoolkit.ctl.client.ProtoMessage;
+import org.pdtoolkit.ctl.client.StoreMaintenance;
+import org.pdtoolkit.ctl.client.TemporarySettings;
 
 /** The checks of {@code migrate check}. A failed check blocks the move; a warning names a loss. */
 final class MigrationChecks {
@@ -47,11 +50,16 @@ final class MigrationChecks {
         check("members", this::members, "all members are healthy voters");
         check("jobs", this::jobs, "no BR, Lightning or recovery is running");
         check("stores", this::stores, "no store is being removed");
+        check("routes", this::routes, Routes.COMPLETE);
         check("features", this::features, "no feature is in use that cannot be moved");
-        if (!back) {
+        if (back) {
+            check("gc-hold", this::gcHold, "the GC safe point is not withheld");
+        } else {
             check("schedulers", this::schedulers, "pd-node has every scheduler in use");
             check("settings", this::settings, "pd-node has every setting that was changed");
             check("size", () -> size(heapBytes), "");
+            check("version", this::version, "");
+            check("upgrades", this::upgrades, "the members do not run from TiUP's directories");
         }
         check("losses", () -> losses(back), "");
         return report;
@@ -104,12 +112,17 @@ final class MigrationChecks {
                 report.failed("jobs", "BR or Lightning holds the GC safe point " + service, wait);
             }
         }
-        List<String> temporary = cluster.keys("/config/ttl/");
-        if (!temporary.isEmpty()) {
+        TemporarySettings temporary = TemporarySettings.read(cluster.client());
+        if (temporary.failure() != null) {
+            throw temporary.failure();
+        }
+        List<String> names =
+                temporary.entries().stream().map(TemporarySettings.Entry::name).toList();
+        if (!names.isEmpty()) {
             report.failed(
                     "jobs",
                     "settings with a TTL are in effect, as during BR or Lightning: "
-                            + String.join(", ", temporary).replace("/config/ttl/", ""),
+                            + String.join(", ", names),
                     wait);
         }
         for (Object rule : cluster.list(API + "config/region-label/rules")) {
@@ -138,7 +151,27 @@ final class MigrationChecks {
         return Json.text(label, "key").equals("schedule") && !Json.text(label, "ttl").isEmpty();
     }
 
+    private void gcHold() {
+        if (Json.text(cluster.find(API + "gc/hold"), "held").equals("true")) {
+            report.failed(
+                    "gc-hold",
+                    "the GC safe point is withheld after a restore or force-new-cluster; pd-server"
+                            + " would return an old one, on which TiKV panics",
+                    "wait until GC has advanced the safe point, or end the hold",
+                    shell.pdctl("doctor"));
+        }
+    }
+
     private void stores() {
+        // The two programs keep a maintenance in different records.
+        for (long store : StoreMaintenance.of(cluster.client()).list().keySet()) {
+            String id = Long.toUnsignedString(store);
+            report.failed(
+                    "stores",
+                    "store " + id + " is in maintenance",
+                    "finish the work on the store, and end its maintenance",
+                    shell.pdctl("store maintenance end", id));
+        }
         for (Object item : Json.list(cluster.find(API + "stores"), "stores")) {
             Object store = Json.field(item, "store");
             if (Json.text(store, "state_name").equals("Offline")) {
@@ -151,6 +184,54 @@ final class MigrationChecks {
                         shell.pdctl("wait store", id, "Tombstone"));
             }
         }
+    }
+
+    private void routes() {
+        KeyRanges missing = Routes.missing(cluster);
+        if (!missing.isEmpty()) {
+            report.warning(
+                    "routes",
+                    Routes.describe(missing),
+                    "wait until the stores have reported; a move neither carries nor awaits these"
+                            + " routes");
+        }
+    }
+
+    private void version() {
+        String version = cluster.version().isEmpty() ? "TiDB's version" : cluster.version();
+        boolean automatic = !cluster.version().isEmpty() && !isTiup();
+        String text = "TiDB Lightning 8 rejects pd-node unless announced-version is set";
+        if (automatic) {
+            report.ok("version", text + "; the script from 'plan --unit' sets it to " + version);
+        } else {
+            report.warning(
+                    "version",
+                    text,
+                    "set announced-version to "
+                            + version
+                            + (isTiup()
+                                    ? " under server_configs.pd with 'tiup cluster edit-config',"
+                                            + " and run 'tiup cluster reload' with -R pd"
+                                    : " in /etc/pd-node/NAME.toml, which 'rehearse' writes"));
+        }
+    }
+
+    private void upgrades() {
+        if (isTiup()) {
+            report.warning(
+                    "upgrades",
+                    "if TiUP manages this cluster: 'tiup cluster upgrade' reinstalls pd-server,"
+                            + " which cannot start on pd-node's data",
+                    "for a rolling upgrade, run 'migrate.sh back', upgrade, and run 'migrate.sh"
+                            + " move'; or upgrade offline and patch again");
+        }
+    }
+
+    /** Recognizes TiUP's layout, in which each member has its own directory with a bin in it. */
+    private boolean isTiup() {
+        return Json.list(cluster.get(API + "members"), "members").stream()
+                .map(member -> Json.text(member, "deploy_path"))
+                .anyMatch(path -> path.matches("/.+/bin") && !path.matches("/usr(/local)?/bin"));
     }
 
     private void features() {
@@ -197,6 +278,12 @@ final class MigrationChecks {
     }
 
     private void schedulers() {
+        if (cluster.list(API + "schedulers").isEmpty()) {
+            report.warning(
+                    "schedulers",
+                    "not checked: pd-server lists none until it starts scheduling",
+                    "wait until the stores have reported to this leader, at most 5 minutes");
+        }
         for (Object name : cluster.list(API + "schedulers")) {
             // The name of a scatter-range scheduler ends with the name of its range.
             String type =
@@ -213,8 +300,8 @@ final class MigrationChecks {
     }
 
     private void settings() {
-        Map<String, Object> defaults = ClusterRecord.settings(cluster.get(API + "config/default"));
-        ClusterRecord.settings(cluster.config())
+        Map<String, Object> defaults = ClusterConfig.settings(cluster.get(API + "config/default"));
+        ClusterConfig.settings(cluster.config())
                 .forEach(
                         (name, value) -> {
                             boolean known =

@@ -126,6 +126,11 @@ final class MigrationScript {
             if (Files.isRegularFile(path)) {
                 return path.toString();
             }
+            if (Files.exists(path)) {
+                throw CtlException.usage(
+                        name + " is not a regular file",
+                        "the script reads it when it runs, so pass a file instead of a pipe");
+            }
         } catch (InvalidPathException e) {
             // Reported below, like a missing file.
         }
@@ -185,6 +190,11 @@ final class MigrationScript {
     /** Returns the lines of pd-node's configuration file, each as a word for the shell. */
     private String nodeConfig(Object config) {
         Object defaults = cluster.get("/pd/api/v1/config/default");
+        String version = cluster.version();
+        String announced =
+                version.isEmpty()
+                        ? ""
+                        : " \\\n    " + quoted("announced-version = " + Json.compact(version));
         return Stream.concat(
                         ADDRESS_KEYS.stream(),
                         CHANGED_KEYS.stream()
@@ -195,7 +205,7 @@ final class MigrationScript {
                 .filter(key -> at(config, key) != null)
                 // JSON's strings, numbers and lists are also valid in TOML.
                 .map(key -> quoted(key.replace("-v2", "") + " = " + Json.compact(at(config, key))))
-                .collect(Collectors.joining(" \\\n    "));
+                .collect(Collectors.joining(" \\\n    ", "", announced));
     }
 
     private static Object at(Object tree, String dottedKey) {

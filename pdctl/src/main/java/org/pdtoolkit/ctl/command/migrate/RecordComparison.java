@@ -33,10 +33,37 @@ final class RecordComparison {
             switch (section) {
                 case ClusterRecord.CLUSTER_ID -> number(section, 0, "is still");
                 case ClusterRecord.TIMESTAMP, ClusterRecord.ID -> number(section, 1, "went up to");
+                case ClusterRecord.ROUTES -> routes();
+                case ClusterRecord.UNSTARTED -> unstartedMembers();
                 default -> items(section);
             }
         }
         return report;
+    }
+
+    /** Requires a route for every key, except for those that had none before the move. */
+    private void routes() {
+        KeyRanges missing = KeyRanges.of(Json.list(after, ClusterRecord.ROUTES));
+        KeyRanges lost = missing.without(KeyRanges.of(Json.list(before, ClusterRecord.ROUTES)));
+        if (!lost.isEmpty()) {
+            report.failed(ClusterRecord.ROUTES, Routes.describe(lost), Routes.NEXT_STEP);
+        } else if (!missing.isEmpty()) {
+            report.warning(
+                    ClusterRecord.ROUTES,
+                    "as before the move, " + Routes.describe(missing),
+                    Routes.NEXT_STEP);
+        } else {
+            report.ok(ClusterRecord.ROUTES, Routes.COMPLETE);
+        }
+    }
+
+    private void unstartedMembers() {
+        for (Object urls : Json.list(after, ClusterRecord.UNSTARTED)) {
+            report.warning(
+                    ClusterRecord.MEMBERS,
+                    "the member at " + Json.compact(urls) + " has not joined yet",
+                    "start the member; after a move, run the script again to do so");
+        }
     }
 
     private void number(String name, int expectedSign, String verb) {
@@ -55,6 +82,14 @@ final class RecordComparison {
     private void items(String section) {
         Map<?, ?> old = Json.field(before, section) instanceof Map<?, ?> map ? map : Map.of();
         Map<?, ?> now = (Map<?, ?>) after.get(section);
+        if (section.equals(ClusterRecord.SCHEDULERS) && old.isEmpty() && !now.isEmpty()) {
+            report.warning(
+                    section,
+                    "not compared: the record has none, as when pd-server had not started"
+                            + " scheduling",
+                    "check them with 'pdctl scheduler show'");
+            return;
+        }
         Set<String> names = new TreeSet<>();
         old.keySet().forEach(name -> names.add(name.toString()));
         now.keySet().forEach(name -> names.add(name.toString()));
@@ -62,6 +97,10 @@ final class RecordComparison {
         if (section.equals(ClusterRecord.SETTINGS)
                 || section.equals(ClusterRecord.SCHEDULER_SETTINGS)) {
             names.removeIf(name -> !old.containsKey(name) || !now.containsKey(name));
+        }
+        if (section.equals(ClusterRecord.MEMBERS)) {
+            List<?> unstarted = Json.list(after, ClusterRecord.UNSTARTED);
+            names.removeIf(name -> unstarted.contains(Json.list(old.get(name), "peer_urls")));
         }
         boolean safePoints = section.equals(ClusterRecord.SAFE_POINTS);
         List<String> differences = new ArrayList<>();
@@ -71,7 +110,12 @@ final class RecordComparison {
                             ? holds(old.get(name), now.get(name))
                             : old.containsKey(name) == now.containsKey(name)
                                     && equal(old.get(name), now.get(name));
-            if (!same) {
+            if (!same && isProvisional(name, old.get(name), now.get(name))) {
+                report.warning(
+                        section,
+                        name + " was " + text(old.get(name)) + " and is " + text(now.get(name)),
+                        "expected until scheduling starts, once the stores have reported");
+            } else if (!same) {
                 differences.add(
                         name + " was " + text(old.get(name)) + " and is " + text(now.get(name)));
             }
@@ -91,6 +135,17 @@ final class RecordComparison {
                     (differences.size() - SHOWN_MAX) + " more differences",
                     "for all of them, run 'migrate record' again and compare the two files");
         }
+    }
+
+    /** Until it first runs, the hot region scheduler lists substitutes for query and cpu. */
+    private static boolean isProvisional(String name, Object old, Object now) {
+        return name.matches("balance-hot-region-scheduler\\..*-priorities")
+                && usesNewerLoad(old) != usesNewerLoad(now);
+    }
+
+    private static boolean usesNewerLoad(Object priorities) {
+        return priorities instanceof List<?> list
+                && (list.contains("query") || list.contains("cpu"));
     }
 
     /** Returns whether a safe point has not gone back, or was free to disappear. */

@@ -1,59 +1,57 @@
 package org.pdtoolkit.ctl.command.recover;
 
+import java.util.List;
 import java.util.Locale;
 import org.pdtoolkit.ctl.client.MemberStates.Role;
+import org.pdtoolkit.ctl.client.NoResponse.Evidence;
+import org.pdtoolkit.ctl.command.recover.Observations.Log;
 
 /**
- * What is known about one member.
+ * What is known about one entry of a member list.
  *
- * @param name the member's name, or its id if it has never started
- * @param host the host for ssh; empty if unknown
- * @param clientUrl empty if the member has never started
- * @param log {@code null} if the member is unreachable and its directory was not inspected
- * @param problem why the member is unreachable; otherwise empty
+ * @param unit has the member's id as its name if the member was added and has never started
+ * @param address the client URL at which the member responds; otherwise empty
+ * @param movedTo the member's configured peer URLs if they differ from the stored ones
+ * @param log {@code null} if the member has no data, or is unreachable and was not inspected
+ * @param evidence whether a process runs at the member's addresses
+ * @param problem why the member is unreachable or its role unknown; otherwise empty
  */
 record Node(
-        String name,
-        String host,
-        String clientUrl,
+        String id,
+        Unit unit,
+        String address,
         boolean learner,
         Role role,
+        List<String> movedTo,
         Log log,
+        Evidence evidence,
         String problem) {
 
-    /**
-     * The end of a member's Raft log.
-     *
-     * @param lastTerm the term of the last entry; 0 if the member reports only its commit index
-     */
-    record Log(long lastTerm, long lastIndex, long commitIndex) {
-        boolean exact() {
-            return lastTerm > 0;
-        }
-
-        String text() {
-            return exact()
-                    ? "term " + lastTerm + ", index " + lastIndex
-                    : "commit index " + commitIndex;
-        }
+    String name() {
+        return unit.name();
     }
 
     boolean reachable() {
         return role != Role.UNREACHABLE;
     }
 
+    boolean moved() {
+        return !movedTo.isEmpty();
+    }
+
     boolean started() {
-        return !clientUrl.isEmpty();
+        return !name().equals(id);
+    }
+
+    /** Returns whether the member may be running in a state that pdctl cannot read. */
+    boolean unverified() {
+        return role == Role.UNKNOWN || !reachable() && evidence == Evidence.RUNNING;
     }
 
     String state() {
         if (!reachable() && log != null) {
             return "stopped";
         }
-        return role.name().toLowerCase(Locale.ROOT);
-    }
-
-    Unit unit() {
-        return new Unit(name, host);
+        return role == Role.UNCONFIRMED ? "unknown" : role.name().toLowerCase(Locale.ROOT);
     }
 }

@@ -1,12 +1,21 @@
 package org.pdtoolkit.ctl.command.recover;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.pdtoolkit.ctl.cli.Durations;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.MemberIdentity.History;
+import org.pdtoolkit.ctl.client.ServerProgram;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.render.Screen;
@@ -14,12 +23,12 @@ import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.View;
 
 /** The result of {@code recover}: the situation, the members, and the steps with their commands. */
-final class Plan implements View {
+public final class Plan implements View {
     private static final int WIDTH_MAX = 100;
     private static final String INDENT = "   ";
 
     /** The situations, from the least to the most severe. */
-    enum Situation {
+    public enum Situation {
         HEALTHY(ExitCode.OK),
         MEMBERS_MISSING(ExitCode.PARTIAL),
         REGIONS_UNCONFIRMED(ExitCode.PARTIAL),
@@ -39,7 +48,19 @@ final class Plan implements View {
         }
     }
 
-    enum State {
+    /** The circumstances that shape the steps, in addition to the situation. */
+    public enum Finding {
+        SEVERAL_HISTORIES,
+        /** No step changes anything, because only the operator can choose among the histories. */
+        DECISION_NEEDED,
+        /** An empty cluster was bootstrapped beside a member with data. */
+        EMPTY_CLUSTER,
+        MEMBERS_MOVED,
+        /** Members that may be running block an irreversible step. */
+        UNVERIFIED_MEMBERS
+    }
+
+    public enum State {
         DONE(Colors.Style.GOOD),
         /** The cluster is working on the step, and {@code --wait} waits for it. */
         WAITING(Colors.Style.WARNING),
@@ -57,17 +78,51 @@ final class Plan implements View {
         }
     }
 
-    record Step(State state, String text, List<String> commands) {}
+    /** A step. Its commands carry out its actions; the steps for regions have only commands. */
+    public record Step(State state, String text, List<String> commands, List<Action> actions) {}
 
-    private final List<Node> nodes;
+    private final List<Cluster> clusters;
+    private final Instant now;
+    private final ActionCommands shell;
     private final List<String> warnings = new ArrayList<>();
     private final List<Step> steps = new ArrayList<>();
+    private final Set<Finding> findings = EnumSet.noneOf(Finding.class);
+    private List<Node> nodes = List.of();
     private Situation situation = Situation.HEALTHY;
     private String summary = "Nothing to recover.";
-    private String check = "";
+    private RecoverOptions next = RecoverOptions.NONE;
 
-    Plan(List<Node> nodes) {
-        this.nodes = nodes;
+    Plan(List<Cluster> clusters, Instant now, ActionCommands shell) {
+        this.clusters = clusters;
+        this.now = now;
+        this.shell = shell;
+    }
+
+    /** Sets the cluster that the steps and the member table refer to. */
+    void workOn(Cluster cluster) {
+        nodes = cluster.nodes();
+    }
+
+    /** Returns the client URLs at which the members of that cluster respond. */
+    List<String> addresses() {
+        return nodes.stream().filter(Node::reachable).map(Node::address).toList();
+    }
+
+    /** Returns a word for file names that distinguishes this plan from earlier ones. */
+    String tag() {
+        return Long.toString(now.getEpochSecond());
+    }
+
+    String pdctl(String words) {
+        return shell.pdctl().apply(words);
+    }
+
+    boolean isPdServer() {
+        return shell.program() == ServerProgram.PD_SERVER;
+    }
+
+    void note(Finding finding) {
+        findings.add(finding);
     }
 
     /** Records a problem. The most severe one becomes the situation. */
@@ -87,19 +142,45 @@ final class Plan implements View {
     }
 
     void step(State state, String text, List<String> commands) {
-        steps.add(new Step(state, text, commands));
+        steps.add(new Step(state, text, commands, List.of()));
     }
 
-    /** Sets the command that checks the steps and shows the following ones. */
-    void check(String command) {
-        check = command;
+    void act(State state, String text, List<? extends Action> actions) {
+        if (isPdServer() && actions.stream().anyMatch(Action.Inspect.class::isInstance)) {
+            // Only pd-node's data directories can be inspected.
+            return;
+        }
+        List<String> commands = actions.stream().flatMap(a -> shell.of(a).stream()).toList();
+        steps.add(new Step(state, text, commands, List.copyOf(actions)));
     }
 
-    Situation situation() {
+    /** Sets the members that the check of the steps waits for. */
+    void check(List<Unit> rejoin) {
+        next = new RecoverOptions(List.of(), List.of(), rejoin, null, Map.of());
+    }
+
+    private String check() {
+        return pdctl("recover") + next.flags() + " --wait 5m";
+    }
+
+    /** Returns the options of the run that checks the steps and shows the following ones. */
+    public RecoverOptions next() {
+        return next;
+    }
+
+    public Situation situation() {
         return situation;
     }
 
-    List<Step> steps(State state) {
+    public Set<Finding> findings() {
+        return Collections.unmodifiableSet(findings);
+    }
+
+    public List<Step> steps() {
+        return List.copyOf(steps);
+    }
+
+    public List<Step> steps(State state) {
         return steps.stream().filter(step -> step.state() == state).toList();
     }
 
@@ -123,6 +204,9 @@ final class Plan implements View {
     private String text(int width, Colors paint) {
         StringBuilder out = new StringBuilder();
         out.append(paint.as(Colors.Style.HEADING, wrap(summary, width))).append('\n');
+        for (Cluster cluster : clusters.size() > 1 ? clusters : List.<Cluster>of()) {
+            out.append('\n').append(wrap(describe(cluster), width)).append('\n');
+        }
         if (!nodes.isEmpty()) {
             out.append('\n').append(table().text(width, paint));
         }
@@ -139,9 +223,31 @@ final class Plan implements View {
             step.commands().forEach(command -> out.append(commandLine(command)));
         }
         if (situation != Situation.HEALTHY) {
-            out.append("\nThen check the result:\n").append(commandLine(check));
+            out.append("\nThen check the result:\n").append(commandLine(check()));
         }
         return out.toString();
+    }
+
+    private String describe(Cluster cluster) {
+        History history = cluster.history();
+        List<String> facts = new ArrayList<>();
+        if (!history.id().isEmpty()) {
+            String from = history.predecessor().isEmpty() ? "" : " from " + history.predecessor();
+            facts.add(history.origin() + from);
+        }
+        if (history.started() != null) {
+            long seconds = Math.max(1, Duration.between(history.started(), now).toSeconds());
+            long days = TimeUnit.SECONDS.toDays(seconds);
+            String age = Durations.format(TimeUnit.SECONDS.toNanos(seconds));
+            facts.add("begun " + (days > 1 ? days + " days" : age) + " ago");
+        }
+        if (cluster.service() == Observations.Service.EMPTY) {
+            facts.add("no stores");
+        }
+        facts.add(cluster.hasQuorum() ? "SERVES" : "no quorum");
+        return "- %s (%s): %s"
+                .formatted(
+                        cluster.group().label(), String.join(", ", facts), cluster.group().found());
     }
 
     private static String commandLine(String command) {
@@ -188,7 +294,23 @@ final class Plan implements View {
         tree.put("members", nodes.stream().map(Plan::tree).toList());
         tree.put("warnings", warnings);
         tree.put("steps", steps.stream().map(Plan::tree).toList());
-        tree.put("check", situation == Situation.HEALTHY ? "" : check);
+        tree.put("check", situation == Situation.HEALTHY ? "" : check());
+        tree.put("findings", findings.stream().map(Plan::word).toList());
+        tree.put("histories", clusters.stream().map(Plan::tree).toList());
+        return tree;
+    }
+
+    private static Object tree(Cluster cluster) {
+        History history = cluster.history();
+        Map<String, Object> tree = new LinkedHashMap<>();
+        tree.put("id", history.id());
+        tree.put("predecessor", history.predecessor());
+        tree.put("origin", history.origin());
+        tree.put("started", history.started() == null ? "" : history.started().toString());
+        tree.put("raft_cluster_id", cluster.group().raftClusterId());
+        tree.put("cluster_id", cluster.group().clusterId());
+        tree.put("serves", cluster.hasQuorum());
+        tree.put("members", cluster.nodes().stream().map(Plan::tree).toList());
         return tree;
     }
 
@@ -201,6 +323,7 @@ final class Plan implements View {
             tree.put("last_log_term", new Json.Num(Long.toString(node.log().lastTerm())));
             tree.put("last_log_index", new Json.Num(Long.toString(node.log().lastIndex())));
         }
+        tree.put("address", node.address());
         tree.put("problem", node.problem());
         return tree;
     }

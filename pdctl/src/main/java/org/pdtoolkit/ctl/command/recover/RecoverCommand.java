@@ -1,16 +1,16 @@
 package org.pdtoolkit.ctl.command.recover;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Durations;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.ShellCommands;
-import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.Endpoint;
-import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.ServerProgram;
+import org.pdtoolkit.ctl.command.recover.Observations.Observed;
 import org.pdtoolkit.ctl.command.recover.Plan.Situation;
 import org.pdtoolkit.ctl.command.recover.Plan.State;
 
@@ -25,7 +25,7 @@ public final class RecoverCommand {
                         "recover",
                         "Prints the steps to recover a lost PD or region quorum.",
                         RecoverCommand::run)
-                .option("--lost", "NAME,...", "the members that cannot return")
+                .option("--lost", "NAME,...", "the members or hosts that cannot return")
                 .option("--inspected", "FILE", "JSON from 'pd-node storage inspect'; repeatable")
                 .option("--rejoin", "NAME=HOST,...", "the members to add again")
                 .option("--backup", "FILE", "the snapshot to restore if no member is left")
@@ -34,8 +34,15 @@ public final class RecoverCommand {
                 .about(
                         "Changes nothing. Run it again after each step to see what is"
                                 + " done and what is next. The commands assume the"
-                                + " unit pd-node@NAME. Exits with 0 if no step remains, 4 if no"
-                                + " member responds, 6 without a PD leader, and otherwise 9.")
+                                + " unit pd-node@NAME; for pd-server, the steps on a"
+                                + " host are comments."
+                                + " Exits with 0 if no step remains, 4 if no"
+                                + " member responds, 6 without a PD leader, and otherwise 9.",
+                        "Asks the given addresses and those in the member lists, and groups the"
+                                + " members by history. Prints no command that stops a serving"
+                                + " cluster with stores. A member that times out counts as gone"
+                                + " only if --lost names it, and one that fails TLS or refuses"
+                                + " the credentials never does.")
                 .example("pdctl recover", "pdctl recover --lost pd2,pd3");
     }
 
@@ -43,8 +50,9 @@ public final class RecoverCommand {
         RecoverOptions options = RecoverOptions.of(call);
         String wait = call.option("--wait");
         long waitNanos = wait == null ? 0 : Durations.parse("--wait", wait).toNanos();
+        List<Observed> inspected = options.readInspected(call);
         long start = System.nanoTime();
-        Plan plan = plan(call, options);
+        Plan plan = plan(call, options, inspected);
         List<Plan.Step> reported = List.of();
         while (!plan.steps(State.WAITING).isEmpty() && System.nanoTime() - start < waitNanos) {
             for (Plan.Step step : plan.steps(State.WAITING)) {
@@ -54,7 +62,7 @@ public final class RecoverCommand {
             }
             reported = plan.steps(State.WAITING);
             call.failFastClient().pause(POLL_MILLIS);
-            plan = plan(call, options);
+            plan = plan(call, options, inspected);
         }
         call.show(plan);
         if (plan.situation() != Situation.HEALTHY) {
@@ -62,72 +70,37 @@ public final class RecoverCommand {
         }
     }
 
-    static String check(ShellCommands shell, List<Unit> rejoin) {
-        return shell.pdctl("recover") + RecoverOptions.rejoinFlag(rejoin) + " --wait 5m";
-    }
-
-    private static Plan plan(Invocation call, RecoverOptions options) {
+    private static Plan plan(Invocation call, RecoverOptions options, List<Observed> inspected) {
         Connection connection = call.settings().connection();
         ShellCommands shell = new ShellCommands(call);
-        Survey survey = Survey.read(connection, options.inspected().values());
-        Plan plan = new Plan(survey.nodes());
-        plan.check(check(shell, options.rejoin()));
-        if (survey.knowsLeader()) {
-            withLeader(survey, options, connection, shell, plan);
-        } else if (survey.reachableVoters() >= survey.quorum()) {
-            plan.found(Situation.NO_LEADER, "Enough members respond, but they have no leader.");
-            plan.step(
-                    State.WAITING,
-                    "An election takes a few seconds. If it fails, the members cannot"
-                            + " reach each other's peer URLs, or their disks stall."
-                            + " Do not force a new cluster; read their logs:",
-                    survey.reachable().stream().map(node -> node.unit().journal()).toList());
-        } else {
-            new QuorumSteps(survey, options, shell, plan).add(connection.endpoints());
+        Survey survey = new Survey(connection);
+        Observations seen = survey.read(options, inspected);
+        Map<ServerProgram, List<String>> programs = survey.programs(seen);
+        ServerProgram program =
+                programs.keySet().equals(Set.of(ServerProgram.PD_SERVER))
+                        ? ServerProgram.PD_SERVER
+                        : ServerProgram.PD_NODE;
+        Plan plan =
+                Verdict.of(
+                        seen,
+                        options,
+                        new ActionCommands(shell::pdctl, connection.credentials(), program));
+        if (programs.isEmpty()) {
+            plan.warn(
+                    "No member reports its program. The commands are for pd-node, not"
+                            + " for pd-server."
+                            + " Start pd-server with the tool that deployed it; if no member's data"
+                            + " survives, it needs pd-recover.");
+        } else if (programs.size() > 1) {
+            plan.warn(
+                    "The commands are for pd-node, but pd-server responds at "
+                            + String.join(", ", programs.get(ServerProgram.PD_SERVER))
+                            + ". One cluster cannot mix the two programs.");
         }
-        // After Ctrl-C, the aborted requests would look like unreachable members.
-        Cancellation.check();
+        survey.failures().stream().sorted().forEach(plan::warn);
+        if (!plan.findings().contains(Plan.Finding.DECISION_NEEDED)) {
+            survey.regions(plan.addresses()).ifPresent(regions -> regions.addTo(plan, shell));
+        }
         return plan;
-    }
-
-    private static void withLeader(
-            Survey survey,
-            RecoverOptions options,
-            Connection connection,
-            ShellCommands shell,
-            Plan plan) {
-        List<Endpoint> endpoints =
-                survey.voters().stream()
-                        .filter(Node::reachable)
-                        .flatMap(node -> Endpoint.parseList(node.clientUrl()).stream())
-                        .toList();
-        RegionSteps regions = null;
-        try {
-            regions = RegionSteps.read(new PdClient(connection.withEndpoints(endpoints)));
-        } catch (CtlException e) {
-            Cancellation.check();
-            if (e.exit() == ExitCode.PERMISSION) {
-                throw e;
-            }
-            if (!e.hint().contains("not bootstrapped")) {
-                plan.found(
-                        Situation.NO_LEADER,
-                        "Raft has a leader, but no PD leader serves requests.");
-                plan.warn(e.getMessage());
-                plan.step(
-                        State.WAITING,
-                        "A PD leader should take over within seconds. Do not force a new"
-                                + " cluster while a member knows a leader:"
-                                + " members that pdctl cannot reach may still be running. If"
-                                + " this lasts:",
-                        shell.pdctl("doctor"));
-                return;
-            }
-        }
-        plan.step(State.DONE, "PD has a quorum and a leader.");
-        new MemberSteps(survey, shell, connection.credentials(), plan).add(options.rejoin());
-        if (regions != null) {
-            regions.addTo(plan, shell);
-        }
     }
 }

@@ -6,37 +6,42 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.Set;
+import java.util.function.Predicate;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.ShellCommands;
 import org.pdtoolkit.ctl.cli.UserFiles;
 import org.pdtoolkit.ctl.client.BomText;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.ctl.client.MemberIdentity;
+import org.pdtoolkit.ctl.client.MemberReport;
+import org.pdtoolkit.ctl.client.MemberStates;
+import org.pdtoolkit.ctl.command.recover.Observations.Observed;
 
 /**
  * The facts that only the user knows. The printed commands repeat them, so no state is stored.
  *
- * @param lost the members that will not return
- * @param inspected the parsed output of {@code pd-node storage inspect}, by file name
+ * @param lost the members, or before a restore the hosts, that will not return
+ * @param inspected the files with the output of {@code pd-node storage inspect}
  * @param rejoin the members that must be added again
  * @param backup the snapshot file; {@code null} if none was given
  * @param initialCluster the peer URLs of each member of a restored cluster
  */
-record RecoverOptions(
+public record RecoverOptions(
         List<String> lost,
-        Map<String, Object> inspected,
+        List<String> inspected,
         List<Unit> rejoin,
         String backup,
         Map<String, List<String>> initialCluster) {
+    public static final RecoverOptions NONE =
+            new RecoverOptions(List.of(), List.of(), List.of(), null, Map.of());
 
     static RecoverOptions of(Invocation call) {
-        Map<String, Object> inspected = new LinkedHashMap<>();
-        for (String file : call.options("--inspected")) {
-            inspected.put(file, inspection(UserFiles.expandHome(call, file)));
-        }
         List<Unit> rejoin = new ArrayList<>();
         pairs(call, "--rejoin", "NAME=HOST", "[\\w:][\\w.:-]*|")
                 .forEach((name, hosts) -> rejoin.add(new Unit(name, hosts.get(0))));
@@ -55,9 +60,15 @@ record RecoverOptions(
         }
         if (backup != null) {
             backup = UserFiles.expandHome(call, backup);
-            requireFile("--backup", backup);
+            // The plan's commands read the backup later, so it cannot be a pipe.
+            requireFile("--backup", backup, Files::isRegularFile);
         }
-        return new RecoverOptions(items(call, "--lost"), inspected, rejoin, backup, initial);
+        return new RecoverOptions(
+                items(call, "--lost"),
+                call.options("--inspected").stream().distinct().toList(),
+                rejoin,
+                backup,
+                initial);
     }
 
     private static List<String> items(Invocation call, String flag) {
@@ -85,10 +96,10 @@ record RecoverOptions(
         return pairs;
     }
 
-    private static void requireFile(String flag, String name) {
+    private static void requireFile(String flag, String name, Predicate<Path> kind) {
         boolean readable;
         try {
-            readable = Files.isRegularFile(Path.of(name)) && Files.isReadable(Path.of(name));
+            readable = kind.test(Path.of(name)) && Files.isReadable(Path.of(name));
         } catch (InvalidPathException e) {
             readable = false;
         }
@@ -99,8 +110,58 @@ record RecoverOptions(
         }
     }
 
+    /** Reads the files of {@code --inspected}. Call once, because a file may be a pipe. */
+    List<Observed> readInspected(Invocation call) {
+        return inspected.stream()
+                .map(file -> directory(file, inspection(UserFiles.expandHome(call, file))))
+                .toList();
+    }
+
+    private static Observed directory(String file, Object tree) {
+        Object identity = Json.field(tree, "identity");
+        Object log = Json.field(tree, "log");
+        long commit = JsonNumbers.unsigned(Json.field(tree, "hard_state"), "commit");
+        long applied = JsonNumbers.unsigned(Json.field(tree, "applied"), "index");
+        MemberReport report =
+                new MemberReport(
+                        file,
+                        new MemberIdentity(
+                                Json.text(identity, "name"),
+                                Json.text(identity, "member_id"),
+                                MemberIdentity.idOf(identity, "cluster_id"),
+                                "",
+                                MemberIdentity.History.parse(Json.field(identity, "history")),
+                                List.of(),
+                                List.of()),
+                        new MemberStates.Status(
+                                MemberStates.Role.UNREACHABLE, "", 0, commit, applied, null),
+                        false,
+                        Json.list(tree, "members").stream().map(RecoverOptions::listed).toList(),
+                        null,
+                        null);
+        // A log without entries ends at its base.
+        long term =
+                Math.max(
+                        JsonNumbers.unsigned(log, "last_term"),
+                        JsonNumbers.unsigned(log, "base_term"));
+        return new Observed(
+                report,
+                new Observations.Log(term, JsonNumbers.unsigned(log, "last_index"), commit),
+                Observations.Service.NONE,
+                Json.text(identity, "removed").equals("true"));
+    }
+
+    private static MemberReport.Listed listed(Object member) {
+        return new MemberReport.Listed(
+                Json.text(member, "member_id"),
+                Json.text(member, "name"),
+                MemberIdentity.strings(member, "peer_urls"),
+                MemberIdentity.strings(member, "client_urls"),
+                Json.text(member, "role").equals("learner"));
+    }
+
     private static Object inspection(String file) {
-        requireFile("--inspected", file);
+        requireFile("--inspected", file, path -> !Files.isDirectory(path));
         Object tree;
         try {
             tree = Json.parse(BomText.read(Path.of(file)));
@@ -122,16 +183,47 @@ record RecoverOptions(
         return " " + name + " " + ShellCommands.quoted(value);
     }
 
-    /** Returns the {@code --rejoin} flag for the members, or an empty string if there are none. */
-    static String rejoinFlag(List<Unit> units) {
-        String value =
-                units.stream().map(u -> u.name() + "=" + u.host()).collect(Collectors.joining(","));
-        return units.isEmpty() ? "" : flag("--rejoin", value);
+    RecoverOptions withLost(List<String> names) {
+        return new RecoverOptions(names, inspected, rejoin, backup, initialCluster);
     }
 
-    String inspectedFlags() {
-        return inspected.keySet().stream()
-                .map(file -> flag("--inspected", file))
-                .collect(Collectors.joining());
+    /** Returns the actions that inspect stopped members, and run again with the results. */
+    List<Action> inspect(List<Unit> units) {
+        List<Action> actions = new ArrayList<>();
+        Set<String> files = new LinkedHashSet<>(inspected);
+        for (Unit unit : units) {
+            String file = "./" + unit.name().replace('/', '_') + ".json";
+            actions.add(new Action.Inspect(unit, file));
+            files.add(file);
+        }
+        actions.add(
+                new Action.Rerun(
+                        new RecoverOptions(
+                                lost, List.copyOf(files), rejoin, backup, initialCluster)));
+        return actions;
+    }
+
+    RecoverOptions withBackup(String file, Map<String, List<String>> members) {
+        return new RecoverOptions(lost, inspected, rejoin, file, members);
+    }
+
+    /** Returns the options as flags, each with a leading space. */
+    String flags() {
+        StringBuilder flags = new StringBuilder();
+        if (!lost.isEmpty()) {
+            flags.append(flag("--lost", String.join(",", lost)));
+        }
+        inspected.forEach(file -> flags.append(flag("--inspected", file)));
+        if (!rejoin.isEmpty()) {
+            List<String> units = rejoin.stream().map(u -> u.name() + "=" + u.host()).toList();
+            flags.append(flag("--rejoin", String.join(",", units)));
+        }
+        if (backup != null) {
+            List<String> members = new ArrayList<>();
+            initialCluster.forEach((name, urls) -> urls.forEach(u -> members.add(name + "=" + u)));
+            flags.append(flag("--backup", backup));
+            flags.append(flag("--initial-cluster", String.join(",", members)));
+        }
+        return flags.toString();
     }
 }

@@ -13,6 +13,7 @@ import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.RegionQuorum;
 import org.pdtoolkit.ctl.client.StoreLiveness;
+import org.pdtoolkit.ctl.client.UnregisteredStores;
 import org.pdtoolkit.ctl.command.recover.Plan.Situation;
 import org.pdtoolkit.ctl.command.recover.Plan.State;
 
@@ -21,7 +22,11 @@ import org.pdtoolkit.ctl.command.recover.Plan.State;
  *
  * @param holes the number of key ranges that no region covers
  */
-record RegionSteps(RegionQuorum quorum, RecoveryProgress progress, long holes) {
+record RegionSteps(
+        RegionQuorum quorum,
+        RecoveryProgress progress,
+        long holes,
+        UnregisteredStores unregistered) {
     private static final String UNSAFE = "unsafe remove-failed-stores";
 
     static RegionSteps read(PdClient client) {
@@ -29,44 +34,92 @@ record RegionSteps(RegionQuorum quorum, RecoveryProgress progress, long holes) {
         RecoveryProgress progress =
                 new RecoveryProgress(
                         client.get("get the recovery progress", RecoveryProgress.PATH).body());
-        RegionQuorum quorum = RegionQuorum.read(client);
-        String holes = client.get("get the range holes", "/pd/api/v1/regions/range-holes").body();
-        return new RegionSteps(
-                quorum, progress, Json.parse(holes) instanceof List<?> list ? list.size() : 0);
+        Object stores = Json.parse(client.get("get the stores", StoreLiveness.PATH).body());
+        RegionQuorum quorum = RegionQuorum.read(client, StoreLiveness.of(client, stores));
+        String ranges = client.get("get the range holes", "/pd/api/v1/regions/range-holes").body();
+        long holes = Json.parse(ranges) instanceof List<?> list ? list.size() : 0;
+        if (holes > 0) {
+            // Only then does it matter whether the server tracks unregistered stores at all.
+            stores = Json.parse(client.get("get the stores", UnregisteredStores.PATH).body());
+        }
+        return new RegionSteps(quorum, progress, holes, UnregisteredStores.of(stores));
+    }
+
+    private RegionVerdict.Facts facts() {
+        StoreLiveness stores = quorum.stores();
+        SortedSet<Long> tombstones = new TreeSet<>(Long::compareUnsigned);
+        tombstones.addAll(quorum.failedStores());
+        tombstones.removeAll(stores.in(StoreLiveness.State.SILENT));
+        for (long id : stores.in(StoreLiveness.State.TOMBSTONE)) {
+            // PD does not count the peers of the regions that it lacks.
+            Object status = Json.field(stores.stores().get(id), "status");
+            if (holes > 0 || JsonNumbers.unsigned(status, "region_count") > 0) {
+                tombstones.add(id);
+            }
+        }
+        return new RegionVerdict.Facts(
+                progress.state(),
+                quorum.settled(),
+                quorum.lost(),
+                holes,
+                stores.in(StoreLiveness.State.SILENT),
+                List.copyOf(tombstones),
+                unregistered);
     }
 
     void addTo(Plan plan, ShellCommands shell) {
-        boolean finished = progress.state() == RecoveryProgress.State.FINISHED;
-        List<Long> silent = quorum.stores().in(StoreLiveness.State.SILENT);
-        if (progress.state() == RecoveryProgress.State.RUNNING) {
-            plan.found(Situation.REGION_QUORUM_LOST, "Unsafe recovery is running.");
-            plan.step(
-                    State.WAITING,
-                    progress.latest() + ". For details:",
-                    shell.pdctl(UNSAFE + " show"));
-        } else if (!silent.isEmpty() && (quorum.lost() > 0 || (holes > 0 && quorum.settled()))) {
-            bringBack(plan, shell, silent);
-        } else if (quorum.lost() > 0 && !finished) {
-            plan.found(Situation.REGION_QUORUM_LOST, lostText());
-            String cause =
-                    progress.state() == RecoveryProgress.State.FAILED
-                            ? progress.latest() + ". "
-                            : "";
-            plan.step(
-                    State.NEXT,
-                    cause
-                            + "The lost stores are already removed, but the regions are not"
-                            + " recovered. Run the recovery again:",
-                    remove(shell));
-        } else {
-            if (finished) {
-                plan.step(State.DONE, "Unsafe recovery has finished.");
+        RegionVerdict verdict = RegionVerdict.decide(facts());
+        switch (verdict.action()) {
+            case WAIT_FOR_RECOVERY -> {
+                plan.found(Situation.REGION_QUORUM_LOST, "Unsafe recovery is running.");
+                plan.step(
+                        State.WAITING,
+                        progress.latest() + ". For details:",
+                        shell.pdctl(UNSAFE + " show"));
             }
-            confirm(plan, shell);
-            if (finished) {
-                afterRecovery(plan, shell);
+            case REGISTER_STORES -> {
+                plan.found(Situation.REGIONS_UNCONFIRMED, unregistered.finding() + ".");
+                plan.step(
+                        State.NEXT,
+                        unregistered.finding()
+                                + ". To lose nothing, "
+                                + UnregisteredStores.RESTART
+                                + ".");
+                bringBack(plan, shell, verdict);
+            }
+            case START_STORES -> {
+                plan.found(Situation.REGION_QUORUM_LOST, lostText());
+                bringBack(plan, shell, verdict);
+            }
+            case RUN_AGAIN -> runAgain(plan, shell, verdict);
+            case CONFIRM -> {
+                boolean finished = progress.state() == RecoveryProgress.State.FINISHED;
+                if (finished) {
+                    plan.step(State.DONE, "Unsafe recovery has finished.");
+                }
+                confirm(plan, shell);
+                if (finished) {
+                    afterRecovery(plan, shell);
+                }
             }
         }
+    }
+
+    private void runAgain(Plan plan, ShellCommands shell, RegionVerdict verdict) {
+        plan.found(Situation.REGION_QUORUM_LOST, lostText());
+        String cause =
+                progress.state() == RecoveryProgress.State.FAILED ? progress.latest() + ". " : "";
+        if (verdict.remove().isEmpty()) {
+            plan.warn(cause + "The regions are not recovered.");
+            withheld(plan, shell);
+            return;
+        }
+        plan.step(
+                State.NEXT,
+                cause
+                        + "The lost stores are already removed, but the regions are not"
+                        + " recovered. Run the recovery again:",
+                shell.pdctl(UNSAFE, ids(verdict.remove(), ",")));
     }
 
     private String lostText() {
@@ -80,22 +133,38 @@ record RegionSteps(RegionQuorum quorum, RecoveryProgress progress, long holes) {
                 + ".";
     }
 
-    private void bringBack(Plan plan, ShellCommands shell, List<Long> silent) {
-        plan.found(Situation.REGION_QUORUM_LOST, lostText());
+    private void bringBack(Plan plan, ShellCommands shell, RegionVerdict verdict) {
         if (progress.state() == RecoveryProgress.State.FAILED) {
             plan.warn(progress.latest());
         }
         List<String> stores = new ArrayList<>();
-        for (long id : silent) {
+        for (long id : quorum.stores().in(StoreLiveness.State.SILENT)) {
             String address =
                     Json.text(Json.field(quorum.stores().stores().get(id), "store"), "address");
             stores.add("store " + Long.toUnsignedString(id) + " at " + address);
         }
-        plan.step(
-                State.NEXT,
-                "Start these stores or restore their network, which loses nothing: "
-                        + String.join(", ", stores)
-                        + ".");
+        if (!stores.isEmpty()) {
+            plan.step(
+                    State.NEXT,
+                    "Start these stores or restore their network, which loses nothing: "
+                            + String.join(", ", stores)
+                            + ".");
+        }
+        if (!verdict.remove().isEmpty()) {
+            plan.step(
+                    State.OTHERWISE,
+                    "Only if they cannot return, make sure that they stay off, and remove"
+                            + " them. The last writes of these regions may be lost."
+                            + " The command lists every store that is down, because the recovery"
+                            + " waits for all others:",
+                    shell.pdctl(UNSAFE, ids(verdict.remove(), ",")));
+        } else if (unregistered.connected().isEmpty()) {
+            withheld(plan, shell);
+        }
+    }
+
+    /** Explains why unsafe recovery is not offered. */
+    private void withheld(Plan plan, ShellCommands shell) {
         if (!quorum.settled()) {
             plan.step(
                     State.WAITING,
@@ -104,26 +173,10 @@ record RegionSteps(RegionQuorum quorum, RecoveryProgress progress, long holes) {
         }
         plan.step(
                 State.OTHERWISE,
-                "Only if they cannot return, make sure that they stay off, and remove"
-                        + " them. The last writes of these regions may be lost."
-                        + " The command lists every store that is down, because the recovery"
-                        + " waits for all others:",
-                remove(shell));
-    }
-
-    /** Returns the command for all dead stores, including those that an earlier attempt removed. */
-    private String remove(ShellCommands shell) {
-        StoreLiveness stores = quorum.stores();
-        SortedSet<Long> ids = new TreeSet<>(Long::compareUnsigned);
-        ids.addAll(quorum.failedStores());
-        ids.addAll(stores.in(StoreLiveness.State.SILENT));
-        for (long id : stores.in(StoreLiveness.State.TOMBSTONE)) {
-            if (JsonNumbers.unsigned(Json.field(stores.stores().get(id), "status"), "region_count")
-                    > 0) {
-                ids.add(id);
-            }
-        }
-        return shell.pdctl(UNSAFE, ids(ids, ","));
+                "Unsafe recovery creates empty regions for the key ranges without a region, and"
+                        + " they may be on stores that PD has no record of. Before you run it,"
+                        + " check that every TiKV process is in this list, and restart the others:",
+                shell.pdctl("store"));
     }
 
     private void confirm(Plan plan, ShellCommands shell) {
@@ -140,8 +193,9 @@ record RegionSteps(RegionQuorum quorum, RecoveryProgress progress, long holes) {
             plan.step(
                     State.WAITING,
                     holes
-                            + " key ranges have no region yet. After a restore, restart the"
-                            + " stores that joined after the backup. To list the ranges:",
+                            + " key ranges have no region yet. After a restore, TiKV takes up"
+                            + " to two minutes to report them; also start the stores that joined"
+                            + " after the backup. To list the ranges:",
                     shell.pdctl("region range-holes"));
         } else {
             plan.step(State.WAITING, quorum.lost() + " recovered regions have not reported yet.");

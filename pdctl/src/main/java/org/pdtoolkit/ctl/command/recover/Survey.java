@@ -1,167 +1,203 @@
 package org.pdtoolkit.ctl.command.recover;
 
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
-import java.util.stream.Collectors;
-import org.pdtoolkit.ctl.cli.ShellCommands;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Discovery;
+import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.HistoryGroup;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
-import org.pdtoolkit.ctl.client.MemberStates;
-import org.pdtoolkit.ctl.client.MemberStates.Role;
+import org.pdtoolkit.ctl.client.MemberIdentity;
+import org.pdtoolkit.ctl.client.MemberReport;
+import org.pdtoolkit.ctl.client.MemberReport.Listed;
 import org.pdtoolkit.ctl.client.Metrics;
+import org.pdtoolkit.ctl.client.NoResponse;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.ServerProgram;
+import org.pdtoolkit.ctl.command.recover.Observations.Log;
+import org.pdtoolkit.ctl.command.recover.Observations.Observed;
+import org.pdtoolkit.ctl.command.recover.Observations.Service;
 
-/**
- * The members, as reported by those that respond and by the inspected directories of the others.
- *
- * @param failure why no endpoint returned the member list; empty if one did
- */
-record Survey(List<Node> nodes, String failure) {
+/** Sends the requests of {@code recover}, and collects the observations for {@link Verdict}. */
+final class Survey {
     private static final String RAFT_STATE = "pd_server_etcd_state";
+    private static final String CLUSTER_STATUS = "/pd/api/v1/cluster/status";
 
-    static Survey read(Connection connection, Collection<Object> inspected) {
-        List<MemberStates.Member> members;
-        String failure = "";
+    private final Connection connection;
+    private final Connection quick;
+    private final List<String> failures = new ArrayList<>();
+
+    /** By the client URL of each member. */
+    private final Map<String, Service> services = new HashMap<>();
+
+    private final Map<String, RegionSteps> regions = new HashMap<>();
+
+    Survey(Connection connection) {
+        this.connection = connection;
+        quick = Discovery.quick(connection);
+    }
+
+    Observations read(RecoverOptions options, List<Observed> inspected) {
+        List<String> stored =
+                inspected.stream()
+                        .flatMap(directory -> directory.report().members().stream())
+                        .flatMap(member -> member.addresses().stream())
+                        .toList();
+        Discovery found = Discovery.read(connection, stored);
+        List<HistoryGroup> groups = HistoryGroup.of(found.reports());
+        groups.stream().filter(HistoryGroup::hasQuorum).forEach(this::readRegions);
+        List<Observed> members = new ArrayList<>(ParallelReads.map(found.reports(), this::observe));
+        List<NoResponse> silent = new ArrayList<>(found.silent());
+        silent.addAll(openPeerPorts(members, inspected, options));
+        groups.forEach(group -> silent.addAll(seenByMembers(group, found.silent())));
+        members.addAll(inspected);
+        // After Ctrl-C, the aborted requests would look like unreachable members.
+        Cancellation.check();
+        return new Observations(members, silent, Instant.now());
+    }
+
+    /** Returns the regions of the cluster that responds at the addresses, if it has stores. */
+    Optional<RegionSteps> regions(List<String> addresses) {
+        return addresses.stream().filter(regions::containsKey).map(regions::get).findFirst();
+    }
+
+    /** Returns the client URLs of the members that run each program. */
+    Map<ServerProgram, List<String>> programs(Observations seen) {
+        Map<ServerProgram, List<String>> programs = new TreeMap<>();
+        for (Observed member : seen.members()) {
+            MemberReport report = member.report();
+            try {
+                // Only pd-node has histories, and only its directories can be inspected.
+                boolean known =
+                        !report.running() || !report.identity().history().origin().isEmpty();
+                ServerProgram program =
+                        known ? ServerProgram.PD_NODE : ServerProgram.of(clientOf(report));
+                programs.computeIfAbsent(program, first -> new ArrayList<>()).add(report.source());
+            } catch (CtlException e) {
+                // The member's program stays unknown.
+                Cancellation.check();
+            }
+        }
+        return programs;
+    }
+
+    /** Returns why requests to a PD leader failed. */
+    List<String> failures() {
+        return failures;
+    }
+
+    private void readRegions(HistoryGroup group) {
+        List<String> urls = group.reports().stream().map(MemberReport::source).toList();
+        PdClient client = new PdClient(connection.withEndpoints(MemberReport.endpoints(urls)));
         try {
-            members = MemberStates.read(connection).members();
+            RegionSteps steps = RegionSteps.read(client);
+            urls.forEach(url -> regions.put(url, steps));
+            urls.forEach(url -> services.put(url, Service.SERVING));
         } catch (CtlException e) {
             Cancellation.check();
-            if (e.exit() != ExitCode.CANNOT_CONNECT && e.exit() != ExitCode.UNKNOWN_OUTCOME) {
+            if (e.exit() == ExitCode.PERMISSION) {
                 throw e;
             }
-            failure = e.getMessage() + (e.hint().isEmpty() ? "" : " (" + e.hint() + ")");
-            members =
-                    inspected.stream()
-                            .max(
-                                    Comparator.comparingLong(
-                                            tree ->
-                                                    JsonNumbers.unsigned(
-                                                            Json.field(tree, "applied"), "index")))
-                            .map(Survey::storedMembers)
-                            .orElse(List.of());
-        }
-        for (Object tree : inspected) {
-            if (members.stream().noneMatch(member -> member.id().equals(idOf(tree)))) {
-                throw CtlException.usage(
-                        "the inspected directory "
-                                + Json.text(tree, "directory")
-                                + " belongs to member "
-                                + idOf(tree)
-                                + ", which is not in this cluster",
-                        "pass only directories of current members to --inspected");
+            if (e.getMessage().contains("not bootstrapped") && neverBootstrapped(client)) {
+                urls.forEach(url -> services.put(url, Service.EMPTY));
+            } else {
+                failures.add(e.getMessage());
             }
         }
-        return new Survey(
-                ParallelReads.map(members, member -> node(member, connection, inspected)), failure);
     }
 
-    private static String idOf(Object inspection) {
-        return Json.text(Json.field(inspection, "identity"), "member_id");
-    }
-
-    private static List<MemberStates.Member> storedMembers(Object inspection) {
-        List<MemberStates.Member> members = new ArrayList<>();
-        for (Object item : Json.list(inspection, "members")) {
-            members.add(
-                    new MemberStates.Member(
-                            Json.text(item, "member_id"),
-                            Json.text(item, "name"),
-                            Json.list(item, "peer_urls").stream().map(String::valueOf).toList(),
-                            Json.list(item, "client_urls").stream().map(String::valueOf).toList(),
-                            Json.text(item, "role").equals("learner"),
-                            new MemberStates.Status(Role.UNREACHABLE, "", 0, 0, 0, null),
-                            null,
-                            null));
-        }
-        members.sort(Comparator.comparing(MemberStates.Member::label));
-        return members;
-    }
-
-    private static Node node(
-            MemberStates.Member member, Connection connection, Collection<Object> inspected) {
-        Node.Log log =
-                member.reachable()
-                        ? liveLog(member, connection)
-                        : inspected.stream()
-                                .filter(tree -> idOf(tree).equals(member.id()))
-                                .findFirst()
-                                .map(Survey::storedLog)
-                                .orElse(null);
-        String clientUrl = member.clientUrls().isEmpty() ? "" : member.clientUrls().get(0);
-        // Prefer the peer URL, because a client URL may be a load balancer's.
-        String url = member.peerUrls().isEmpty() ? clientUrl : member.peerUrls().get(0);
-        return new Node(
-                member.label(),
-                ShellCommands.host(url),
-                clientUrl,
-                member.learner(),
-                member.role(),
-                log,
-                member.reachable() || member.failure() == null
-                        ? ""
-                        : member.failure().getMessage());
-    }
-
-    private static Node.Log liveLog(MemberStates.Member member, Connection connection) {
-        long commit = member.status().commitIndex();
+    /** A leader of pd-server also responds "not bootstrapped" while it loads its stores. */
+    private static boolean neverBootstrapped(PdClient client) {
         try {
-            Metrics metrics =
-                    Metrics.read(new PdClient(connection.withEndpoints(member.endpoints())));
-            return new Node.Log(
+            Object status = Json.parse(client.get("get the cluster status", CLUSTER_STATUS).body());
+            return Json.text(status, "raft_bootstrap_time").startsWith("0001-")
+                    && Json.text(status, "is_initialized").equals("false");
+        } catch (CtlException e) {
+            Cancellation.check();
+            return false;
+        }
+    }
+
+    private PdClient clientOf(MemberReport report) {
+        return new PdClient(quick.withEndpoints(Endpoint.parseList(report.source())));
+    }
+
+    private Observed observe(MemberReport report) {
+        Service service = services.getOrDefault(report.source(), Service.NONE);
+        return new Observed(report, log(report), service, false);
+    }
+
+    private Log log(MemberReport report) {
+        long commit = report.status().commitIndex();
+        try {
+            Metrics metrics = Metrics.read(clientOf(report));
+            return new Log(
                     (long) Math.max(0, metrics.sum(RAFT_STATE, "\"lastLogTerm\"")),
                     (long) Math.max(0, metrics.sum(RAFT_STATE, "\"lastLogIndex\"")),
                     commit);
         } catch (CtlException e) {
             Cancellation.check();
-            return new Node.Log(0, 0, commit);
+            return new Log(0, 0, commit);
         }
     }
 
-    private static Node.Log storedLog(Object inspection) {
-        Object log = Json.field(inspection, "log");
-        // A log without entries ends at its base.
-        return new Node.Log(
-                Math.max(
-                        JsonNumbers.unsigned(log, "last_term"),
-                        JsonNumbers.unsigned(log, "base_term")),
-                JsonNumbers.unsigned(log, "last_index"),
-                JsonNumbers.unsigned(Json.field(inspection, "hard_state"), "commit"));
+    /** Finds members that run although their client URLs do not respond or were not given. */
+    private List<NoResponse> openPeerPorts(
+            List<Observed> running, List<Observed> inspected, RecoverOptions options) {
+        List<String> urls = new ArrayList<>();
+        options.initialCluster().values().forEach(urls::addAll);
+        List<Listed> listed =
+                Stream.concat(running.stream(), inspected.stream())
+                        .flatMap(member -> member.report().members().stream())
+                        .toList();
+        listed.forEach(member -> urls.addAll(member.peerUrls()));
+        for (Observed member : running) {
+            MemberReport report = member.report();
+            urls.removeAll(report.identity().peerUrls());
+            if (report.identity().peerUrls().isEmpty()) {
+                listed.stream().filter(report::isOf).forEach(m -> urls.removeAll(m.peerUrls()));
+            }
+        }
+        List<Endpoint> ports = MemberReport.endpoints(urls.stream().distinct().toList());
+        return ParallelReads.map(ports, port -> NoResponse.ofPeerPort(port, quick)).stream()
+                .flatMap(Optional::stream)
+                .toList();
     }
 
-    List<Node> voters() {
-        return nodes.stream().filter(node -> !node.learner()).toList();
-    }
-
-    List<Node> reachable() {
-        return nodes.stream().filter(Node::reachable).toList();
-    }
-
-    List<Node> unreachable() {
-        return nodes.stream().filter(node -> !node.reachable()).toList();
-    }
-
-    int quorum() {
-        return voters().size() / 2 + 1;
-    }
-
-    long reachableVoters() {
-        return voters().stream().filter(Node::reachable).count();
-    }
-
-    /** Returns whether a voter leads or follows a leader, which pdctl may be unable to reach. */
-    boolean knowsLeader() {
-        return nodes.stream()
-                .anyMatch(node -> node.role() == Role.LEADER || node.role() == Role.FOLLOWER);
-    }
-
-    static String names(List<Node> nodes) {
-        return nodes.stream().map(Node::name).collect(Collectors.joining(", "));
+    /** Asks the group about members that may only be cut off from this machine. */
+    private List<NoResponse> seenByMembers(HistoryGroup group, List<NoResponse> silent) {
+        List<String> doubtful =
+                silent.stream()
+                        .filter(silence -> silence.evidence() == NoResponse.Evidence.UNKNOWN)
+                        .map(NoResponse::url)
+                        .toList();
+        if (doubtful.isEmpty()) {
+            return List.of();
+        }
+        List<NoResponse> alive = new ArrayList<>();
+        try {
+            for (Object entry : Discovery.health(clientOf(group.reports().get(0)).connection())) {
+                for (String url : MemberIdentity.strings(entry, "client_urls")) {
+                    if (doubtful.contains(url) && Json.text(entry, "health").equals("true")) {
+                        String message = url + " responds to another member, but not to pdctl";
+                        alive.add(new NoResponse(url, NoResponse.Evidence.RUNNING, message, ""));
+                    }
+                }
+            }
+        } catch (CtlException e) {
+            // The addresses stay unverified, which already requires --lost.
+            Cancellation.check();
+        }
+        return alive;
     }
 }

@@ -95,7 +95,7 @@ record KeySpaceMap(List<RegionSummary> regions, String by) implements View {
     }
 
     static String label(RegionSummary region, Colors paint) {
-        String key = region.startKey().isEmpty() ? "(start)" : KeyLabel.of(region.startKey());
+        String key = KeyLabel.ofStart(region.startKey());
         return SafeText.cell(paint.sanitize(key), LABEL_COLUMNS);
     }
 }

@@ -66,6 +66,7 @@ public final class RegionCommand {
                         .with(RegionsOfKeyspace.node())
                         .with(TiflashKeys.node())
                         .with(RegionMapCommand.node())
+                        .with(RegionHistoryCommand.node())
                         .with(
                                 withNoForward(
                                                 CommandNode.command(

@@ -2,6 +2,7 @@ package org.pdtoolkit.ctl.command.region;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.pdtoolkit.ctl.cli.RegionText;
 import org.pdtoolkit.ctl.cli.TabularResponse;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.keys.KeyLabel;
@@ -32,7 +33,7 @@ final class RegionView {
                             Json.text(region, "id"),
                             key(region, "start_key", "(start)"),
                             key(region, "end_key", "(end)"),
-                            peers(region),
+                            RegionText.peers(region),
                             Json.text(region, "approximate_size") + " MiB",
                             Json.text(epoch, "version") + "." + Json.text(epoch, "conf_ver")));
         }
@@ -42,36 +43,5 @@ final class RegionView {
     private static String key(Object region, String name, String none) {
         String text = Json.text(region, name);
         return text.isEmpty() ? none : KeyLabel.of(text);
-    }
-
-    /**
-     * Lists the stores of the peers. The leader has a star; learner, down and pending peers are
-     * labelled.
-     */
-    private static String peers(Object region) {
-        String leader = Json.text(Json.field(region, "leader"), "id");
-        List<String> down = new ArrayList<>();
-        for (Object peer : Json.list(region, "down_peers")) {
-            down.add(Json.text(Json.field(peer, "peer"), "id"));
-        }
-        List<String> pending = new ArrayList<>();
-        for (Object peer : Json.list(region, "pending_peers")) {
-            pending.add(Json.text(peer, "id"));
-        }
-        List<String> texts = new ArrayList<>();
-        for (Object peer : Json.list(region, "peers")) {
-            String id = Json.text(peer, "id");
-            String mark = id.equals(leader) ? "*" : "";
-            if (Json.text(peer, "role_name").equals("Learner")) {
-                mark += " learner";
-            }
-            if (down.contains(id)) {
-                mark += " down";
-            } else if (pending.contains(id)) {
-                mark += " pending";
-            }
-            texts.add(Json.text(peer, "store_id") + mark);
-        }
-        return String.join(", ", texts);
     }
 }

@@ -2,21 +2,20 @@ package org.pdtoolkit.ctl.command.schedule;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
+import org.pdtoolkit.ctl.cli.ExplanationView;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.Explanation;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.render.Colors;
-import org.pdtoolkit.ctl.render.Screen;
-import org.pdtoolkit.ctl.render.Table;
-import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.ctl.client.SchedulingPause;
+import org.pdtoolkit.ctl.client.TemporarySettings;
 
 /** {@code explain}: shows the reasons for PD's scheduling decisions. */
 public final class ExplainCommand {
+
+    private static final int NOTES_MAX = 10;
 
     private ExplainCommand() {}
 
@@ -47,51 +46,27 @@ public final class ExplainCommand {
     private static void explain(Invocation call, String what) {
         String id = Ids.decimal(call.argument(0), what + " id", "pdctl explain " + what + " 2");
         call.show(
-                new Findings(
+                ExplanationView.of(
                         ApiCommands.getPdNodeOnly(
                                 call, "explanations", Explanation.PATH + what + "/" + id)));
+        noteTemporary(call);
     }
 
-    /** Shows the next steps below the table, where a command is not wrapped and can be copied. */
-    private record Findings(String raw) implements View {
-        @Override
-        public Object tree() {
-            return Json.parse(raw);
+    /** Notes the temporary values and pauses, which apply to every store and region. */
+    private static void noteTemporary(Invocation call) {
+        TemporarySettings temporary = TemporarySettings.read(call.client());
+        List<String> notes = new ArrayList<>();
+        temporary.entries().forEach(entry -> notes.add(entry.describe()));
+        SchedulingPause.read(call.client()).stream()
+                .filter(pause -> !pause.permanent())
+                .forEach(pause -> notes.add(pause.describe()));
+        notes.stream().limit(NOTES_MAX).forEach(call::note);
+        if (notes.size() > NOTES_MAX) {
+            call.note(
+                    "'pdctl config show temporary' lists " + (notes.size() - NOTES_MAX) + " more");
         }
-
-        @Override
-        public boolean defaultsToTable() {
-            return true;
-        }
-
-        @Override
-        public Table table() {
-            List<List<String>> rows = new ArrayList<>();
-            for (Explanation.Finding finding : Explanation.parse(raw).findings()) {
-                String reason = (finding.blocking() ? "STUCK: " : "") + finding.reason();
-                rows.add(List.of(finding.who(), reason, finding.store()));
-            }
-            return new Table(List.of("WHO", "REASON", "STORE"), rows);
-        }
-
-        @Override
-        public String render(Screen screen, Colors paint) {
-            List<Explanation.Finding> findings = Explanation.parse(raw).findings();
-            if (findings.isEmpty()) {
-                return "Nothing restricts scheduling.\n";
-            }
-            String steps =
-                    findings.stream()
-                            .map(Explanation.Finding::nextStep)
-                            .filter(step -> !step.isEmpty())
-                            .distinct()
-                            .map(
-                                    step ->
-                                            "Next step: "
-                                                    + paint.sanitize(step).replace("; ", ";\n  ")
-                                                    + "\n")
-                            .collect(Collectors.joining());
-            return table().text(screen.columns(), paint) + (steps.isEmpty() ? "" : "\n" + steps);
+        if (temporary.failure() != null) {
+            call.note("not checked: " + temporary.failure().getMessage());
         }
     }
 }

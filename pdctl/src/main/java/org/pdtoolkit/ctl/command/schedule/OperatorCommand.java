@@ -51,13 +51,7 @@ public final class OperatorCommand {
                                         OperatorCommand::remove)
                                 .argument("REGION", "the region id")
                                 .example("pdctl operator remove 2"))
-                .with(
-                        CommandNode.command(
-                                        "history",
-                                        "Lists the operators that ended in the last ten minutes.",
-                                        OperatorCommand::history)
-                                .optional("SINCE", "start time in seconds since 1970", List.of())
-                                .example("pdctl operator history"))
+                .with(OperatorHistoryCommand.node())
                 .with(add());
     }
 
@@ -79,12 +73,6 @@ public final class OperatorCommand {
     private static void check(Invocation call) {
         List<String> words = call.arguments();
         get(call, words.isEmpty() ? "" : "/" + region(words.get(0)));
-    }
-
-    private static void history(Invocation call) {
-        List<String> words = call.arguments();
-        String since = words.isEmpty() ? "" : "?from=" + ApiCommands.segment(words.get(0));
-        get(call, "/records" + since);
     }
 
     private static void get(Invocation call, String rest) {

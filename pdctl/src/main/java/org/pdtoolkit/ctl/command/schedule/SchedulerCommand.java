@@ -20,6 +20,7 @@ import org.pdtoolkit.ctl.client.ClusterNames;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Response;
 import org.pdtoolkit.ctl.render.View;
 
@@ -233,10 +234,19 @@ public final class SchedulerCommand {
     }
 
     private static void removeStore(Invocation call, String name, String store) {
-        call.client()
-                .delete(
-                        "remove the store from the scheduler",
-                        CONFIG + name + "/delete/" + storeId(store));
+        String path = CONFIG + name + "/delete/" + storeId(store);
+        try {
+            call.client().delete("remove the store from the scheduler", path);
+        } catch (CtlException e) {
+            // The scheduler's routes end with the scheduler, which ends with its last store.
+            if (PdClient.isMissingRoute(e)) {
+                throw new CtlException(
+                        ExitCode.NOT_FOUND,
+                        name + " is not set on store " + store + ", or on any other store",
+                        "'pdctl scheduler show' lists the running schedulers");
+            }
+            throw e;
+        }
         call.success(Map.of("name", name, "store_id", store));
     }
 
@@ -283,7 +293,6 @@ public final class SchedulerCommand {
         String name = call.argument(0);
         List<String> words = call.arguments().subList(1, call.arguments().size());
         String action = words.isEmpty() ? "show" : words.get(0);
-        String path = CONFIG + ApiCommands.segment(name);
         boolean complete =
                 switch (action) {
                     case "set" -> words.size() == 3;
@@ -299,6 +308,19 @@ public final class SchedulerCommand {
                             + " ID, delete-store ID, show-roles or set-roles ROLES",
                     "for example: pdctl scheduler config " + name + " set batch 8");
         }
+        try {
+            configure(call, name, action, words);
+        } catch (CtlException e) {
+            // A scheduler that is not running has no routes.
+            if (PdClient.isMissingRoute(e)) {
+                requireRunning(call, name);
+            }
+            throw e;
+        }
+    }
+
+    private static void configure(Invocation call, String name, String action, List<String> words) {
+        String path = CONFIG + ApiCommands.segment(name);
         switch (action) {
             case "set" -> {
                 Map<String, Object> body = new TreeMap<>();

@@ -1,12 +1,10 @@
 package org.pdtoolkit.ctl.command.snapshot;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.pdtoolkit.ctl.cli.AtomicFile;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.GrpcDryRun;
@@ -15,7 +13,6 @@ import org.pdtoolkit.ctl.cli.Sizes;
 import org.pdtoolkit.ctl.cli.Summary;
 import org.pdtoolkit.ctl.cli.UserFiles;
 import org.pdtoolkit.ctl.client.Connection;
-import org.pdtoolkit.ctl.client.CtlException;
 
 /** {@code snapshot save}: backs up the replicated data of a running cluster. */
 public final class SnapshotCommand {
@@ -59,7 +56,8 @@ public final class SnapshotCommand {
     }
 
     private static void save(Invocation call) {
-        Path target = target(UserFiles.expandHome(call, call.argument(0)));
+        Path target =
+                AtomicFile.target(UserFiles.expandHome(call, call.argument(0)), SAVE, EXAMPLE);
         Connection connection = call.settings().connection();
         String term = call.option(FencedLeader.OPTION);
         FencedLeader fenced = term == null ? null : FencedLeader.await(connection, term);
@@ -98,39 +96,5 @@ public final class SnapshotCommand {
                                 + origin
                                 + ", checksum verified\n",
                         details));
-    }
-
-    /** Validates the file name and returns its absolute path, with a symbolic link resolved. */
-    private static Path target(String name) {
-        if (name.isEmpty() || name.equals("-") || name.endsWith("/")) {
-            throw badTarget(name, "expected the name of a regular file");
-        }
-        try {
-            Path path = Path.of(name).toAbsolutePath();
-            if (Files.exists(path)) {
-                if (!Files.isRegularFile(path)) {
-                    throw badTarget(name, "it exists and is not a regular file");
-                }
-                path = path.toRealPath();
-            } else if (Files.isSymbolicLink(path)) {
-                throw badTarget(name, "it is a broken symbolic link");
-            }
-            Path directory = path.getParent();
-            if (!Files.isDirectory(directory)) {
-                throw badTarget(name, "there is no directory " + directory);
-            }
-            if (!Files.isWritable(directory)) {
-                throw badTarget(name, "the directory " + directory + " is not writable");
-            }
-            return path;
-        } catch (IOException | InvalidPathException e) {
-            throw badTarget(name, e.getMessage());
-        }
-    }
-
-    private static CtlException badTarget(String name, String why) {
-        return CtlException.usage(
-                "cannot " + SAVE + " to '" + name + "': " + why,
-                "name a file in a writable directory, for example: " + EXAMPLE);
     }
 }

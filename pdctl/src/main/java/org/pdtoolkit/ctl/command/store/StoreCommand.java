@@ -11,7 +11,6 @@ import org.pdtoolkit.ctl.cli.Arguments;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Confirmation;
-import org.pdtoolkit.ctl.cli.Effect;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.TabularResponse;
@@ -20,6 +19,8 @@ import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.Request;
+import org.pdtoolkit.ctl.client.UnregisteredStores;
 import org.pdtoolkit.ctl.render.View;
 
 /** {@code store}: lists and deletes stores, and sets their labels and weights. */
@@ -41,7 +42,7 @@ public final class StoreCommand {
                         "the store id; default: all except tombstones",
                         CompletionSource.STORES)
                 .option("--state", "STATE", "only stores that are up, offline or tombstone")
-                .example(EXAMPLE, "pdctl store --state offline")
+                .example(EXAMPLE)
                 .with(
                         CommandNode.command(
                                         "check",
@@ -52,10 +53,13 @@ public final class StoreCommand {
                                         "up, offline, tombstone, disconnected or down",
                                         CHECKED)
                                 .example("pdctl store check down"))
+                .with(OkToStopCommand.node())
                 .with(delete())
                 .with(cancelDelete())
                 .with(label())
                 .with(weight())
+                .with(StoreMaintenanceCommand.node())
+                .with(StoreRestartCommand.node())
                 .with(StoreLimits.node())
                 .with(
                         Confirmation.flag(
@@ -70,10 +74,14 @@ public final class StoreCommand {
         List<String> arguments = call.arguments();
         if (arguments.isEmpty()) {
             String body = call.client().get("get the stores", STORES + states(call)).body();
-            call.show(new StoreView(body, Set.of("state", "node_state")));
+            call.show(new StoreView(body, Set.of("state", "node_state")).withMaintenance(call));
+            UnregisteredStores unregistered = UnregisteredStores.of(Json.parse(body));
+            if (!unregistered.ids().isEmpty()) {
+                call.note(unregistered.finding() + "; " + UnregisteredStores.RESTART);
+            }
         } else {
             String body = call.client().get("get the store", STORE + id(arguments.get(0))).body();
-            call.show(new StoreView(body, Set.of("state")));
+            call.show(new StoreView(body, Set.of("state")).withMaintenance(call));
         }
     }
 
@@ -124,14 +132,19 @@ public final class StoreCommand {
         return Confirmation.flag(
                         CommandNode.command(
                                 "delete",
-                                "Takes a store offline and drains it.",
+                                "Takes stores offline and drains them.",
                                 StoreCommand::deleteById))
-                .optional("ID", "the store id", CompletionSource.STORES)
+                .varargs("ID", "the store ids", CompletionSource.STORES)
+                .flag(
+                        "--destroyed",
+                        "the store is gone for good: free its address now; irreversible")
                 .about(
                         "The store's regions move to other stores, and it becomes a"
                                 + " tombstone when it is empty. Until then, 'pdctl store"
-                                + " cancel-delete' reverts the command.")
-                .example("pdctl store delete 4")
+                                + " cancel-delete' reverts the command.",
+                        "The confirmation and --dry-run show whether the drain can finish, the"
+                                + " data to copy, the time, and the disk usage afterwards.")
+                .example("pdctl store delete 4", "pdctl --dry-run store delete 1 4")
                 .with(
                         Confirmation.flag(
                                         CommandNode.command(
@@ -144,28 +157,12 @@ public final class StoreCommand {
 
     private static void deleteById(Invocation call) {
         Arguments.require(call, "pdctl store delete 4", "ID");
-        delete(call, id(call.argument(0)));
+        List<String> ids = call.arguments().stream().map(StoreCommand::id).toList();
+        StoreDeletion.run(call, ids, call.flag("--destroyed"));
     }
 
     private static void deleteByAddress(Invocation call) {
-        delete(call, byAddress(call, call.argument(0), ""));
-    }
-
-    private static void delete(Invocation call, String id) {
-        Confirmation.ask(
-                call,
-                "store " + id + " will be drained and removed from the cluster",
-                call.argument(0));
-        call.predict(
-                () ->
-                        List.of(
-                                new Effect(
-                                        "state of store " + id,
-                                        Json.field(
-                                                Json.field(store(call, id), "store"), "state_name"),
-                                        "Offline")));
-        call.client().delete("delete store " + id, STORE + id);
-        call.success(Map.of("store_id", id));
+        StoreDeletion.run(call, List.of(byAddress(call, call.argument(0), "")), false);
     }
 
     /**
@@ -228,7 +225,7 @@ public final class StoreCommand {
         cancel(call, id);
     }
 
-    private static Object store(Invocation call, String id) {
+    static Object store(Invocation call, String id) {
         return Json.parse(call.client().get("get store " + id, STORE + id).body());
     }
 
@@ -263,7 +260,8 @@ public final class StoreCommand {
                         "--delete takes one key", "for example: pdctl store label 1 disk --delete");
             }
             String key = Json.compact(words.get(0));
-            String message = call.client().delete("delete the label", path, key).body();
+            Request request = new Request("delete the label", "DELETE", path, key);
+            String message = Confirmation.send(call, request).body();
             call.show(new WriteResults.Done(message));
             return;
         }

@@ -5,8 +5,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
+import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Sizes;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.ctl.client.StoreMaintenance;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.render.Screen;
@@ -18,8 +22,22 @@ import org.pdtoolkit.ctl.render.View;
  * numeric state fields, because {@code state_name} already shows the state.
  *
  * @param hidden the store fields to omit
+ * @param inMaintenance reads the stores in maintenance, which only the table shows
  */
-record StoreView(String body, Set<String> hidden) implements View {
+record StoreView(String body, Set<String> hidden, Supplier<Set<Long>> inMaintenance)
+        implements View {
+    StoreView(String body, Set<String> hidden) {
+        this(body, hidden, Set::of);
+    }
+
+    /** Returns a view whose table marks the stores in maintenance. */
+    StoreView withMaintenance(Invocation call) {
+        return new StoreView(
+                body,
+                hidden,
+                () -> StoreMaintenance.listIfPossible(call.failFastClient()).keySet());
+    }
+
     @Override
     public String raw() {
         return Json.pretty(tree());
@@ -111,6 +129,7 @@ record StoreView(String body, Set<String> hidden) implements View {
         Object tree = Json.parse(body);
         List<?> stores =
                 Json.field(tree, "store") == null ? Json.list(tree, "stores") : List.of(tree);
+        Set<Long> marked = inMaintenance.get();
         List<List<String>> rows = new ArrayList<>();
         for (Object each : stores) {
             Object store = Json.field(each, "store");
@@ -118,13 +137,20 @@ record StoreView(String body, Set<String> hidden) implements View {
             rows.add(
                     List.of(
                             Json.text(store, "id"),
-                            Json.text(store, "state_name"),
+                            Json.text(store, "state_name")
+                                    + (marked.contains(JsonNumbers.unsigned(store, "id"))
+                                            ? ", maintenance"
+                                            : ""),
                             count(status, "leader_count"),
                             count(status, "region_count"),
                             Json.text(status, "used_size"),
                             Json.text(status, "available"),
                             Json.text(store, "address"),
                             labels(store)));
+        }
+        for (Object store : Json.list(tree, "unregistered_stores")) {
+            String regions = count(store, "region_count");
+            rows.add(List.of(Json.text(store, "id"), "Unregistered", "", regions, "", "", "", ""));
         }
         return new Table(
                 List.of("ID", "STATE", "LEADERS", "REGIONS", "USED", "FREE", "ADDRESS", "LABELS"),

@@ -1,20 +1,25 @@
-package org.pdtoolkit.ctl.command.snapshot;
+package org.pdtoolkit.ctl.cli;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.function.Function;
+import org.pdtoolkit.ctl.client.CtlException;
 
 /**
  * A file that replaces its target only when it is complete and on disk. Until {@link #commit}, the
  * data is in a temporary file with mode 0600 in the target's directory. That file is deleted by
  * {@link #close}, or by a shutdown hook after SIGINT, SIGTERM or SIGHUP.
  */
-final class AtomicFile implements Closeable {
+public final class AtomicFile implements Closeable {
     private final Path target;
     private final Thread hook = new Thread(this::discard, "pdctl-discard");
     private Path temporary;
@@ -22,32 +27,74 @@ final class AtomicFile implements Closeable {
     private boolean discarded;
 
     /** Creates no file until {@link #open}. The target must be an absolute path. */
-    AtomicFile(Path target) {
+    public AtomicFile(Path target) {
         this.target = target;
     }
 
-    synchronized void open() throws IOException {
+    /**
+     * Validates the file name and returns its absolute path, with a symbolic link resolved.
+     *
+     * @param action names the command in errors, such as "save a snapshot"
+     */
+    public static Path target(String name, String action, String example) {
+        Function<String, CtlException> invalid =
+                why ->
+                        CtlException.usage(
+                                "cannot " + action + " to '" + name + "': " + why,
+                                "name a file in a writable directory, for example: " + example);
+        if (name.isEmpty() || name.equals("-") || name.endsWith("/")) {
+            throw invalid.apply("expected the name of a regular file");
+        }
+        try {
+            Path path = Path.of(name).toAbsolutePath();
+            if (Files.exists(path)) {
+                if (!Files.isRegularFile(path)) {
+                    throw invalid.apply("it exists and is not a regular file");
+                }
+                path = path.toRealPath();
+            } else if (Files.isSymbolicLink(path)) {
+                throw invalid.apply("it is a broken symbolic link");
+            }
+            Path directory = path.getParent();
+            if (!Files.isDirectory(directory)) {
+                throw invalid.apply("there is no directory " + directory);
+            }
+            if (!Files.isWritable(directory)) {
+                throw invalid.apply("the directory " + directory + " is not writable");
+            }
+            return path;
+        } catch (IOException | InvalidPathException e) {
+            throw invalid.apply(e.getMessage());
+        }
+    }
+
+    public synchronized void open() throws IOException {
         Runtime.getRuntime().addShutdownHook(hook);
         // createTempFile restricts the mode to 0600. pd-backup knows this name pattern.
         temporary = Files.createTempFile(target.getParent(), ".pdctl-", ".part");
         channel = FileChannel.open(temporary, StandardOpenOption.WRITE);
     }
 
-    void write(byte[] bytes) throws IOException {
+    public void write(byte[] bytes) throws IOException {
         ByteBuffer buffer = ByteBuffer.wrap(bytes);
         while (buffer.hasRemaining()) {
             channel.write(buffer);
         }
     }
 
+    /** Returns an unbuffered stream to the open file. It need not be closed. */
+    public OutputStream stream() {
+        return Channels.newOutputStream(channel);
+    }
+
     /** Flushes the data to disk and returns the temporary file, for verification. */
-    Path sync() throws IOException {
+    public Path sync() throws IOException {
         channel.force(true);
         return temporary;
     }
 
     /** Renames the synced file to the target, and makes the rename durable. */
-    synchronized void commit() throws IOException {
+    public synchronized void commit() throws IOException {
         if (discarded) {
             throw new IOException("interrupted");
         }
@@ -59,7 +106,7 @@ final class AtomicFile implements Closeable {
     }
 
     /** Returns whether the target has been replaced. */
-    synchronized boolean isCommitted() {
+    public synchronized boolean isCommitted() {
         return channel != null && temporary == null;
     }
 

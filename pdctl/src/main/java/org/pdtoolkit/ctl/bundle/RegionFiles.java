@@ -1,0 +1,170 @@
+package org.pdtoolkit.ctl.bundle;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
+
+/**
+ * The regions of a bundle, each as one line of compact JSON. Holds one file of about 2 MiB in
+ * memory at a time, and finds a key by binary search.
+ *
+ * <p>End keys ascend. Start keys may not, if regions merged during the collection. Thread-safe.
+ */
+final class RegionFiles {
+    private static final int FILE_BYTES_MAX = 16 << 20;
+
+    private final Archive archive;
+    private final List<String> files;
+
+    /** The end key of the last region of each file; {@code null} until the file was read. */
+    private final String[] lastEndKeys;
+
+    private int cachedIndex = -1;
+    private List<String> cachedLines;
+
+    RegionFiles(Archive archive, List<String> files) {
+        this.archive = archive;
+        this.files = files;
+        this.lastEndKeys = new String[files.size()];
+    }
+
+    /** Returns the matching regions in key order, from the first one that ends after a hex key. */
+    Iterable<String> from(String key, Predicate<String> wanted) {
+        int file = key.isEmpty() ? 0 : search(files.size(), i -> endsAfter(lastEndKey(i), key));
+        List<String> lines = file == files.size() ? List.of() : lines(file);
+        int line = search(lines.size(), i -> endsAfter(key(lines.get(i), "end_key"), key));
+        return () -> new Cursor(file, line, wanted);
+    }
+
+    Iterable<String> all() {
+        return from("", region -> true);
+    }
+
+    private static boolean endsAfter(String endKey, String key) {
+        return endKey.isEmpty() || endKey.compareToIgnoreCase(key) > 0;
+    }
+
+    /** Returns the first index that satisfies a monotonic test, or {@code size}. */
+    private static int search(int size, IntPredicate test) {
+        int low = 0;
+        int high = size;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (test.test(middle)) {
+                high = middle;
+            } else {
+                low = middle + 1;
+            }
+        }
+        return low;
+    }
+
+    private synchronized String lastEndKey(int index) {
+        if (lastEndKeys[index] == null) {
+            List<String> lines = lines(index);
+            lastEndKeys[index] = key(lines.get(lines.size() - 1), "end_key");
+        }
+        return lastEndKeys[index];
+    }
+
+    private synchronized List<String> lines(int index) {
+        if (index != cachedIndex) {
+            String file = files.get(index);
+            if (!archive.has(file)) {
+                throw archive.damaged(file + " is missing");
+            }
+            String text = new String(archive.read(file, FILE_BYTES_MAX), StandardCharsets.UTF_8);
+            List<String> lines = text.lines().toList();
+            if (lines.isEmpty() || !lines.stream().allMatch(RegionFiles::isRegion)) {
+                throw archive.damaged(file + " does not hold one region per line");
+            }
+            cachedLines = lines;
+            cachedIndex = index;
+        }
+        return cachedLines;
+    }
+
+    private static boolean isRegion(String line) {
+        return line.startsWith("{\"id\":") && line.endsWith("}");
+    }
+
+    /**
+     * Returns {@code start_key} or {@code end_key}. A text search is ten times faster than parsing.
+     */
+    static String key(String region, String field) {
+        int at = region.indexOf("\"" + field + "\":\"");
+        int start = at + field.length() + 4;
+        int end = at < 0 ? -1 : region.indexOf('"', start);
+        if (end < 0) {
+            throw invalid(field, null);
+        }
+        return region.substring(start, end);
+    }
+
+    /** Returns the first unsigned number with the given name, or 0 if there is none. */
+    static long number(String region, String field) {
+        int at = region.indexOf("\"" + field + "\":");
+        int start = at + field.length() + 3;
+        int end = start;
+        while (at >= 0 && end < region.length() && Character.isDigit(region.charAt(end))) {
+            end++;
+        }
+        try {
+            return end == start ? 0 : Long.parseUnsignedLong(region, start, end, 10);
+        } catch (NumberFormatException e) {
+            throw invalid(field, e);
+        }
+    }
+
+    private static CtlException invalid(String field, Throwable cause) {
+        return new CtlException(
+                ExitCode.FAILED,
+                "the bundle is damaged: a region has no valid " + field,
+                "collect a new one with 'pdctl debug bundle FILE'",
+                cause);
+    }
+
+    private final class Cursor implements Iterator<String> {
+        private final Predicate<String> wanted;
+        private int file;
+        private int line;
+        private String next;
+
+        Cursor(int file, int line, Predicate<String> wanted) {
+            this.file = file;
+            this.line = line;
+            this.wanted = wanted;
+        }
+
+        @Override
+        public boolean hasNext() {
+            while (next == null && file < files.size()) {
+                List<String> lines = lines(file);
+                while (next == null && line < lines.size()) {
+                    String region = lines.get(line++);
+                    next = wanted.test(region) ? region : null;
+                }
+                if (line == lines.size()) {
+                    file++;
+                    line = 0;
+                }
+            }
+            return next != null;
+        }
+
+        @Override
+        public String next() {
+            if (!hasNext()) {
+                throw new NoSuchElementException();
+            }
+            String region = next;
+            next = null;
+            return region;
+        }
+    }
+}

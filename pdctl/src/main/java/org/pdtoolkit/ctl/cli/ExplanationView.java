@@ -1,0 +1,58 @@
+package org.pdtoolkit.ctl.cli;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.pdtoolkit.ctl.client.Explanation;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.render.Colors;
+import org.pdtoolkit.ctl.render.Screen;
+import org.pdtoolkit.ctl.render.Table;
+import org.pdtoolkit.ctl.render.View;
+
+/** Shows an explanation. The next steps follow the table, so that commands are not wrapped. */
+public record ExplanationView(String raw, List<Explanation.Finding> findings) implements View {
+    /** Parses a response of an explain endpoint. */
+    public static ExplanationView of(String raw) {
+        return new ExplanationView(raw, Explanation.parse(raw).findings());
+    }
+
+    @Override
+    public Object tree() {
+        return Json.parse(raw);
+    }
+
+    @Override
+    public boolean defaultsToTable() {
+        return true;
+    }
+
+    @Override
+    public Table table() {
+        List<List<String>> rows = new ArrayList<>();
+        for (Explanation.Finding finding : findings) {
+            String reason = (finding.blocking() ? "STUCK: " : "") + finding.reason();
+            rows.add(List.of(finding.who(), reason, finding.store()));
+        }
+        return new Table(List.of("WHO", "REASON", "STORE"), rows);
+    }
+
+    @Override
+    public String render(Screen screen, Colors paint) {
+        if (findings.isEmpty()) {
+            return "Nothing restricts scheduling.\n";
+        }
+        String steps =
+                findings.stream()
+                        .map(Explanation.Finding::nextStep)
+                        .filter(step -> !step.isEmpty())
+                        .distinct()
+                        .map(
+                                step ->
+                                        "Next step: "
+                                                + paint.sanitize(step).replace("; ", ";\n  ")
+                                                + "\n")
+                        .collect(Collectors.joining());
+        return table().text(screen.columns(), paint) + (steps.isEmpty() ? "" : "\n" + steps);
+    }
+}

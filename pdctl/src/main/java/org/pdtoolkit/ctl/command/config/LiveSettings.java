@@ -1,0 +1,202 @@
+package org.pdtoolkit.ctl.command.config;
+
+import java.math.BigDecimal;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.ctl.client.ClusterConfig;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Endpoint;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.Members;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.ServerProgram;
+import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.rule.RuleSet;
+
+/** What a settings file can name, as the cluster has it now. Each part is read once, on demand. */
+final class LiveSettings {
+    static final String GET = "get the configuration";
+    static final String ADD_PEER = "add-peer-limit";
+    static final String REMOVE_PEER = "remove-peer-limit";
+    static final String LEADER_WEIGHT = "leader-weight";
+    static final String REGION_WEIGHT = "region-weight";
+    static final long KEYS_PER_MIB = 10_000;
+
+    /** The labels that TiFlash sets and the API cannot change. */
+    static final Set<String> RESERVED_LABELS = Set.of("engine", "engine_role");
+
+    /** The endpoints of the sections. Unlike the whole configuration, the leader serves them. */
+    private static final Map<String, String> SECTIONS =
+            Map.of(
+                    "schedule", "/schedule",
+                    "replication", "/replicate",
+                    "replication-mode", "/replication-mode",
+                    "pd-server", "/pd-server",
+                    "label-property", "/label-property");
+
+    /**
+     * A store that is not Tombstone.
+     *
+     * @param numbers the limits and weights, by their names in the file
+     */
+    record Store(
+            String id,
+            String address,
+            boolean offline,
+            Map<String, String> labels,
+            Map<String, Object> numbers) {}
+
+    private final PdClient client;
+    private final Members members;
+    private final Map<Object, Object> config = new LinkedHashMap<>();
+    private final Map<String, Object> settings = new TreeMap<>();
+    private RuleSet rules;
+    private LiveSchedulers schedulers;
+    private Map<String, Store> stores;
+
+    LiveSettings(PdClient client) {
+        this.client = client;
+        members = Members.parse(client.get("get the members", Members.PATH).body());
+        if (wholeConfig() instanceof Map<?, ?> whole) {
+            config.putAll(whole);
+        }
+        SECTIONS.forEach((section, path) -> config.put(section, get(ApiCommands.CONFIG + path)));
+        for (SettingValues.Setting one :
+                SettingValues.flatten("", ClusterConfig.settings(config))) {
+            if (!(one.value() instanceof Map<?, ?>)
+                    && !one.path().matches("(cluster-version|label-property|.*meta-service-).*")) {
+                settings.put(one.path(), one.value());
+            }
+        }
+        // PD omits this setting while it is false.
+        settings.putIfAbsent(Setting.HALT_SCHEDULING.path(), "false");
+        settings.put(Setting.REJECT_LEADER_LABELS.path(), rejectLeader());
+        if (value(Setting.MAX_MERGE_REGION_KEYS) != null
+                && value(Setting.MAX_MERGE_REGION_KEYS).equals(derivedMergeKeys())) {
+            settings.put(Setting.MAX_MERGE_REGION_KEYS.path(), new Json.Num("0"));
+        }
+    }
+
+    private Object get(String path) {
+        return Json.parse(client.get(GET, path).body());
+    }
+
+    /** Asks the leader if it is reachable: a follower of pd-server has outdated sections. */
+    private Object wholeConfig() {
+        Object whole = get(ApiCommands.CONFIG);
+        for (Members.Member member : members.members()) {
+            if (member.name().equals(members.leader())
+                    && !member.name().equals(Json.text(whole, "name"))
+                    && ServerProgram.of(client) == ServerProgram.PD_SERVER) {
+                List<Endpoint> leader = Endpoint.parseList(String.join(",", member.clientUrls()));
+                try {
+                    PdClient direct = new PdClient(client.connection().withEndpoints(leader));
+                    return Json.parse(direct.get(GET, ApiCommands.CONFIG).body());
+                } catch (CtlException e) {
+                    if (e.exit() != ExitCode.CANNOT_CONNECT) {
+                        throw e;
+                    }
+                }
+            }
+        }
+        return whole;
+    }
+
+    private List<String> rejectLeader() {
+        return Json.list(config.get("label-property"), "reject-leader").stream()
+                .map(label -> Json.text(label, "key") + "=" + Json.text(label, "value"))
+                .sorted()
+                .toList();
+    }
+
+    /** Returns the value that PD shows for max-merge-region-keys if that is 0. */
+    Object derivedMergeKeys() {
+        return value(Setting.MAX_MERGE_REGION_SIZE) instanceof Json.Num size
+                ? new Json.Num(
+                        new BigDecimal(size.text())
+                                .multiply(BigDecimal.valueOf(KEYS_PER_MIB))
+                                .toPlainString())
+                : null;
+    }
+
+    String clusterId() {
+        return members.clusterId();
+    }
+
+    /** Returns the leader's whole configuration, which includes what a file cannot set. */
+    Object config() {
+        return config;
+    }
+
+    /** Returns the stored settings by dotted name, in the JSON types that the server uses. */
+    Map<String, Object> settings() {
+        return settings;
+    }
+
+    /** Returns a canonical value, or null if the server lacks the setting. */
+    Object value(String path) {
+        return settings.containsKey(path) ? ValueType.canonical(path, settings.get(path)) : null;
+    }
+
+    Object value(Setting setting) {
+        return value(setting.path());
+    }
+
+    boolean isOn(Setting setting) {
+        return Boolean.TRUE.equals(value(setting));
+    }
+
+    /** Returns the rules; see {@link ManagedRules#read}. Requires that they are enabled. */
+    RuleSet rules() {
+        if (rules == null) {
+            rules = ManagedRules.read(client);
+        }
+        return rules;
+    }
+
+    LiveSchedulers schedulers() {
+        if (schedulers == null) {
+            schedulers = new LiveSchedulers(client, clusterId(), config);
+        }
+        return schedulers;
+    }
+
+    /** Returns the stores in the order of their ids. */
+    Map<String, Store> stores() {
+        if (stores == null) {
+            Object all = Json.parse(client.get("get the stores", "/pd/api/v1/stores").body());
+            stores =
+                    new TreeMap<>(
+                            Comparator.comparingInt(String::length)
+                                    .thenComparing(Comparator.naturalOrder()));
+            Json.list(all, "stores").stream()
+                    .map(this::store)
+                    .forEach(store -> stores.put(store.id(), store));
+        }
+        return stores;
+    }
+
+    private Store store(Object item) {
+        Object meta = Json.field(item, "store");
+        String id = Json.text(meta, "id");
+        Map<String, String> labels = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        Json.list(meta, "labels")
+                .forEach(label -> labels.put(Json.text(label, "key"), Json.text(label, "value")));
+        Object limit = Json.field(Json.field(config.get("schedule"), "store-limit"), id);
+        Object status = Json.field(item, "status");
+        Map<String, Object> numbers = new LinkedHashMap<>();
+        numbers.put(ADD_PEER, Json.field(limit, "add-peer"));
+        numbers.put(REMOVE_PEER, Json.field(limit, "remove-peer"));
+        numbers.put(LEADER_WEIGHT, Json.field(status, "leader_weight"));
+        numbers.put(REGION_WEIGHT, Json.field(status, "region_weight"));
+        numbers.replaceAll((name, value) -> ValueType.NUMBER.parse(value));
+        boolean offline = Json.text(meta, "state_name").equals("Offline");
+        return new Store(id, Json.text(meta, "address"), offline, labels, numbers);
+    }
+}

@@ -1,0 +1,123 @@
+package org.pdtoolkit.ctl.command.config;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.pdtoolkit.ctl.cli.ClusterModel;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.schedule.option.Settings;
+import org.pdtoolkit.schedule.rule.LabelConstraint;
+import org.pdtoolkit.schedule.rule.Rule;
+import org.pdtoolkit.schedule.rule.RuleGroup;
+import org.pdtoolkit.schedule.rule.RuleSet;
+
+/** The placement rules that a settings file may hold, and their JSON form. */
+final class ManagedRules {
+    private static final JsonFactory JSON = new JsonFactory();
+
+    private ManagedRules() {}
+
+    /** Returns whether TiDB writes a group, for TiFlash replicas or for placement policies. */
+    static boolean belongsToTidb(String group) {
+        return group.equals("tiflash") || group.startsWith("TiDB_");
+    }
+
+    /** Returns whether BR added a rule for the duration of an online restore. */
+    static boolean belongsToBr(Rule.Key key) {
+        return key.groupId().equals("pd") && key.id().matches("restore-t\\d+");
+    }
+
+    /** Reads the groups that are not TiDB's. Its own may be huge, and are skipped in the stream. */
+    static RuleSet read(PdClient client) {
+        Map<Rule.Key, Rule> rules = new TreeMap<>();
+        Map<String, RuleGroup> groups = new TreeMap<>();
+        client.read(
+                RuleGroups.GET,
+                RuleGroups.BUNDLES,
+                body -> {
+                    rules.clear();
+                    groups.clear();
+                    try (JsonParser parser = JSON.createParser(body)) {
+                        parser.nextToken();
+                        while (parser.nextToken() == JsonToken.START_OBJECT) {
+                            readBundle(parser, rules, groups);
+                        }
+                    }
+                });
+        rules.putIfAbsent(RuleSet.DEFAULT_RULE, null);
+        return RuleSet.defaults(Settings.DEFAULTS).with(rules, groups);
+    }
+
+    private static void readBundle(
+            JsonParser parser, Map<Rule.Key, Rule> rules, Map<String, RuleGroup> groups)
+            throws IOException {
+        Map<String, Object> bundle = new TreeMap<>();
+        for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
+            if (parser.nextToken() != JsonToken.START_ARRAY) {
+                bundle.put(field, tree(parser));
+            } else if (belongsToTidb(Json.text(bundle, "group_id"))) {
+                parser.skipChildren();
+            } else {
+                while (parser.nextToken() == JsonToken.START_OBJECT) {
+                    Rule rule =
+                            ClusterModel.ruleInput(Json.text(bundle, "group_id"), tree(parser))
+                                    .stored();
+                    rules.put(rule.key(), rule);
+                }
+            }
+        }
+        String id = Json.text(bundle, "group_id");
+        if (!belongsToTidb(id)) {
+            boolean override = Json.text(bundle, "group_override").equals("true");
+            long index = Long.parseLong(bundle.getOrDefault("group_index", 0).toString());
+            groups.put(id, new RuleGroup(id, index, override));
+        }
+    }
+
+    private static Object tree(JsonParser parser) throws IOException {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator copy = JSON.createGenerator(text)) {
+            copy.copyCurrentStructure(parser);
+        }
+        return Json.parse(text.toString());
+    }
+
+    /** Returns the fields of a rule that are set, without its group and id. Null for no rule. */
+    static Map<String, Object> fields(Rule rule) {
+        if (rule == null) {
+            return null;
+        }
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("role", rule.role().text());
+        fields.put("count", (long) rule.count());
+        fields.put("is_witness", rule.witness());
+        fields.put("index", rule.index());
+        fields.put("override", rule.override());
+        fields.put("start_key", rule.span().start().toHex());
+        fields.put("end_key", rule.span().end().toHex());
+        fields.put(
+                "label_constraints", rule.constraints().stream().map(ManagedRules::json).toList());
+        fields.put("location_labels", rule.locationLabels());
+        fields.put("isolation_level", rule.isolationLevel());
+        fields.values().removeAll(List.of(false, 0L, "", List.of()));
+        return fields;
+    }
+
+    private static Map<String, Object> json(LabelConstraint constraint) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("key", constraint.key());
+        fields.put("op", constraint.op().text());
+        if (!constraint.values().isEmpty()) {
+            fields.put("values", constraint.values());
+        }
+        return fields;
+    }
+}

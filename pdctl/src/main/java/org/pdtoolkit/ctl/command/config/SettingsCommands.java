@@ -1,0 +1,156 @@
+package org.pdtoolkit.ctl.command.config;
+
+import java.util.List;
+import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.Confirmation;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.JsonFile;
+import org.pdtoolkit.ctl.cli.UserFiles;
+import org.pdtoolkit.ctl.cli.YamlFile;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.TemporarySettings;
+import org.pdtoolkit.ctl.render.Format;
+import org.pdtoolkit.ctl.render.SafeText;
+
+/** {@code config export}, {@code config diff} and {@code config apply}. */
+final class SettingsCommands {
+    private static final String PRUNE = "--prune";
+    private static final String OTHER_CLUSTER = "--other-cluster";
+
+    private SettingsCommands() {}
+
+    static CommandNode export() {
+        return CommandNode.command(
+                        "export",
+                        "Prints the cluster's settings as a YAML file.",
+                        SettingsCommands::export)
+                .option("--out", "FILE", "write to this file instead of standard output")
+                .about(
+                        "The file has the settings, placement rules, schedulers, and the labels,"
+                                + " limits and weights of the stores. An unchanged cluster gives"
+                                + " the same bytes.",
+                        "It leaves out the rules of TiDB, TiFlash and BR, temporary values, and"
+                                + " schedulers that act on given stores or keys, such as"
+                                + " evict-leader-scheduler.")
+                .example("pdctl config export --out cluster.yaml");
+    }
+
+    static CommandNode diff() {
+        return withFile(
+                        CommandNode.command(
+                                "diff",
+                                "Compares the cluster with a settings file.",
+                                SettingsCommands::diff))
+                .about(
+                        "Exits with 0 if the cluster matches, with 9 if it differs, and with 2 if"
+                                + " the file has a mistake. If the file says 'complete: true', a"
+                                + " rule, scheduler or label that it lacks is a difference too.")
+                .example("pdctl config diff cluster.yaml");
+    }
+
+    static CommandNode apply() {
+        return Confirmation.flag(
+                        withFile(
+                                CommandNode.command(
+                                        "apply",
+                                        "Changes the cluster to match a settings file.",
+                                        call -> new SettingsApply(call, read(call)).run())))
+                .flag(PRUNE, "delete the rules, schedulers and labels that a complete file lacks")
+                .about(
+                        "Validates the whole file, shows the changes, applies them and reads them"
+                                + " back. What the file does not name is left alone. To delete"
+                                + " something, give a rule the count 0, a scheduler the value"
+                                + " false, or a label the value \"\".",
+                        "If a request fails, lists what was and was not applied; the exit code is"
+                                + " 9 if some changes were. The command can be repeated.")
+                .example(
+                        "pdctl config apply cluster.yaml --dry-run",
+                        "pdctl config apply cluster.yaml");
+    }
+
+    private static CommandNode withFile(CommandNode node) {
+        return node.argument("FILE", "YAML or JSON as from 'config export'; - for standard input")
+                .flag(OTHER_CLUSTER, "accept another cluster's file, and match stores by address");
+    }
+
+    private static JsonFile read(Invocation call) {
+        return YamlFile.read(call, call.argument(0));
+    }
+
+    private static void export(Invocation call) {
+        SettingsExport export = new SettingsExport(new LiveSettings(call.client()));
+        note(call, export.notes());
+        noteTemporary(call, TemporarySettings.read(call.client()));
+        String file = PlacementRules.fileOr(call, "--out", YamlFile.STANDARD_INPUT);
+        if (file.equals(YamlFile.STANDARD_INPUT)) {
+            call.show(export);
+        } else {
+            boolean json = call.settings().format() == Format.JSON || file.endsWith(".json");
+            UserFiles.write(
+                    call, "settings", file, json ? Json.pretty(export.tree()) : export.raw());
+        }
+    }
+
+    /**
+     * Reads the cluster and compares a file with it.
+     *
+     * @throws CtlException if the file has mistakes
+     */
+    static SettingsPlan compare(Invocation call, JsonFile source) {
+        SettingsFile file = new SettingsFile(source);
+        file.requireValid(call.session().console());
+        SettingsPlan plan =
+                new SettingsPlan(
+                        file,
+                        new LiveSettings(call.client()),
+                        call.flag(PRUNE),
+                        call.flag(OTHER_CLUSTER));
+        file.requireValid(call.session().console());
+        return plan;
+    }
+
+    private static void diff(Invocation call) {
+        JsonFile source = read(call);
+        SettingsPlan plan = compare(call, source);
+        note(call, plan.notes());
+        note(
+                call,
+                plan.obstacles().stream()
+                        .map(e -> "cannot be applied: " + e.getMessage())
+                        .toList());
+        List<String> temporary = noteTemporary(call, TemporarySettings.read(call.client()));
+        int count = plan.differences().size() + plan.extras().size();
+        String verdict = count == 0 ? "matches " : "differs from ";
+        call.show(
+                new SettingsReport()
+                        .field("matches", count == 0)
+                        .changes("changes", "To match the file:", plan.differences())
+                        .extras(plan.extras())
+                        .field("temporary", temporary)
+                        .line("The cluster " + verdict + source.name() + "."));
+        if (count > 0) {
+            throw CtlException.alreadyReported(ExitCode.PARTIAL);
+        }
+    }
+
+    /** Prints and returns a sentence for each value that overrides a stored one for a time. */
+    static List<String> noteTemporary(Invocation call, TemporarySettings temporary) {
+        List<String> notes =
+                temporary.failure() == null
+                        ? temporary.entries().stream()
+                                .map(
+                                        entry ->
+                                                entry.describe()
+                                                        + "; that overrides the stored value")
+                                .toList()
+                        : List.of("not checked: " + temporary.failure().getMessage());
+        note(call, notes);
+        return notes;
+    }
+
+    static void note(Invocation call, List<String> notes) {
+        notes.forEach(text -> call.note(SafeText.oneLine(text)));
+    }
+}

@@ -1,0 +1,155 @@
+package org.pdtoolkit.ctl.command.debug;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Json;
+
+/**
+ * Sanitizes audit records. A request may hold anything, and its result may repeat it, so only
+ * numbers and the strings of known fields are kept. The changes are parts of PD's own state.
+ */
+final class AuditFilter {
+    private static final Set<String> KNOWN_STRINGS =
+            Set.of(
+                    "action",
+                    "barrier_id",
+                    "force",
+                    "group_id",
+                    "id",
+                    "name",
+                    "policy",
+                    "role",
+                    "state",
+                    "type",
+                    "user");
+
+    /** A limit or a duration, which pd-ctl sends as a string. */
+    private static final Pattern QUANTITY = Pattern.compile("true|false|(\\d{1,5}[a-z]{0,2}){1,3}");
+
+    private static final Pattern OUTCOME =
+            Pattern.compile("begun|permission denied|[A-Z_]{2,20}(?=:|$)");
+    private static final Pattern PARAMETER = Pattern.compile("([?&])(?:([\\w-]{1,30})=)?([^&]*)");
+
+    /** A string in protobuf's text format. The record may end in the middle of it. */
+    private static final Pattern PROTO_STRING =
+            Pattern.compile("(?<!\\w)(\\w++): \"((?:[^\"\\\\]|\\\\.?)*+)\"?");
+
+    private final Sanitizer sanitizer;
+
+    AuditFilter(Sanitizer sanitizer) {
+        this.sanitizer = sanitizer;
+    }
+
+    /** Returns the sanitized copy of a record, as a {@link Json} value. */
+    Object record(Object record) {
+        Map<Object, Object> safe = new LinkedHashMap<>();
+        if (record instanceof Map<?, ?> fields) {
+            fields.forEach((name, value) -> safe.put(name, field(record, name.toString(), value)));
+        }
+        return safe;
+    }
+
+    private Object field(Object record, String name, Object value) {
+        String text = String.valueOf(value);
+        if (text.isEmpty()) {
+            return value;
+        }
+        boolean keyspace = Json.text(record, "target").contains("/keyspaces");
+        return switch (name) {
+            case "target" -> target(text);
+            case "body" -> Json.text(record, "method").equals("gRPC") ? proto(text) : json(text);
+            case "result" -> {
+                Matcher outcome = OUTCOME.matcher(text);
+                yield outcome.lookingAt() ? outcome.group() : Secrets.HIDDEN;
+            }
+            case "changes" ->
+                    Json.list(record, name).stream().map(one -> change(one, keyspace)).toList();
+            default -> tree(List.of(name), value, sanitizer::value);
+        };
+    }
+
+    private String target(String target) {
+        int query = target.indexOf('?') < 0 ? target.length() : target.indexOf('?');
+        String path = target.substring(0, query).replaceFirst("(?s)/key/.+", "/key/***");
+        return sanitizer.text(path)
+                + PARAMETER
+                        .matcher(target.substring(query))
+                        .replaceAll(found -> Matcher.quoteReplacement(parameter(found)));
+    }
+
+    private String parameter(MatchResult found) {
+        String name = found.group(2);
+        return found.group(1)
+                + (name == null
+                        ? Secrets.HIDDEN
+                        : name + "=" + requestValue(List.of(name), found.group(3)));
+    }
+
+    private String json(String body) {
+        try {
+            return Json.compact(tree(List.of(), Json.parse(body), this::requestValue));
+        } catch (CtlException truncatedOrNotJson) {
+            return Secrets.HIDDEN;
+        }
+    }
+
+    private String proto(String body) {
+        return PROTO_STRING
+                .matcher(body)
+                .replaceAll(
+                        found -> {
+                            String safe = requestValue(List.of(found.group(1)), found.group(2));
+                            return Matcher.quoteReplacement(found.group(1) + ": \"" + safe + '"');
+                        });
+    }
+
+    private String requestValue(List<String> path, String value) {
+        String name = path.isEmpty() ? "" : path.get(path.size() - 1);
+        boolean known =
+                KNOWN_STRINGS.contains(name)
+                        || sanitizer.isKeyField(name)
+                        || !name.equals("key") && QUANTITY.matcher(value).matches();
+        return known ? sanitizer.keyspaceValue(path, value) : Secrets.HIDDEN;
+    }
+
+    private Object change(Object change, boolean keyspace) {
+        String field = Json.text(change, "field");
+        List<String> path = List.of(field.split("\\.", -1));
+        JsonStrings.Policy policy = keyspace ? sanitizer::keyspaceValue : sanitizer::value;
+        Map<String, Object> safe = new LinkedHashMap<>();
+        safe.put("field", sanitizer.text(field));
+        safe.put("before", tree(path, Json.field(change, "before"), policy));
+        safe.put("after", tree(path, Json.field(change, "after"), policy));
+        return safe;
+    }
+
+    private Object tree(List<String> path, Object value, JsonStrings.Policy policy) {
+        if (value instanceof Map<?, ?> fields) {
+            Map<Object, Object> safe = new LinkedHashMap<>();
+            fields.forEach(
+                    (name, child) -> {
+                        List<String> longer = new ArrayList<>(path);
+                        if (name.equals("value")) {
+                            longer.add(Json.text(fields, "key"));
+                        }
+                        longer.add(name.toString());
+                        safe.put(name, tree(longer, child, policy));
+                    });
+            return safe;
+        }
+        if (value instanceof List<?> items) {
+            return items.stream().map(item -> tree(path, item, policy)).toList();
+        }
+        if (value instanceof String text) {
+            return policy.apply(path, text);
+        }
+        return value != null && sanitizer.isSecret(path) ? Secrets.HIDDEN : value;
+    }
+}

@@ -1,0 +1,360 @@
+package org.pdtoolkit.ctl.command.debug;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Session;
+import org.pdtoolkit.ctl.cli.Settings;
+import org.pdtoolkit.ctl.client.BodyReader;
+import org.pdtoolkit.ctl.client.Cancellation;
+import org.pdtoolkit.ctl.client.Connection;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Endpoint;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.MemberStates;
+import org.pdtoolkit.ctl.client.Members;
+import org.pdtoolkit.ctl.client.ParallelReads;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.StoreLiveness;
+import org.pdtoolkit.ctl.client.Transport;
+import org.pdtoolkit.ctl.render.Console;
+
+/**
+ * Collects the data of a cluster. Runs pdctl's own commands through the {@link Recorder}, so a
+ * bundle has exactly the responses that they need under {@code --bundle}.
+ */
+final class ClusterCollector {
+    private static final String API = "/pd/api/v1/";
+    private static final Duration LARGE_RESPONSE = Duration.ofSeconds(60);
+    private static final int PAGE_REGIONS = 10_240;
+    private static final int TIMEOUTS_MAX = 2;
+
+    /** Commands that work without a PD leader. */
+    private static final List<String> MEMBER_COMMANDS = List.of("member list", "health");
+
+    private static final List<String> COMMANDS =
+            List.of(
+                    "member",
+                    "member leader show",
+                    "cluster",
+                    "cluster status",
+                    "config show",
+                    "config show all",
+                    "config show schedule",
+                    "config show replication",
+                    "config show temporary",
+                    "config show label-property",
+                    "config show cluster-version",
+                    "config show replication-mode",
+                    "config show server",
+                    "config show service-middleware",
+                    "config affinity show",
+                    "store",
+                    "store limit",
+                    "store maintenance",
+                    "label",
+                    "scheduler show",
+                    "scheduler show --status paused",
+                    "scheduler show --status disabled",
+                    "operator show",
+                    "hot read",
+                    "hot write",
+                    "hot store",
+                    "hot buckets",
+                    "min-resolved-ts",
+                    "service-gc-safepoint",
+                    "gc-state all",
+                    "gc-state hold",
+                    "keyspace list",
+                    "meta-service-group list",
+                    "maintenance show",
+                    "resource-manager config controller show",
+                    "unsafe remove-failed-stores show",
+                    "region range-holes",
+                    "region check miss-peer",
+                    "region check extra-peer",
+                    "region check down-peer",
+                    "region check pending-peer",
+                    "region check offline-peer",
+                    "region check learner-peer",
+                    "region check empty-region",
+                    "region check oversized-region",
+                    "region check undersized-region");
+
+    /** Routes that a cluster may lack in normal operation, such as rules while they are off. */
+    private static final List<String> OPTIONAL_ROUTES =
+            List.of(
+                    API + "config/rules",
+                    API + "config/rule_groups",
+                    API + "config/placement-rule",
+                    API + "config/region-label/rules",
+                    API + "operators/records",
+                    API + "replication_mode/status",
+                    "/resource-manager/api/v1/config/groups");
+
+    private final Session.Runner runner;
+    private final Contents contents;
+    private final Progress progress;
+    private final Recorder recorder;
+    private final Connection given;
+    private final Connection patient;
+    private Connection leader;
+    private Instant time;
+
+    /** Why no more requests are sent to the leader; {@code null} while it responds. */
+    private String leaderFailure;
+
+    private int timeouts;
+
+    /** The result of a command, with the message of its error. */
+    private record Result(ExitCode exit, String error) {}
+
+    ClusterCollector(Invocation call, Session.Runner runner, Contents contents, Progress progress) {
+        this.runner = runner;
+        this.contents = contents;
+        this.progress = progress;
+        Connection connection = call.settings().connection();
+        recorder = new Recorder(Transport.network(connection), contents);
+        given = connection.withTransport(recorder);
+        patient = call.client(LARGE_RESPONSE).connection().withTransport(recorder);
+    }
+
+    /**
+     * Collects everything, and lists each part that fails as missing.
+     *
+     * @throws CtlException if no member responds
+     */
+    MemberStates collect() {
+        // Doctor runs first, and its responses are kept, so it finds the same under --bundle.
+        progress.step("Running doctor");
+        Spool.Output findings = contents.spool().create();
+        Result doctor = run(given, findings, "doctor");
+        time = recorder.freeze();
+        MemberStates states = MemberStates.read(given);
+        Spool.Data report = findings.finish();
+        if (report.size() > 0) {
+            contents.add(new Contents.File(null, "doctor.json", Contents.Format.JSON, report));
+        } else if (doctor.exit() == ExitCode.PERMISSION) {
+            throw new CtlException(
+                    doctor.exit(),
+                    doctor.error(),
+                    "use a certificate or user with the role operator");
+        } else {
+            contents.missing("doctor's findings", doctor.error());
+        }
+        members(states);
+        findLeader(states);
+        if (leaderFailure == null) {
+            progress.step("Reading the stores, settings and schedulers");
+            state();
+        }
+        if (leaderFailure == null) {
+            progress.step("Reading the regions");
+            attempt("regions", this::regions);
+        } else {
+            contents.missing("stores, regions, scheduling and settings", leaderFailure);
+        }
+        return states;
+    }
+
+    /** Returns the time at which doctor saw the cluster. */
+    Instant time() {
+        return time;
+    }
+
+    List<Recorder.Exchange> exchanges() {
+        return recorder.exchanges();
+    }
+
+    private void members(MemberStates states) {
+        progress.step(
+                "Reading logs, thread dumps, metrics and history from %d of %d members"
+                        .formatted(states.reachable().size(), states.members().size()));
+        for (MemberStates.Member member : states.members()) {
+            if (!member.reachable()) {
+                contents.missing(member.label() + ": everything", member.failure().getMessage());
+            }
+        }
+        ParallelReads.map(
+                states.reachable(),
+                member -> {
+                    new MemberCollector(member, patient, contents, progress).collect();
+                    return member;
+                });
+        // Their errors describe the cluster, and --bundle repeats them.
+        MEMBER_COMMANDS.forEach(line -> run(given, OutputStream.nullOutputStream(), line));
+    }
+
+    private void findLeader(MemberStates states) {
+        List<Endpoint> endpoints =
+                states.reachable().stream()
+                        .filter(member -> member.role() != MemberStates.Role.LEADERLESS)
+                        .sorted(Comparator.comparing(m -> m.role() != MemberStates.Role.LEADER))
+                        .flatMap(member -> member.endpoints().stream())
+                        .toList();
+        if (endpoints.isEmpty()) {
+            leaderFailure = "the cluster has no PD leader";
+            return;
+        }
+        leader = patient.withEndpoints(endpoints);
+        try {
+            new PdClient(given.withEndpoints(endpoints)).get("get the leader", Members.PATH);
+        } catch (CtlException e) {
+            Cancellation.check();
+            leaderFailure = e.getMessage();
+        }
+    }
+
+    private void state() {
+        COMMANDS.forEach(this::command);
+        OPTIONAL_ROUTES.forEach(this::optional);
+        PdClient client = new PdClient(leader);
+        attempt(
+                "scheduler settings",
+                () -> {
+                    String names = client.get("get the schedulers", API + "schedulers").body();
+                    if (Json.parse(names) instanceof List<?> schedulers) {
+                        for (Object name : schedulers) {
+                            String segment =
+                                    URLEncoder.encode(name.toString(), StandardCharsets.UTF_8)
+                                            .replace("+", "%20");
+                            optional(API + "scheduler-config/" + segment + "/list");
+                        }
+                    }
+                });
+        attempt(
+                "explain store",
+                () -> {
+                    String stores = client.get("get the stores", StoreLiveness.PATH).body();
+                    for (Object store : Json.list(Json.parse(stores), "stores")) {
+                        String id = Json.text(Json.field(store, "store"), "id");
+                        progress.update("store " + id);
+                        optional(API + "explain/store/" + id);
+                    }
+                });
+    }
+
+    private void command(String line) {
+        if (leaderFailure == null) {
+            progress.update(line);
+            Result result = run(leader, OutputStream.nullOutputStream(), line);
+            if (result.exit() != ExitCode.OK) {
+                failed(line, result.exit(), result.error());
+            }
+        }
+    }
+
+    private void optional(String path) {
+        attempt(
+                path,
+                () -> {
+                    try {
+                        new PdClient(leader).read("read it", path, body -> {});
+                    } catch (CtlException e) {
+                        if (e.exit() != ExitCode.REFUSED && !PdClient.isMissingRoute(e)) {
+                            throw e;
+                        }
+                    }
+                });
+    }
+
+    private void attempt(String part, Runnable read) {
+        try {
+            if (leaderFailure == null) {
+                read.run();
+            }
+        } catch (CtlException e) {
+            Cancellation.check();
+            failed(part, e.exit(), e.getMessage());
+        }
+    }
+
+    private void failed(String part, ExitCode exit, String why) {
+        boolean silent = exit == ExitCode.UNKNOWN_OUTCOME || exit == ExitCode.CANNOT_CONNECT;
+        if (exit == ExitCode.NO_LEADER || silent && ++timeouts >= TIMEOUTS_MAX) {
+            leaderFailure = why;
+        }
+        if (why.contains("ErrNotBootstrapped")) {
+            contents.missing("stores, regions and scheduling", "no store has joined yet");
+        } else if (why.contains("404 page not found")) {
+            contents.missing(part, "the server does not provide this");
+        } else if (exit != ExitCode.NOT_FOUND) {
+            contents.missing(part, why);
+        }
+    }
+
+    /** Runs a command with JSON output in a session of its own, without the user's aliases. */
+    private Result run(Connection connection, OutputStream out, String line) {
+        ByteArrayOutputStream notes = new ByteArrayOutputStream();
+        Console console =
+                new Console(InputStream.nullInputStream(), out, notes, Map.of(), Console.Tty.NONE);
+        ExitCode exit =
+                runner.run(
+                        new Session(runner, console, Settings.of(connection)), line + " -o json");
+        Cancellation.check();
+        String error =
+                notes.toString(StandardCharsets.UTF_8)
+                        .lines()
+                        .filter(note -> note.startsWith("{\"error\""))
+                        .map(note -> Json.text(Json.field(Json.parse(note), "error"), "message"))
+                        .findFirst()
+                        .orElse("the command failed");
+        return new Result(exit, error);
+    }
+
+    /** Reads the regions in pages, because pd-server builds each response in memory. */
+    private void regions() {
+        PdClient client = new PdClient(leader.withTransport(null)).waitingForLeader(() -> {});
+        List<Spool.Data> pages = new ArrayList<>();
+        long count = 0;
+        String from = "";
+        do {
+            RegionPage page = new RegionPage();
+            String key = from.replaceAll("..", "%$0");
+            client.read(
+                    "read them", API + "regions/key?key=" + key + "&limit=" + PAGE_REGIONS, page);
+            pages.add(page.data);
+            count += page.regions;
+            progress.update(String.format(Locale.ROOT, "%,d regions", count));
+            from = page.endKey.compareToIgnoreCase(from) > 0 ? page.endKey : "";
+        } while (!from.isEmpty());
+        contents.setRegionPages(pages);
+    }
+
+    /** Stores a page of regions, and finds the key at which the next page starts. */
+    private final class RegionPage implements BodyReader {
+        private Spool.Data data;
+        private int regions;
+        private String endKey;
+
+        @Override
+        public void read(InputStream body) throws IOException {
+            regions = 0;
+            endKey = "";
+            Spool.Output output = contents.spool().create();
+            JsonStrings.copy(
+                    body,
+                    output,
+                    (path, value) -> {
+                        if (path.size() == 2 && path.get(1).equals("end_key")) {
+                            regions++;
+                            endKey = value;
+                        }
+                        return value;
+                    });
+            data = output.finish();
+        }
+    }
+}

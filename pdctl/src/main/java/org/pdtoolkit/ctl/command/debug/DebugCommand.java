@@ -1,0 +1,154 @@
+package org.pdtoolkit.ctl.command.debug;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.pdtoolkit.ctl.bundle.BundleWriter;
+import org.pdtoolkit.ctl.cli.AtomicFile;
+import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.CompletionSource;
+import org.pdtoolkit.ctl.cli.GrpcDryRun;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Session;
+import org.pdtoolkit.ctl.cli.Sizes;
+import org.pdtoolkit.ctl.cli.Summary;
+import org.pdtoolkit.ctl.cli.UserFiles;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Endpoint;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.MemberStates;
+import org.pdtoolkit.ctl.render.SafeText;
+
+/** {@code debug bundle}: saves what is needed to investigate a cluster without access to it. */
+public final class DebugCommand {
+    private static final String SAVE = "save a bundle";
+    private static final String EXAMPLE = "pdctl debug bundle incident.zip";
+    private static final String REDACT = "--redact";
+    private static final String FORCE = "--force";
+
+    private DebugCommand() {}
+
+    /**
+     * Returns the command.
+     *
+     * @param runner runs the commands whose responses a bundle records
+     */
+    public static CommandNode node(Session.Runner runner) {
+        return CommandNode.group("debug", "Collects data for an investigation.")
+                .with(
+                        CommandNode.command(
+                                        "bundle",
+                                        "Saves the cluster's state, history and logs to a file.",
+                                        call -> bundle(call, runner))
+                                .argument("FILE", "the zip file to create", CompletionSource.FILES)
+                                .flag(REDACT, "replace region keys by numbers in the same order")
+                                .flag(FORCE, "replace FILE if it exists")
+                                .about(
+                                        "Saves the stores, regions, settings and doctor's findings,"
+                                                + " and from each member that responds its history,"
+                                                + " metrics, recent log and thread dump. Works"
+                                                + " without a quorum, and lists what it could not"
+                                                + " get. 'pdctl --bundle FILE' runs commands on the"
+                                                + " result.",
+                                        "Passwords, tokens, private keys and the values of clients'"
+                                                + " etcd keys are left out. Addresses, names and"
+                                                + " labels stay, also with --redact. FILE has mode"
+                                                + " 0600. With roles on, logs, thread dumps and the"
+                                                + " audit log need the role operator.")
+                                .example(EXAMPLE, EXAMPLE + " " + REDACT));
+    }
+
+    private static void bundle(Invocation call, Session.Runner runner) {
+        Path target =
+                AtomicFile.target(UserFiles.expandHome(call, call.argument(0)), SAVE, EXAMPLE);
+        requireAbsent(call, target);
+        GrpcDryRun.stopBefore(call, SAVE + " to " + target, MemberCollector.SEARCH_LOG, null);
+        try (Spool spool = new Spool(target.getParent());
+                AtomicFile file = new AtomicFile(target)) {
+            List<Contents.Missing> missing = save(call, runner, spool, file);
+            long bytes = Files.size(file.sync());
+            requireAbsent(call, target);
+            file.commit();
+            call.show(summary(target, bytes, call.flag(REDACT), missing));
+        } catch (IOException | UncheckedIOException e) {
+            Throwable cause = e instanceof UncheckedIOException ? e.getCause() : e;
+            throw new CtlException(
+                    ExitCode.FAILED,
+                    "cannot " + SAVE + " to " + target + ": " + cause.getMessage(),
+                    "check the free space and the permissions of " + target.getParent(),
+                    e);
+        }
+    }
+
+    private static void requireAbsent(Invocation call, Path target) {
+        if (!call.flag(FORCE) && Files.exists(target)) {
+            throw CtlException.usage(
+                    "cannot " + SAVE + " to " + target + ": the file exists",
+                    "choose another name, or pass --force to replace it");
+        }
+    }
+
+    private static List<Contents.Missing> save(
+            Invocation call, Session.Runner runner, Spool spool, AtomicFile file)
+            throws IOException {
+        Progress progress = new Progress(call.session().console());
+        Contents contents = new Contents(spool);
+        ClusterCollector collector = new ClusterCollector(call, runner, contents, progress);
+        MemberStates states = collector.collect();
+        BundleOutput output = new BundleOutput(contents, collector.exchanges(), progress);
+        if (call.flag(REDACT)) {
+            progress.step("Sorting the keys");
+            output.redact();
+        }
+        progress.step("Writing the archive");
+        file.open();
+        BundleWriter writer =
+                new BundleWriter(
+                        file.stream(),
+                        collector.time(),
+                        call.settings().endpoints(),
+                        call.flag(REDACT));
+        for (MemberStates.Member member : states.members()) {
+            Stream<String> urls =
+                    Stream.concat(
+                            member.endpoints().stream().map(Endpoint::base),
+                            member.clientUrls().stream().map(Secrets::hide));
+            writer.member(member.label(), urls.distinct().toList());
+        }
+        output.write(writer);
+        return output.missing();
+    }
+
+    private static Summary summary(
+            Path target, long bytes, boolean redacted, List<Contents.Missing> missing) {
+        StringBuilder text = new StringBuilder("Saved " + SafeText.oneLine(target.toString()));
+        text.append(": ").append(Sizes.text(bytes));
+        text.append(redacted ? ", without region keys\n" : ", with region keys\n");
+        Map<String, List<String>> byReason = new LinkedHashMap<>();
+        List<Map<String, String>> parts = new ArrayList<>();
+        for (Contents.Missing part : missing) {
+            byReason.computeIfAbsent(part.why(), why -> new ArrayList<>()).add(part.what());
+            parts.add(new TreeMap<>(Map.of("what", part.what(), "why", part.why())));
+        }
+        byReason.forEach(
+                (why, what) -> {
+                    text.append("\nMissing: ").append(SafeText.oneLine(why)).append('\n');
+                    what.stream()
+                            .sorted()
+                            .forEach(one -> text.append("  " + SafeText.oneLine(one) + "\n"));
+                });
+        Map<String, Object> details = new LinkedHashMap<>();
+        details.put("file", target.toString());
+        details.put("bytes", bytes);
+        details.put("redacted", redacted);
+        details.put("missing", parts);
+        return new Summary(text.toString(), details);
+    }
+}

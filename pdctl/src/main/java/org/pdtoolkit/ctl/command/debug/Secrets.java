@@ -1,0 +1,80 @@
+package org.pdtoolkit.ctl.command.debug;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/** Recognizes credentials by the name of their field, or by their form in free text. */
+final class Secrets {
+    static final String HIDDEN = "***";
+
+    private static final String NAMES =
+            "(?:pass(?:word|wd|phrase)|pwd|secret|token|credentials?|authorization"
+                    + "|(?:access|private|secret|api|account)[-_.]?key(?:[-_]?id)?"
+                    + "|storage[-_]options|discovery[-_]user)";
+
+    private static final Pattern FIELD =
+            Pattern.compile("(?is).*(?:" + NAMES + "|password.*|secret.*)");
+
+    /**
+     * A form of secret.
+     *
+     * @param markers lower-case strings of which each match contains one; checked first, for speed
+     */
+    private record Rule(List<String> markers, Pattern pattern, String replacement) {
+        Rule(String markers, String pattern, String replacement) {
+            this(List.of(markers.split("\\|", -1)), Pattern.compile(pattern), replacement);
+        }
+    }
+
+    private static final List<Rule> RULES =
+            List.of(
+                    new Rule("private key", "(?s)-----BEGIN [A-Z ]{0,30}PRIVATE KEY.*", HIDDEN),
+                    // The user and password of a URL or a data source name.
+                    new Rule("@", "://(?:(?!://)[^\\s\"]){0,300}@", "://***@"),
+                    new Rule("@", "(?<![\\w.-])[\\w.-]{1,64}:[^\\s\"/]{1,200}@", "***@"),
+                    // A URL's query, and a path that is not PD's, such as a discovery token.
+                    new Rule("://", "(://[^\\s\"?]{0,500}\\?)[^\\s\"]+", "$1***"),
+                    new Rule(
+                            "://",
+                            "(://[^\\s\"/,]{1,300}/)"
+                                    + "(?!(?:pd|metrics|health|version|members|raft|config)\\b)"
+                                    + "\\w[^\\s\"]*",
+                            "$1***"),
+                    new Rule("_etcd/registry/", "(_etcd/registry/)[^\\s\"]+", "$1***"),
+                    // Quoting differs with each level of nesting, so hide all that follows a name.
+                    new Rule(
+                            "pass|pwd|secret|token|credential|authorization|key|storage|discovery",
+                            "(?is)("
+                                    + NAMES
+                                    + "\\\\*[\"']? ?[:=] ?|--[\\w-]{0,30}"
+                                    + NAMES
+                                    + " ).+",
+                            "$1***"),
+                    // pd-node 0.3.0 logs both values of an overridden option, also of a token.
+                    new Rule(" overrides ", "(?s)( overrides .{0,500}?: using ).+", "$1***"),
+                    new Rule("bearer |basic ", "\\b(Bearer|Basic) [\\w+/=.-]{8,}", "$1 ***"),
+                    new Rule("eyj", "\\beyJ[\\w-]{8,}+\\.[\\w.-]+", HIDDEN),
+                    new Rule("$2", "\\$2[abxy]\\$\\d\\d\\$[./\\w]+", HIDDEN));
+
+    private Secrets() {}
+
+    /** Returns whether the value of a field or label with this name is a secret. */
+    static boolean isSecretName(String name) {
+        return !name.equals("next_page_token") && FIELD.matcher(name).matches();
+    }
+
+    static String hide(String text) {
+        String lower = text.toLowerCase(Locale.ROOT);
+        String result = text;
+        for (Rule rule : RULES) {
+            for (String marker : rule.markers()) {
+                if (lower.contains(marker)) {
+                    result = rule.pattern().matcher(result).replaceAll(rule.replacement());
+                    break;
+                }
+            }
+        }
+        return result;
+    }
+}

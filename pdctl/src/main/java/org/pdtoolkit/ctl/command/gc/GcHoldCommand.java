@@ -1,0 +1,54 @@
+package org.pdtoolkit.ctl.command.gc;
+
+import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.Confirmation;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.WriteResults;
+import org.pdtoolkit.ctl.client.Response;
+
+/** {@code gc-state hold}: shows and ends the hold of the GC safe point after a recovery. */
+final class GcHoldCommand {
+    private static final String PATH = "/pd/api/v1/gc/hold";
+
+    private GcHoldCommand() {}
+
+    static CommandNode node() {
+        return ApiCommands.node(
+                        "hold",
+                        "Shows whether the GC safe point is withheld from the stores.",
+                        "get the hold of the GC safe point",
+                        PATH)
+                .about(
+                        "After a restore or force-new-cluster, the stored GC safe point may be"
+                                + " below one that a store has seen, on which TiKV panics. PD"
+                                + " therefore sends the stores an error, and they collect no new"
+                                + " garbage, until GC advances the safe point to"
+                                + " ends_at_safe_point. With TiDB, that takes tidb_gc_life_time"
+                                + " plus up to two GC runs.")
+                .example("pdctl gc-state hold")
+                .with(release());
+    }
+
+    private static CommandNode release() {
+        return Confirmation.flag(
+                        CommandNode.command(
+                                "release",
+                                "Gives the stores the stored GC safe point again.",
+                                GcHoldCommand::release))
+                .flag("--force", "release although stores have not restarted")
+                .about(
+                        "PD refuses until every store that it knows of has restarted since the"
+                                + " recovery. Use --force only if the others are stopped, or if"
+                                + " the safe point has not advanced since the backup.")
+                .example("pdctl gc-state hold release");
+    }
+
+    private static void release(Invocation call) {
+        Confirmation.ask(
+                call, "a running store that has seen a later GC safe point will panic", "release");
+        String path = PATH + (call.flag("--force") ? "?force=true" : "");
+        Response response = call.client().delete("release the GC safe point", path);
+        call.show(WriteResults.withMessage(response.message(), response.body().strip() + "\n"));
+    }
+}

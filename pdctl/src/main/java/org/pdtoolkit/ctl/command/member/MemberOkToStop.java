@@ -1,0 +1,206 @@
+package org.pdtoolkit.ctl.command.member;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.MemberStates;
+import org.pdtoolkit.ctl.client.MemberStates.Member;
+import org.pdtoolkit.ctl.client.MemberStates.Role;
+import org.pdtoolkit.ctl.client.Members;
+import org.pdtoolkit.ctl.render.Colors;
+import org.pdtoolkit.ctl.render.Screen;
+import org.pdtoolkit.ctl.render.Table;
+import org.pdtoolkit.ctl.render.View;
+
+/** {@code member ok-to-stop}: checks that PD keeps its quorum if some members stop. */
+final class MemberOkToStop implements View {
+    private static final String EXAMPLE = "pdctl member ok-to-stop pd1";
+    private static final String HEALTHY = "healthy";
+
+    /** A follower that is further behind the leader cannot acknowledge new entries at once. */
+    private static final long LAG_ENTRIES_MAX = 1_000;
+
+    private final MemberStates states;
+    private final SortedSet<String> names;
+
+    MemberOkToStop(MemberStates states, List<String> names) {
+        this.states = states;
+        this.names = new TreeSet<>(names);
+    }
+
+    static CommandNode node() {
+        return CommandNode.command(
+                        "ok-to-stop",
+                        "Checks that PD keeps its quorum if members stop.",
+                        MemberOkToStop::run)
+                .varargs("NAME...", "the member names")
+                .about(
+                        "Exits with 0 if a majority of the voters remains healthy, and otherwise"
+                                + " with 7. Changes nothing, and reserves nothing.",
+                        "pdctl asks each member directly. A voter counts if it follows the current"
+                                + " leader and is at most 1,000 log entries behind. Learners do not"
+                                + " count, nor do members that pdctl cannot reach.")
+                .example(EXAMPLE, "pdctl member ok-to-stop pd4 pd5");
+    }
+
+    private static void run(Invocation call) {
+        if (call.arguments().isEmpty()) {
+            throw CtlException.usage(
+                    "no member is given; expected member names", "for example: " + EXAMPLE);
+        }
+        MemberStates states = MemberStates.read(call.settings().connection());
+        for (String name : call.arguments()) {
+            if (states.members().stream().noneMatch(member -> member.label().equals(name))) {
+                List<Members.Member> known =
+                        states.members().stream()
+                                .map(m -> new Members.Member(m.name(), m.id(), List.of(), 0, ""))
+                                .toList();
+                throw LeaderTransfer.unknownMember(name, new Members("", known, "", ""));
+            }
+        }
+        MemberOkToStop check = new MemberOkToStop(states, call.arguments());
+        call.show(check);
+        if (!check.safe()) {
+            throw new CtlException(ExitCode.REFUSED, check.message(), check.hint());
+        }
+        if (states.raftLeader().filter(check::stops).isPresent()) {
+            call.note(
+                    states.raftLeader().orElseThrow().label()
+                            + " is the leader; to avoid an election, first run 'pdctl member leader"
+                            + " transfer NAME'");
+        }
+    }
+
+    private boolean stops(Member member) {
+        return names.contains(member.label());
+    }
+
+    /** Returns {@link #HEALTHY}, or why a quorum cannot rely on the member. */
+    private String health(Member member) {
+        return switch (member.role()) {
+            case UNREACHABLE -> member.name().isEmpty() ? "never started" : "unreachable";
+            case UNKNOWN -> "state unknown";
+            case LEADERLESS, UNCONFIRMED -> "no leader";
+            case LEADER, FOLLOWER, LEARNER -> healthOfRunning(member.status());
+        };
+    }
+
+    private String healthOfRunning(MemberStates.Status status) {
+        MemberStates.Status leader = states.raftLeader().map(Member::status).orElse(null);
+        if (leader == null) {
+            return "lag unknown";
+        }
+        if (status.term() != leader.term()) {
+            return "in another term";
+        }
+        long lag = leader.commitIndex() - status.commitIndex();
+        return lag > LAG_ENTRIES_MAX ? lag + " entries behind" : HEALTHY;
+    }
+
+    private int quorum() {
+        return states.voters().size() / 2 + 1;
+    }
+
+    private long remaining() {
+        return states.voters().stream().filter(m -> !stops(m) && health(m).equals(HEALTHY)).count();
+    }
+
+    boolean safe() {
+        return states.hasQuorum() && remaining() >= quorum();
+    }
+
+    private List<String> unhealthy() {
+        return states.voters().stream()
+                .filter(member -> !stops(member) && !health(member).equals(HEALTHY))
+                .map(member -> member.label() + ": " + health(member))
+                .toList();
+    }
+
+    String message() {
+        String subject = (safe() ? "ok" : "not ok") + " to stop " + String.join(", ", names);
+        if (!states.hasQuorum()) {
+            return subject + ": PD has no quorum now";
+        }
+        return "%s: %s of %s voters would remain healthy, and a quorum needs %s%s"
+                .formatted(
+                        subject,
+                        remaining(),
+                        states.voters().size(),
+                        quorum(),
+                        unhealthy().isEmpty() ? "" : " (" + String.join(", ", unhealthy()) + ")");
+    }
+
+    private String hint() {
+        long staying = states.voters().stream().filter(member -> !stops(member)).count();
+        if (!states.hasQuorum() || staying >= quorum()) {
+            return "'pdctl doctor' shows what is wrong with the other members";
+        }
+        return states.voters().size() < 3
+                ? "PD needs 3 voters to survive the stop of one; see 'pdctl member add'"
+                : "stop fewer members at a time";
+    }
+
+    private static String role(Member member) {
+        return member.learner() ? "learner" : member.role() == Role.LEADER ? "leader" : "voter";
+    }
+
+    @Override
+    public String raw() {
+        return Json.pretty(tree());
+    }
+
+    @Override
+    public Object tree() {
+        List<Object> members = new ArrayList<>();
+        for (Member member : states.members()) {
+            Map<String, Object> item = new LinkedHashMap<>();
+            item.put("name", member.label());
+            item.put("role", role(member));
+            item.put("health", health(member));
+            item.put("to_stop", stops(member));
+            members.add(item);
+        }
+        Map<String, Object> tree = new LinkedHashMap<>();
+        tree.put("ok", safe());
+        tree.put("message", message());
+        tree.put("quorum", new Json.Num(Integer.toString(quorum())));
+        tree.put("remaining_voters", new Json.Num(Long.toString(remaining())));
+        tree.put("members", members);
+        return tree;
+    }
+
+    @Override
+    public boolean defaultsToTable() {
+        return true;
+    }
+
+    @Override
+    public Table table() {
+        if (safe()) {
+            return new Table(List.of(), List.of(List.of(message())));
+        }
+        List<List<String>> rows = new ArrayList<>();
+        for (Member member : states.members()) {
+            rows.add(
+                    List.of(
+                            member.label(),
+                            role(member),
+                            health(member),
+                            stops(member) ? "yes" : "no"));
+        }
+        return new Table(List.of("NAME", "ROLE", "HEALTH", "TO STOP"), rows);
+    }
+
+    @Override
+    public String render(Screen screen, Colors paint) {
+        return table().wrapped(screen.columns(), paint);
+    }
+}

@@ -1,0 +1,161 @@
+package org.pdtoolkit.ctl.command.member;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.pdtoolkit.ctl.client.Cancellation;
+import org.pdtoolkit.ctl.client.Connection;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Endpoint;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.MemberIdentity;
+import org.pdtoolkit.ctl.client.ParallelReads;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.PeerView;
+
+/**
+ * The processes that respond at the given addresses and at the stored client URLs. They belong to
+ * one cluster, and no two have the same member id.
+ */
+final class RunningMembers {
+    /** The timeout for a stored client URL, which may be out of date. */
+    private static final Duration STORED_TIMEOUT = Duration.ofSeconds(5);
+
+    /**
+     * A member's process.
+     *
+     * @param history the id of the history of its data; "0" if it has none yet
+     */
+    record Running(
+            Endpoint endpoint, PdClient client, PeerView view, String clusterId, String history) {
+        PeerView.Peer self() {
+            return view.self().orElseThrow();
+        }
+
+        List<String> configuredUrls() {
+            return self().configuredUrls();
+        }
+
+        private boolean sharesCluster(Running other) {
+            return clusterId.equals(other.clusterId)
+                    && (history.equals(other.history)
+                            || history.equals("0")
+                            || other.history.equals("0"));
+        }
+    }
+
+    private final Map<String, Running> byId = new LinkedHashMap<>();
+
+    private RunningMembers() {}
+
+    /**
+     * Finds the members. The result is empty for pd-server and pd-node 0.3.0.
+     *
+     * @throws CtlException if the addresses lead to different clusters or to a copy of a member
+     */
+    static RunningMembers find(Connection connection) {
+        RunningMembers found = new RunningMembers();
+        List<Endpoint> stored = new ArrayList<>();
+        for (Running given : probe(connection, connection.endpoints())) {
+            Optional<Running> foreign = found.otherCluster(given);
+            if (foreign.isPresent()) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        "%s and %s belong to different clusters; nothing was changed"
+                                .formatted(foreign.get().endpoint(), given.endpoint()),
+                        "pass only the addresses of one cluster; 'pdctl recover' lists each one");
+            }
+            found.add(given);
+            given.view().peers().stream()
+                    .flatMap(peer -> peer.clientUrls().stream())
+                    .filter(url -> url.startsWith("http"))
+                    .forEach(url -> stored.addAll(Endpoint.parseList(url)));
+        }
+        stored.removeAll(connection.endpoints());
+        probe(connection.withTimeout(STORED_TIMEOUT), stored.stream().distinct().toList()).stream()
+                .filter(running -> found.otherCluster(running).isEmpty())
+                .forEach(found::add);
+        return found;
+    }
+
+    private static List<Running> probe(Connection connection, List<Endpoint> endpoints) {
+        return ParallelReads.map(endpoints, endpoint -> probe(connection, endpoint)).stream()
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    private static Optional<Running> probe(Connection connection, Endpoint endpoint) {
+        PdClient client = new PdClient(connection.withEndpoints(List.of(endpoint)));
+        try {
+            return PeerView.read(client)
+                    .filter(view -> view.self().isPresent())
+                    .map(view -> identify(endpoint, client, view));
+        } catch (CtlException e) {
+            Cancellation.check();
+            return Optional.empty();
+        }
+    }
+
+    private static Running identify(Endpoint endpoint, PdClient client, PeerView view) {
+        Object identity =
+                Json.parse(client.getLocal("get the identity", MemberIdentity.PATH).body());
+        return new Running(
+                endpoint,
+                client,
+                view,
+                Json.text(identity, "raft_cluster_id"),
+                Json.text(Json.field(identity, "history"), "id"));
+    }
+
+    private Optional<Running> otherCluster(Running running) {
+        return byId.values().stream().filter(known -> !known.sharesCluster(running)).findFirst();
+    }
+
+    private void add(Running running) {
+        Running known = byId.putIfAbsent(running.view().id(), running);
+        if (known != null && !known.configuredUrls().equals(running.configuredUrls())) {
+            throw copied(running, "at " + known.endpoint());
+        }
+    }
+
+    /** Throws if a member is connected to another process with the id of {@code moved}. */
+    void requireOnlyProcess(Running moved) {
+        for (Running other : all()) {
+            Optional<PeerView.Peer> dialled =
+                    other.view().peer(moved.view().id()).filter(PeerView.Peer::connected);
+            boolean arrives =
+                    moved.view()
+                            .peer(other.view().id())
+                            .map(peer -> !peer.configuredUrls().isEmpty())
+                            .orElse(true);
+            if (dialled.isPresent() && !arrives) {
+                throw copied(moved, "at " + String.join(",", dialled.get().storedUrls()));
+            }
+        }
+    }
+
+    private static CtlException copied(Running running, String other) {
+        return new CtlException(
+                ExitCode.REFUSED,
+                "member %s runs twice, %s and at %s; nothing was changed"
+                        .formatted(running.self().label(), other, running.endpoint()),
+                "one process has an outdated copy of the data directory; stop it and delete that"
+                        + " copy");
+    }
+
+    /** Returns the processes, those that know a leader first. */
+    List<Running> all() {
+        return byId.values().stream()
+                .sorted(Comparator.comparing(running -> !running.view().hasLeader()))
+                .toList();
+    }
+
+    Optional<Running> withId(String id) {
+        return Optional.ofNullable(byId.get(id));
+    }
+}

@@ -1,0 +1,202 @@
+package org.pdtoolkit.ctl.command.migrate;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.ctl.client.ProtoMessage;
+
+/**
+ * A cluster's regions and their leaders, as the heartbeats that give them to its successor.
+ *
+ * <p>After a signature, the file has one record per {@code RegionHeartbeatRequest}, an empty
+ * record, and a record with the key ranges that had a route. A record is a four-byte length and its
+ * bytes.
+ */
+final class RegionFile {
+    private static final byte[] SIGNATURE = "pdctl regions 1\n".getBytes(StandardCharsets.US_ASCII);
+    private static final int PAGE_REGIONS = 4_096;
+
+    /** Marks a heartbeat that no store has sent, for pd-node. */
+    private static final String CALLER_COMPONENT = "pdctl-migrate";
+
+    /**
+     * TiKV's Raft terms start at 5, so pd-server rejects this heartbeat once the store has sent its
+     * own. It would not compare a term of 0.
+     */
+    private static final int TERM = 1;
+
+    private final Path path;
+
+    RegionFile(Path path) {
+        this.path = path;
+    }
+
+    /** Writes the regions that have a leader, one page at a time, and returns their number. */
+    long save(LiveCluster cluster) throws IOException {
+        ProtoMessage header =
+                new ProtoMessage()
+                        .with(1, Long.parseUnsignedLong(cluster.id()))
+                        .with(4, CALLER_COMPONENT);
+        KeyRanges routed = new KeyRanges();
+        long count = 0;
+        try (DataOutputStream out =
+                new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(path)))) {
+            out.write(SIGNATURE);
+            String from = null;
+            String reached = cluster.find("/pd/api/v1/stores") == null ? KeyRanges.END : "";
+            while (!reached.equals(KeyRanges.END) && !reached.equals(from)) {
+                from = reached;
+                for (Object region : page(cluster, from)) {
+                    String start = Json.text(region, "start_key");
+                    String end = KeyRanges.endKey(Json.text(region, "end_key"));
+                    if (JsonNumbers.unsigned(Json.field(region, "leader"), "id") != 0) {
+                        routed.add(KeyRanges.max(start, reached), end);
+                        if (!isRecreated(region)) {
+                            write(out, heartbeat(region).with(1, header).bytes());
+                            count++;
+                        }
+                    }
+                    reached = KeyRanges.max(reached, end);
+                }
+            }
+            write(out, new byte[0]);
+            write(
+                    out,
+                    Json.compact(Map.of("routed", routed.bounds()))
+                            .getBytes(StandardCharsets.UTF_8));
+        }
+        return count;
+    }
+
+    /** Reads over HTTP, because ScanRegions lacks the sizes, which pd-server schedules by. */
+    private static List<?> page(LiveCluster cluster, String from) {
+        String key = HexFormat.of().withPrefix("%").formatHex(KeyRanges.bytes(from));
+        String path = "/pd/api/v1/regions/key?limit=" + PAGE_REGIONS + "&key=" + key;
+        return Json.list(
+                Json.parse(cluster.client().get("list the regions", path).body()), "regions");
+    }
+
+    /**
+     * PD lets a region from unsafe recovery replace newer ones, so only its store may report it.
+     */
+    private static boolean isRecreated(Object region) {
+        Object epoch = Json.field(region, "epoch");
+        return JsonNumbers.unsigned(epoch, "version") == 1
+                && JsonNumbers.unsigned(epoch, "conf_ver") == 1
+                && !(Json.text(region, "start_key") + Json.text(region, "end_key")).isEmpty();
+    }
+
+    private static ProtoMessage heartbeat(Object region) {
+        Object epoch = Json.field(region, "epoch");
+        ProtoMessage meta =
+                new ProtoMessage()
+                        .with(1, JsonNumbers.unsigned(region, "id"))
+                        .with(2, KeyRanges.bytes(Json.text(region, "start_key")))
+                        .with(3, KeyRanges.bytes(Json.text(region, "end_key")))
+                        .with(
+                                4,
+                                new ProtoMessage()
+                                        .with(1, JsonNumbers.unsigned(epoch, "conf_ver"))
+                                        .with(2, JsonNumbers.unsigned(epoch, "version")));
+        Json.list(region, "peers").forEach(peer -> meta.with(5, peer(peer)));
+        ProtoMessage heartbeat =
+                new ProtoMessage()
+                        .with(2, meta)
+                        .with(3, peer(Json.field(region, "leader")))
+                        .with(10, JsonNumbers.unsigned(region, "approximate_size") << 20)
+                        .with(13, JsonNumbers.unsigned(region, "approximate_keys"))
+                        .with(14, TERM);
+        for (Object down : Json.list(region, "down_peers")) {
+            heartbeat.with(
+                    4,
+                    new ProtoMessage()
+                            .with(1, peer(Json.field(down, "peer")))
+                            .with(2, JsonNumbers.unsigned(down, "down_seconds")));
+        }
+        Json.list(region, "pending_peers").forEach(peer -> heartbeat.with(5, peer(peer)));
+        return heartbeat;
+    }
+
+    private static ProtoMessage peer(Object peer) {
+        return new ProtoMessage()
+                .with(1, JsonNumbers.unsigned(peer, "id"))
+                .with(2, JsonNumbers.unsigned(peer, "store_id"))
+                .with(3, JsonNumbers.unsigned(peer, "role"))
+                .with(4, Boolean.TRUE.equals(Json.field(peer, "is_witness")) ? 1 : 0);
+    }
+
+    private static void write(DataOutputStream out, byte[] record) throws IOException {
+        out.writeInt(record.length);
+        out.write(record);
+    }
+
+    /** Reads the whole file, and returns the keys that had a route when it was saved. */
+    KeyRanges routed() throws IOException {
+        try (DataInputStream in = open()) {
+            heartbeats(in).forEach(heartbeat -> {});
+            return KeyRanges.of(
+                    Json.list(Json.parse(new String(read(in), StandardCharsets.UTF_8)), "routed"));
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    /** Passes the encoded heartbeats of the regions that overlap some keys to a function. */
+    <T> T stream(KeyRanges keys, Function<Iterator<byte[]>, T> reader) throws IOException {
+        try (DataInputStream in = open()) {
+            return reader.apply(heartbeats(in).filter(one -> overlaps(one, keys)).iterator());
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    private static boolean overlaps(byte[] heartbeat, KeyRanges keys) {
+        ProtoMessage region = new ProtoMessage(heartbeat).message(2);
+        return keys.overlaps(
+                KeyRanges.hex(region.blob(2)), KeyRanges.endKey(KeyRanges.hex(region.blob(3))));
+    }
+
+    private DataInputStream open() throws IOException {
+        DataInputStream in =
+                new DataInputStream(new BufferedInputStream(Files.newInputStream(path)));
+        if (!Arrays.equals(in.readNBytes(SIGNATURE.length), SIGNATURE)) {
+            in.close();
+            throw new IOException("it was not written by 'pdctl migrate save-regions'");
+        }
+        return in;
+    }
+
+    private static Stream<byte[]> heartbeats(DataInputStream in) {
+        return Stream.generate(() -> read(in)).takeWhile(record -> record.length > 0);
+    }
+
+    private static byte[] read(DataInputStream in) {
+        try {
+            byte[] prefix = in.readNBytes(Integer.BYTES);
+            int length = prefix.length < Integer.BYTES ? -1 : ByteBuffer.wrap(prefix).getInt();
+            byte[] record = in.readNBytes(Math.max(length, 0));
+            if (record.length != length) {
+                throw new IOException("it is truncated");
+            }
+            return record;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,166 @@
+package org.pdtoolkit.ctl.command.region;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.ctl.cli.Sizes;
+import org.pdtoolkit.ctl.client.TimeRange;
+import org.pdtoolkit.ctl.client.Times;
+
+/**
+ * The content of a heat map: its matrix, and the captions that the terminal and SVG forms share.
+ *
+ * @param by {@code write} or {@code read}
+ */
+record HeatMap(HeatData data, String by, HeatMatrix matrix, ZoneId zone) {
+    /** The brightness of the legend's entries. */
+    static final List<Double> LEGEND_LEVELS = List.of(0.0, 0.25, 0.5, 0.75, 1.0);
+
+    private static final List<Long> TICK_SECONDS =
+            List.of(
+                    1L, 5L, 10L, 30L, 60L, 120L, 300L, 600L, 1_800L, 3_600L, 7_200L, 10_800L,
+                    21_600L, 43_200L, 86_400L, 172_800L);
+    private static final int MISSING_LINES_MAX = 4;
+    private static final long DAY_MILLIS = 86_400_000;
+    private static final long MINUTE_MILLIS = 60_000;
+
+    static HeatMap of(HeatData data, String by, int rowsMax, int columnsMax, ZoneId zone) {
+        return new HeatMap(data, by, HeatMatrix.of(data, by, rowsMax, columnsMax), zone);
+    }
+
+    private TimeRange shown() {
+        return matrix.columns() == 0
+                ? data.period()
+                : new TimeRange(matrix.columnStart(0), matrix.columnStart(matrix.columns()))
+                        .within(data.period());
+    }
+
+    String title() {
+        return (by.equals("read") ? "Reads, " : "Writes, ") + shown().text(zone);
+    }
+
+    String subtitle() {
+        return "A row starts at its key. A cell is its busiest region's peak in "
+                + Times.span(Duration.ofMillis(matrix.stepMillis()))
+                + ".";
+    }
+
+    static String rate(double bytesPerSecond) {
+        return bytesPerSecond == 0 ? "0" : Sizes.text(bytesPerSecond) + "/s";
+    }
+
+    /**
+     * Returns the labels of the time axis by column, at round times where possible.
+     *
+     * @param charactersPerColumn the width of a column in characters of the axis
+     */
+    Map<Integer, String> ticks(double charactersPerColumn) {
+        long step = matrix.stepMillis();
+        long length = step * matrix.columns();
+        String pattern =
+                length > DAY_MILLIS
+                        ? "MM-dd HH:mm"
+                        : step < MINUTE_MILLIS && length < 10 * MINUTE_MILLIS
+                                ? "HH:mm:ss"
+                                : "HH:mm";
+        long columnsMin = (long) Math.ceil((pattern.length() + 3) / charactersPerColumn);
+        long every = columnsMin * step;
+        for (long seconds : TICK_SECONDS) {
+            long millis = seconds * 1_000;
+            if (millis >= every && millis % step == 0) {
+                every = millis;
+                break;
+            }
+        }
+        DateTimeFormatter format = DateTimeFormatter.ofPattern(pattern, Locale.ROOT).withZone(zone);
+        Map<Integer, String> ticks = new TreeMap<>();
+        for (int column = 0; column < matrix.columns(); column++) {
+            Instant start = matrix.columnStart(column);
+            if (start.toEpochMilli() % every == 0) {
+                ticks.put(column, format.format(start));
+            }
+        }
+        return ticks.isEmpty() ? Map.of(0, format.format(matrix.columnStart(0))) : ticks;
+    }
+
+    /** Returns a sentence for each of the longest missing periods, and the notes. */
+    List<String> remarks() {
+        List<String> lines = new ArrayList<>();
+        data.missing().stream()
+                .sorted(Comparator.comparing(gap -> gap.period().length().negated()))
+                .limit(MISSING_LINES_MAX)
+                .sorted(Comparator.comparing(gap -> gap.period().since()))
+                .forEach(gap -> lines.add(sentence(gap)));
+        int more = data.missing().size() - lines.size();
+        if (more > 0) {
+            lines.add("Shorter periods with missing data: " + more + "; -o json lists all.");
+        }
+        lines.addAll(data.notes());
+        return lines;
+    }
+
+    private String sentence(HeatData.Missing gap) {
+        String kind = gap.reason().equals(HeatData.INCOMPLETE) ? "Incomplete" : "No data";
+        return kind + " from " + gap.period().text(zone) + ": " + gap.reason() + ".";
+    }
+
+    /** Returns the JSON output. Only the rows are a top-level list, so that CSV has a line each. */
+    Map<String, Object> tree() {
+        Map<String, Object> time = period(shown());
+        time.put("step_seconds", matrix.stepMillis() / 1_000);
+        time.put("columns", columnNames());
+        List<Object> missing = new ArrayList<>();
+        for (HeatData.Missing gap : data.missing()) {
+            Map<String, Object> item = period(gap.period());
+            item.put("reason", gap.reason());
+            missing.add(item);
+        }
+        time.put("missing", missing);
+        List<Object> rows = new ArrayList<>();
+        for (HeatMatrix.Row row : matrix.rows()) {
+            Map<String, Object> item = new LinkedHashMap<>();
+            item.put("start_key", hex(row.keys().start()));
+            item.put("end_key", hex(row.keys().end()));
+            item.put("label", row.label());
+            item.put("regions", row.regions());
+            item.put(
+                    "bytes_per_second",
+                    row.cells().stream().map(c -> c == HeatMatrix.MISSING ? null : c).toList());
+            rows.add(item);
+        }
+        Map<String, Object> tree = new LinkedHashMap<>();
+        tree.put("by", by);
+        tree.put("time", time);
+        tree.put("rows", rows);
+        return tree;
+    }
+
+    /** Returns the start of each column in ISO 8601. */
+    List<String> columnNames() {
+        List<String> names = new ArrayList<>();
+        for (int column = 0; column < matrix.columns(); column++) {
+            names.add(Times.utc(matrix.columnStart(column)));
+        }
+        return names;
+    }
+
+    private static Map<String, Object> period(TimeRange period) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("since", Times.utc(period.since()));
+        json.put("until", Times.utc(period.until()));
+        return json;
+    }
+
+    private static String hex(Bytes key) {
+        return key.toHex().toUpperCase(Locale.ROOT);
+    }
+}

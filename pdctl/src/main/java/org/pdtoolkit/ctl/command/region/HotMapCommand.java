@@ -1,0 +1,222 @@
+package org.pdtoolkit.ctl.command.region;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.TimeOptions;
+import org.pdtoolkit.ctl.cli.UserFiles;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.TimeParser;
+import org.pdtoolkit.ctl.client.TimeRange;
+import org.pdtoolkit.ctl.keys.Keys;
+import org.pdtoolkit.ctl.keys.Memcomparable;
+import org.pdtoolkit.ctl.render.Colors;
+import org.pdtoolkit.ctl.render.Screen;
+import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.schedule.heat.HeatSample;
+import org.pdtoolkit.schedule.region.EncodedKey;
+import org.pdtoolkit.schedule.region.KeySpan;
+
+/** {@code hot map}: draws the load by key range and time. */
+final class HotMapCommand {
+    private static final String BY = "--by";
+    private static final String PREFIX = "--prefix";
+    private static final String FROM = "--from";
+    private static final String TO = "--to";
+    private static final String FORMAT = "--format";
+    private static final String ROWS = "--rows";
+    private static final String SVG = "--svg";
+    private static final List<String> SUBJECTS = List.of("write", "read");
+
+    /** The size of the matrix in JSON and SVG, which does not depend on the screen. */
+    private static final int FILE_ROWS = 64;
+
+    private static final int FILE_COLUMNS = 121;
+    private static final int SCREEN_ROWS_MIN = 12;
+
+    private HotMapCommand() {}
+
+    static CommandNode node() {
+        CommandNode map =
+                CommandNode.command(
+                        "map", "Draws the load by key range and time.", HotMapCommand::run);
+        return TimeOptions.addTo(map, "start of the period; default: 1h before its end")
+                .option(BY, "WHAT", "write (default) or read", SUBJECTS)
+                .option(PREFIX, "KEY", "only this table, index, keyspace or key prefix")
+                .option(FROM, "KEY", "only keys from this one on")
+                .option(TO, "KEY", "only keys before this one")
+                .option(
+                        FORMAT,
+                        "FORMAT",
+                        "format of the keys: table (default), hex, raw or encode",
+                        Keys.FORMATS)
+                .option(
+                        ROWS,
+                        "N",
+                        "at most N rows; default: the screen's, or 64 in JSON and SVG",
+                        List.of("20", "40", "128"))
+                .option(SVG, "FILE", "also save the map as an SVG image")
+                .about(
+                        "A row is a key range, named by its first key: t45 is table 45, t45_r7"
+                                + " its row 7, t45_i2 its index 2, x3/ keyspace 3. A cell is the"
+                                + " peak rate of its busiest region, or '?' without data. On"
+                                + " pd-server, only hot regions appear.",
+                        TimeParser.HELP)
+                .example(
+                        "pdctl hot map --since 6h --svg map.svg",
+                        "pdctl hot map --by read --prefix t45 --since 03:00 --until 04:00");
+    }
+
+    private static void run(Invocation call) {
+        String by = call.option(BY) == null ? SUBJECTS.get(0) : call.option(BY);
+        if (!SUBJECTS.contains(by)) {
+            throw CtlException.usage(
+                    "invalid --by '" + by + "': expected write or read",
+                    "for example: pdctl hot map --by read");
+        }
+        int rows = rows(call.option(ROWS));
+        KeySpan keys = keys(call);
+        TimeRange period = TimeOptions.range(call, Duration.ofHours(1));
+        HeatData data = HeatData.read(call.settings().connection(), period, keys);
+        MapView view = new MapView(call, data, by, rows);
+        call.show(view);
+        if (call.option(SVG) != null) {
+            save(call, view.forFile(), UserFiles.expandHome(call, call.option(SVG)));
+        }
+    }
+
+    /** Returns the value of {@code --rows}, or 0 if it was not given. */
+    private static int rows(String text) {
+        if (text == null) {
+            return 0;
+        }
+        int rows = text.matches("\\d{1,3}") ? Integer.parseInt(text) : 0;
+        if (rows < 1 || rows > HeatSample.RANGES_MAX) {
+            throw CtlException.usage(
+                    "invalid --rows '" + text + "': expected 1 to " + HeatSample.RANGES_MAX,
+                    "for example: pdctl hot map --rows 40");
+        }
+        return rows;
+    }
+
+    private static KeySpan keys(Invocation call) {
+        if (call.option(PREFIX) == null) {
+            KeySpan keys = new KeySpan(key(call, FROM), key(call, TO));
+            if (!keys.contains(keys.start())) {
+                throw CtlException.usage(
+                        "the key range is empty: --from must be before --to",
+                        "for example: pdctl hot map --from t45 --to t47");
+            }
+            return keys;
+        }
+        if (call.option(FROM) != null || call.option(TO) != null) {
+            throw CtlException.usage(
+                    "--prefix cannot be combined with --from or --to",
+                    "for example: pdctl hot map --prefix t45");
+        }
+        Bytes prefix = key(call, PREFIX);
+        byte[] decoded = Memcomparable.decode(prefix.toArray());
+        if (decoded == null) {
+            return new KeySpan(prefix, prefix.prefixEnd());
+        }
+        Bytes end = Bytes.wrap(decoded).prefixEnd();
+        return new KeySpan(prefix, end.isEmpty() ? end : EncodedKey.encode(end));
+    }
+
+    private static Bytes key(Invocation call, String flag) {
+        String format = call.option(FORMAT) == null ? "table" : call.option(FORMAT);
+        String text = call.option(flag);
+        return Bytes.wrap(Keys.parse(text == null ? "" : text, format));
+    }
+
+    private static void save(Invocation call, HeatMap map, String file) {
+        if (map.matrix().rows().isEmpty()) {
+            throw new CtlException(
+                    ExitCode.FAILED,
+                    file + " was not written, because there are no samples of this period",
+                    "choose a longer period with --since");
+        }
+        try {
+            Files.writeString(Path.of(file), HeatMapSvg.draw(map));
+        } catch (IOException | InvalidPathException e) {
+            throw new CtlException(
+                    ExitCode.FAILED,
+                    "cannot write " + file + ": " + UserFiles.reason(e),
+                    "specify a writable file with --svg",
+                    e);
+        }
+        call.note("saved the map to " + file);
+    }
+
+    /** Reduces the data to the size that the output format needs. */
+    private static final class MapView implements View {
+        private final Invocation call;
+        private final HeatData data;
+        private final String by;
+        private final int rows;
+        private final ZoneId zone;
+        private HeatMap forFile;
+
+        MapView(Invocation call, HeatData data, String by, int rows) {
+            this.call = call;
+            this.data = data;
+            this.by = by;
+            this.rows = rows;
+            zone = TimeOptions.parser(call).zone();
+        }
+
+        HeatMap forFile() {
+            if (forFile == null) {
+                forFile = HeatMap.of(data, by, rows == 0 ? FILE_ROWS : rows, FILE_COLUMNS, zone);
+            }
+            return forFile;
+        }
+
+        @Override
+        public String raw() {
+            Colors paint = call.session().console().paint();
+            return render(call.session().console().screen(), paint.on() ? Colors.NONE : paint);
+        }
+
+        @Override
+        public Object tree() {
+            data.notes().forEach(call::note);
+            return forFile().tree();
+        }
+
+        @Override
+        public Map<String, Object> extraColumns(Object record) {
+            List<String> names = forFile().columnNames();
+            List<?> cells = Json.list(record, "bytes_per_second");
+            Map<String, Object> columns = new LinkedHashMap<>();
+            for (int i = 0; i < cells.size(); i++) {
+                columns.put(names.get(i), cells.get(i));
+            }
+            return columns;
+        }
+
+        @Override
+        public boolean defaultsToTable() {
+            return true;
+        }
+
+        @Override
+        public String render(Screen screen, Colors paint) {
+            int fitting = Math.max(SCREEN_ROWS_MIN, screen.rows() - HeatMapText.AROUND_LINES);
+            int columns = HeatMapText.columnsMax(screen.width());
+            HeatMap map = HeatMap.of(data, by, rows == 0 ? fitting : rows, columns, zone);
+            return HeatMapText.draw(map, screen.width(), paint);
+        }
+    }
+}

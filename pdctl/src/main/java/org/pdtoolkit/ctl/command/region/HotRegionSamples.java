@@ -1,0 +1,100 @@
+package org.pdtoolkit.ctl.command.region;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.ctl.client.Cancellation;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.Request;
+import org.pdtoolkit.ctl.client.TimeRange;
+import org.pdtoolkit.schedule.heat.HeatSample;
+import org.pdtoolkit.units.GoDuration;
+
+/** Builds load samples from the hot region history of a member that records no samples itself. */
+final class HotRegionSamples {
+    static final String LIMITS =
+            "pd-server and pd-node before 0.4.0 record only hot regions, every"
+                    + " hot-regions-write-interval, so all other load is drawn as 0; pd-server has"
+                    + " the full picture in TiDB Dashboard's Key Visualizer";
+
+    private static final long INTERVAL_MILLIS_DEFAULT = 600_000;
+
+    /** A region's peers report their load up to a minute apart. */
+    private static final long INTERVAL_MILLIS_MIN = 60_000;
+
+    private HotRegionSamples() {}
+
+    /** Returns one sample for each write interval that has a hot region. */
+    static List<HeatSample> read(PdClient client, TimeRange period) {
+        long interval = Math.max(INTERVAL_MILLIS_MIN, writeIntervalMillis(client));
+        Map<String, Object> query = new TreeMap<>();
+        query.put("start_time", period.since().toEpochMilli());
+        query.put("end_time", period.until().toEpochMilli());
+        query.put("is_leaders", List.of(true, false));
+        query.put("is_learners", List.of(true, false));
+        Request request =
+                new Request(
+                        "get the hot region history",
+                        "GET",
+                        "/pd/api/v1/hotspot/regions/history",
+                        Json.compact(query));
+        Map<Long, List<Object>> byInterval = new TreeMap<>();
+        for (Object peer :
+                Json.list(Json.parse(client.call(request.local()).body()), "history_hot_region")) {
+            long since = JsonNumbers.unsigned(peer, "update_time") / interval * interval;
+            byInterval.computeIfAbsent(since, key -> new ArrayList<>()).add(peer);
+        }
+        List<HeatSample> samples = new ArrayList<>();
+        byInterval.forEach((since, peers) -> samples.add(sample(since, since + interval, peers)));
+        return samples;
+    }
+
+    private static long writeIntervalMillis(PdClient client) {
+        try {
+            String body = client.get("get the settings", "/pd/api/v1/config/schedule").body();
+            return GoDuration.parseMillis(
+                    Json.text(Json.parse(body), "hot-regions-write-interval"));
+        } catch (CtlException | IllegalArgumentException unknown) {
+            // Without a leader the settings cannot be read, but the history can.
+            Cancellation.check();
+            return INTERVAL_MILLIS_DEFAULT;
+        }
+    }
+
+    private static HeatSample sample(long since, long until, List<Object> peers) {
+        // The write and read rate from each key on. Regions overlap if they split meanwhile.
+        NavigableMap<Bytes, long[]> rates = new TreeMap<>(Map.of(Bytes.EMPTY, new long[2]));
+        for (Object peer : peers) {
+            String startHex = Json.text(peer, "start_key");
+            String endHex = Json.text(peer, "end_key");
+            if (!isHex(startHex) || !isHex(endHex)) {
+                continue;
+            }
+            Bytes start = HeatData.key(startHex);
+            Bytes end = HeatData.key(endHex);
+            rates.putIfAbsent(start, rates.floorEntry(start).getValue().clone());
+            rates.putIfAbsent(end, rates.floorEntry(end).getValue().clone());
+            int kind = Json.text(peer, "hot_region_type").equals("read") ? 1 : 0;
+            long rate = Math.round(JsonNumbers.decimal(peer, "flow_bytes", 0));
+            for (Map.Entry<Bytes, long[]> range : rates.tailMap(start).entrySet()) {
+                if (!end.isEmpty() && range.getKey().compareTo(end) >= 0) {
+                    break;
+                }
+                range.getValue()[kind] = Math.max(range.getValue()[kind], rate);
+            }
+        }
+        HeatSample.Builder sample = new HeatSample.Builder();
+        rates.forEach((start, rate) -> sample.add(start, 1, rate[0], rate[1], true));
+        return sample.build(since, until);
+    }
+
+    private static boolean isHex(String key) {
+        return key.length() % 2 == 0 && key.matches("\\p{XDigit}*");
+    }
+}

@@ -1,0 +1,279 @@
+package org.pdtoolkit.ctl.command.store;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Poller;
+import org.pdtoolkit.ctl.cli.ShellCommands;
+import org.pdtoolkit.ctl.client.Cancellation;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.LeaderEvictions;
+import org.pdtoolkit.ctl.client.Outages;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.ServerProgram;
+import org.pdtoolkit.ctl.client.ShutdownGuard;
+import org.pdtoolkit.ctl.client.StoreMaintenance;
+import org.pdtoolkit.ctl.client.StoreReturn;
+import org.pdtoolkit.schedule.outage.Cause;
+import org.pdtoolkit.schedule.outage.OutageVerdict;
+
+/**
+ * The steps that {@code store maintenance} and {@code store restart} share. Each outlasts a PD
+ * election.
+ */
+final class MaintenanceSteps {
+    static final Duration DEFAULT_LIMIT = Duration.ofMinutes(10);
+
+    /** How long an interrupted or failed command tries to end its maintenance. */
+    private static final Duration CLEANUP_LIMIT = Duration.ofMinutes(2);
+
+    /**
+     * The causes that usually go away without the user. Any other cause refuses the stop at once.
+     */
+    private static final List<Cause> TEMPORARY =
+            List.of(
+                    Cause.JOINT_STATE,
+                    Cause.STORE_SILENT,
+                    Cause.STORE_UNKNOWN,
+                    Cause.DOWN_PEER,
+                    Cause.PENDING_PEER,
+                    Cause.OPERATOR,
+                    Cause.UNKNOWN_OPERATOR,
+                    Cause.NOT_REPORTED,
+                    Cause.KEY_RANGE_HOLE);
+
+    private final Invocation call;
+    private final PdClient client;
+    private final StoreMaintenance maintenance;
+    private final Duration limit;
+    private final Set<String> warned = new HashSet<>();
+
+    /** The stores whose maintenance this command has begun, or tried to, and not ended. */
+    private final Set<Long> own = new LinkedHashSet<>();
+
+    private Consumer<String> progress;
+
+    MaintenanceSteps(Invocation call, Duration limit) {
+        this.call = call;
+        this.limit = limit;
+        client = call.failFastClient();
+        maintenance = StoreMaintenance.of(client);
+        progress = call::note;
+    }
+
+    /** Returns {@code user@host} for the record of a maintenance. */
+    static String who(Invocation call) {
+        String user = call.session().console().env("USER");
+        String name = user.isEmpty() ? System.getProperty("user.name") : user;
+        try {
+            return name + "@" + Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+        } catch (IOException e) {
+            return name;
+        }
+    }
+
+    StoreMaintenance maintenance() {
+        return maintenance;
+    }
+
+    PdClient client() {
+        return client;
+    }
+
+    void onProgress(Consumer<String> listener) {
+        progress = listener;
+    }
+
+    /** Says what a server without native maintenance does not do. */
+    void noteLimits() {
+        if (!maintenance.isNative()) {
+            call.note(
+                    "this "
+                            + read(() -> ServerProgram.of(client))
+                            + " has no store maintenance, so pdctl uses leader evictions. They do"
+                            + " not expire, and replica repair starts after max-store-down-time");
+        }
+    }
+
+    /**
+     * Checks that stores may stop, given the other stores in maintenance.
+     *
+     * @param confirm whether to wait for a new heartbeat of the stores that keep the quorums
+     */
+    OutageVerdict check(List<Long> stores, boolean confirm) {
+        Outages outages = new Outages(client).onProgress(progress);
+        if (!maintenance.isNative()) {
+            outages.mayStop(
+                    maintenance.list().keySet().stream()
+                            .filter(id -> !stores.contains(id))
+                            .toList());
+        }
+        Cause[] accepted = StoreSelection.accepted(call);
+        return confirm ? outages.okToStop(stores, accepted) : outages.okToStopNow(stores, accepted);
+    }
+
+    /** Returns the temporary reasons against the stop, and throws if there is a lasting one. */
+    private String whyNotYet(List<Long> stores, boolean confirm) {
+        OutageVerdict verdict = check(stores, confirm);
+        OutageVerdict lasting = verdict;
+        for (Cause cause : TEMPORARY) {
+            lasting = lasting.accepting(cause);
+        }
+        if (!lasting.safe()) {
+            throw OkToStopCommand.refusal(verdict);
+        }
+        return verdict.reasons();
+    }
+
+    /** Returns a pdctl command that takes store ids. */
+    String command(String words, List<Long> stores) {
+        return new ShellCommands(call)
+                .pdctl(words, stores.stream().map(Long::toUnsignedString).toArray(String[]::new));
+    }
+
+    /**
+     * Returns when the stores are in maintenance, lead no region and may stop. After a failure, the
+     * caller must {@link #abandon} the maintenance.
+     */
+    void begin(List<Long> stores, Duration duration, String who) {
+        awaitSafe(() -> whyNotYet(stores, false), () -> record(stores, duration, who));
+        AtomicReference<String> lastLeaders = new AtomicReference<>("");
+        // Check again after the leaders have moved, which can take minutes. Of two users who begin
+        // at the same time on pd-server, at least one sees the other's record here.
+        awaitSafe(
+                () -> {
+                    String leaders = maintenance.whyLeadersRemain(stores);
+                    if (leaders.isEmpty()) {
+                        return whyNotYet(stores, true);
+                    }
+                    // Leaders may be stuck because another store has failed since the first check.
+                    boolean stuck = leaders.equals(lastLeaders.getAndSet(leaders));
+                    String reasons = stuck ? whyNotYet(stores, false) : "";
+                    return reasons.isEmpty() ? leaders : leaders + "; " + reasons;
+                },
+                () -> {
+                    String refused = record(stores, duration, who);
+                    return refused.isEmpty() ? maintenance.whyLeadersRemain(stores) : refused;
+                });
+    }
+
+    private void awaitSafe(Supplier<String> precondition, Supplier<String> action) {
+        await(
+                () -> {
+                    String reason = precondition.get();
+                    return reason.isEmpty() ? action.get() : reason;
+                });
+    }
+
+    private String record(List<Long> stores, Duration duration, String who) {
+        Set<Long> existing = maintenance.list().keySet();
+        stores.stream().filter(id -> !existing.contains(id)).forEach(own::add);
+        Cancellation.check();
+        boolean tiflash = call.flag(StoreSelection.ALLOW_TIFLASH);
+        try {
+            // An aborted request could take effect after the cleanup.
+            ShutdownGuard.uninterruptibly(() -> maintenance.begin(stores, duration, who, tiflash))
+                    .stream()
+                    .filter(warned::add)
+                    .forEach(warning -> call.session().console().note("warning: " + warning));
+            return "";
+        } catch (CtlException e) {
+            if (e.exit() != ExitCode.REFUSED) {
+                throw e;
+            }
+            // The cluster has changed since the check. The next check classifies the cause.
+            return e.getMessage();
+        }
+    }
+
+    /** Makes {@link #abandon} end the maintenance that a killed pdctl has left on these stores. */
+    void adopt(List<Long> stores) {
+        Set<Long> existing = read(maintenance::list).keySet();
+        stores.stream().filter(existing::contains).forEach(own::add);
+    }
+
+    /** Waits until the stores run and have caught up. See {@link StoreReturn}. */
+    void awaitReturn(List<Long> stores, Map<Long, Long> previousStarts) {
+        await(new StoreReturn(client, maintenance, stores, previousStarts)::missing);
+    }
+
+    void end(List<Long> stores) {
+        end(stores, limit);
+    }
+
+    private void end(List<Long> stores, Duration longest) {
+        await(
+                longest,
+                () -> {
+                    maintenance.end(stores);
+                    return "";
+                });
+        stores.forEach(own::remove);
+    }
+
+    /** Names the stores to which no leaders return, because the user has evicted them. */
+    void noteEvictions(List<Long> stores) {
+        Set<Long> evicted = read(() -> LeaderEvictions.manual(client));
+        List<Long> staying = stores.stream().filter(evicted::contains).toList();
+        if (!staying.isEmpty()) {
+            progress.accept(
+                    OutageVerdict.storeNames(staying) + ": the earlier leader eviction stays");
+        }
+    }
+
+    /** Ends this command's own maintenance after a failure, and says whether that worked. */
+    void abandon() {
+        List<Long> stores = List.copyOf(own);
+        if (stores.isEmpty()) {
+            return;
+        }
+        try {
+            ShutdownGuard.uninterruptibly(
+                    () -> {
+                        end(stores, CLEANUP_LIMIT);
+                        return null;
+                    });
+            progress.accept(OutageVerdict.storeNames(stores) + ": ended the maintenance");
+        } catch (CtlException e) {
+            call.session()
+                    .console()
+                    .note(
+                            "warning: "
+                                    + OutageVerdict.storeNames(stores)
+                                    + " may still be in maintenance ("
+                                    + e.getMessage()
+                                    + "); end it with: "
+                                    + command("store maintenance end --now", stores));
+        }
+    }
+
+    /** Repeats a read until PD responds. */
+    <T> T read(Supplier<T> request) {
+        AtomicReference<T> result = new AtomicReference<>();
+        await(
+                () -> {
+                    result.set(request.get());
+                    return "";
+                });
+        return result.get();
+    }
+
+    private void await(Supplier<String> condition) {
+        await(limit, condition);
+    }
+
+    private void await(Duration longest, Supplier<String> condition) {
+        new Poller(client, longest, progress).awaitThroughFailover(condition);
+    }
+}

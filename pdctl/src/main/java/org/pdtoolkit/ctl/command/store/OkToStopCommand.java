@@ -1,0 +1,170 @@
+package org.pdtoolkit.ctl.command.store;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.Outages;
+import org.pdtoolkit.ctl.client.Times;
+import org.pdtoolkit.ctl.render.Colors;
+import org.pdtoolkit.ctl.render.Screen;
+import org.pdtoolkit.ctl.render.Table;
+import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.schedule.outage.Cause;
+import org.pdtoolkit.schedule.outage.OutageVerdict;
+
+/** {@code store ok-to-stop}: checks that every region stays available if some stores stop. */
+final class OkToStopCommand {
+    private static final String NO_WAIT = "--no-wait";
+    private static final String EXAMPLE = "pdctl store ok-to-stop 1";
+    private static final String REPLICATION_MODE = "/pd/api/v1/config/replication-mode";
+    private static final Duration SCAN_TIMEOUT = Duration.ofSeconds(60);
+
+    private OkToStopCommand() {}
+
+    static CommandNode node() {
+        CommandNode node =
+                CommandNode.command(
+                        "ok-to-stop",
+                        "Checks that every region keeps a quorum if stores stop.",
+                        OkToStopCommand::run);
+        return StoreSelection.addTiflashFlag(StoreSelection.addTo(node))
+                .flag(NO_WAIT, "do not wait; may miss a failure of the last 15 s")
+                .about(
+                        "Exits with 0 if the stores may stop together. Otherwise names the regions"
+                                + " and the cause, and exits with 7. Reserves nothing.",
+                        "Down and pending peers do not count, nor do stores that are silent or in"
+                                + " maintenance (on pd-server: in evict-leader-scheduler)."
+                                + " Witnesses, TiFlash replicas and running operators are checked."
+                                + " Any region that lacks a quorum or a heartbeat means no.",
+                        "PD shows a failed store as Up for 20 s, so a yes waits up to 15 s for a"
+                                + " new heartbeat of each other store.")
+                .example(EXAMPLE, "pdctl store ok-to-stop --label zone=z1");
+    }
+
+    private static void run(Invocation call) {
+        List<Long> stores = StoreSelection.read(call, EXAMPLE);
+        String mode = call.client().get("get the replication mode", REPLICATION_MODE).body();
+        Outages outages = new Outages(call.client(SCAN_TIMEOUT)).onProgress(call::note);
+        Cause[] accepted = StoreSelection.accepted(call);
+        OutageVerdict verdict =
+                call.flag(NO_WAIT)
+                        ? outages.okToStopNow(stores, accepted)
+                        : outages.okToStop(stores, accepted);
+        call.show(new VerdictView(verdict));
+        if (call.settings().connection().isOffline()) {
+            call.note(
+                    "this verdict is for "
+                            + Times.utc(call.client().now())
+                            + "; check the running cluster before you stop a store");
+        }
+        if (!verdict.safe()) {
+            throw refusal(verdict);
+        }
+        if (!Json.text(Json.parse(mode), "replication-mode").equals("majority")) {
+            call.note(
+                    "dr-auto-sync was not checked: while it is synchronous, writes also need a"
+                            + " replica in each datacenter, and stall until PD switches to async");
+        }
+    }
+
+    /** Returns the error for a verdict that is not safe, with the next step for its first cause. */
+    static CtlException refusal(OutageVerdict verdict) {
+        OutageVerdict.Problem first = verdict.problems().get(0);
+        String hint = "";
+        for (Cause cause : Cause.values()) {
+            hint = first.is(cause) ? hint(cause, first, verdict.stores().size()) : hint;
+        }
+        return new CtlException(
+                ExitCode.REFUSED,
+                "not ok to stop "
+                        + OutageVerdict.storeNames(verdict.stores())
+                        + ": "
+                        + verdict.reasons(),
+                hint);
+    }
+
+    private static String hint(Cause cause, OutageVerdict.Problem problem, int stopping) {
+        String others = OutageVerdict.storeNames(problem.stores());
+        return switch (cause) {
+            case NO_SUCH_STORE -> "'pdctl store' lists the stores";
+            case NO_QUORUM -> "start " + others + " first; if that fails, run 'pdctl recover'";
+            case MAJORITY, WITNESS ->
+                    stopping > 1
+                            ? "stop fewer stores; 'pdctl doctor' shows the fault tolerance"
+                            : "add replicas first; see 'pdctl config show replication'";
+            case JOINT_STATE, OPERATOR, UNKNOWN_OPERATOR ->
+                    "try again when the operators have finished; see 'pdctl operator show'";
+            case STORE_DOWN ->
+                    "start " + others + " first, or wait until PD has replaced the peers";
+            case STORE_SILENT, DOWN_PEER -> "check " + others + ", and try again";
+            case MAINTENANCE -> "end the maintenance or leader eviction of " + others + " first";
+            case PENDING_PEER -> "try again when 'pdctl region check pending-peer' is empty";
+            case LAST_TIFLASH_REPLICA ->
+                    "add a TiFlash replica, or accept that TiFlash queries fail: "
+                            + StoreSelection.ALLOW_TIFLASH;
+            case STORE_UNKNOWN, NOT_REPORTED, KEY_RANGE_HOLE ->
+                    "try again in a minute; if nothing changes, run 'pdctl doctor'";
+        };
+    }
+
+    /** Shows a verdict as one sentence if it is safe, and otherwise as a table of regions. */
+    record VerdictView(OutageVerdict verdict) implements View {
+        private static final int ROWS_PER_CAUSE = 10;
+
+        @Override
+        public String raw() {
+            return Json.pretty(tree());
+        }
+
+        @Override
+        public Object tree() {
+            return Json.parse(Json.compact(verdict.json()));
+        }
+
+        @Override
+        public boolean defaultsToTable() {
+            return true;
+        }
+
+        @Override
+        public Table table() {
+            if (verdict.safe()) {
+                String text =
+                        "ok to stop %s: every region keeps a quorum (%s of %s affected)"
+                                .formatted(
+                                        OutageVerdict.storeNames(verdict.stores()),
+                                        verdict.affected(),
+                                        verdict.regions());
+                return new Table(List.of(), List.of(List.of(text)));
+            }
+            List<List<String>> rows = new ArrayList<>();
+            for (OutageVerdict.Problem problem : verdict.problems()) {
+                String cause = problem.cause().replace('_', ' ');
+                int shown = Math.min(ROWS_PER_CAUSE, problem.examples().size());
+                for (OutageVerdict.Example example : problem.examples().subList(0, shown)) {
+                    long id = example.region();
+                    rows.add(
+                            List.of(
+                                    id == 0 ? "-" : Long.toUnsignedString(id),
+                                    cause,
+                                    example.detail()));
+                }
+                if (problem.count() > shown) {
+                    String more = (problem.count() - shown) + " more; -o json lists up to 100";
+                    rows.add(List.of("...", cause, more));
+                }
+            }
+            return new Table(List.of("REGION", "CAUSE", "PEERS BY STORE"), rows);
+        }
+
+        @Override
+        public String render(Screen screen, Colors paint) {
+            return table().wrapped(screen.columns(), paint);
+        }
+    }
+}

@@ -1,0 +1,225 @@
+package org.pdtoolkit.ctl.command.store;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.TabularResponse;
+import org.pdtoolkit.ctl.client.Cancellation;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.StoreMaintenance.Entry;
+import org.pdtoolkit.ctl.client.StoreStatus;
+import org.pdtoolkit.ctl.client.Times;
+import org.pdtoolkit.ctl.render.Table;
+import org.pdtoolkit.schedule.outage.OutageVerdict;
+
+/** Restarts groups of stores one after the other, each inside a maintenance. */
+final class RollingRestart {
+    private static final long POLL_MILLIS = 100;
+
+    private final Invocation call;
+    private final MaintenanceSteps steps;
+    private final RestartJournal journal;
+    private final Duration limit;
+
+    /** Marks this user's restarts, so that a maintenance left by a killed pdctl is recognized. */
+    private final String who;
+
+    private final List<Object> results = new ArrayList<>();
+    private String position = "";
+
+    RollingRestart(
+            Invocation call, MaintenanceSteps steps, RestartJournal journal, Duration limit) {
+        this.call = call;
+        this.steps = steps;
+        this.journal = journal;
+        this.limit = limit;
+        who = MaintenanceSteps.who(call) + " (restart)";
+        steps.onProgress(this::progress);
+    }
+
+    private void progress(String text) {
+        call.session().console().note(position + text);
+    }
+
+    /** Refuses stores whose maintenance the restart did not begin and must not end. */
+    void requireNoOtherMaintenance(List<StoreStatus> stores) {
+        Map<Long, Entry> entries = steps.read(steps.maintenance()::list);
+        for (StoreStatus store : stores) {
+            Entry entry = entries.get(store.id());
+            if (entry != null && !entry.who().equals(who)) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        store.name() + " is in maintenance: " + entry.describe(Instant.now()),
+                        "leave the store out, or end that maintenance first: "
+                                + steps.command("store maintenance end", List.of(store.id())));
+            }
+        }
+    }
+
+    /** Prints the steps, each checked against the present state of the cluster. */
+    void preview(List<List<StoreStatus>> groups) {
+        CtlException refusal = null;
+        for (int step = 1; step <= groups.size(); step++) {
+            List<StoreStatus> group = groups.get(step - 1);
+            OutageVerdict verdict = steps.check(ids(group), false);
+            refusal =
+                    refusal == null && !verdict.safe() ? OkToStopCommand.refusal(verdict) : refusal;
+            for (StoreStatus store : group) {
+                addResult(step, store, verdict.safe() ? "would restart" : "not safe")
+                        .put("reason", verdict.reasons());
+            }
+        }
+        showResults();
+        if (refusal != null) {
+            throw refusal;
+        }
+    }
+
+    void run(List<List<StoreStatus>> groups) {
+        steps.adopt(ids(groups.stream().flatMap(List::stream).toList()));
+        long start = System.nanoTime();
+        for (int step = 1; step <= groups.size(); step++) {
+            List<StoreStatus> group = groups.get(step - 1);
+            position = "[" + step + "/" + groups.size() + "] ";
+            long stepStart = System.nanoTime();
+            try {
+                restart(group);
+            } catch (RuntimeException e) {
+                steps.abandon();
+                throw e;
+            }
+            journal.finished(ids(group));
+            Duration took = Duration.ofNanos(System.nanoTime() - stepStart);
+            for (StoreStatus store : group) {
+                addResult(step, store, "restarted").put("seconds", took.toSeconds());
+            }
+            Duration left =
+                    Duration.ofNanos((System.nanoTime() - start) / step * (groups.size() - step));
+            progress(
+                    names(group)
+                            + ": restarted in "
+                            + Times.span(took)
+                            + (step == groups.size()
+                                    ? ""
+                                    : "; about " + Times.span(left) + " to go"));
+            steps.noteEvictions(ids(group));
+        }
+        showResults();
+    }
+
+    private void restart(List<StoreStatus> group) {
+        requireNoOtherMaintenance(group);
+        Map<Long, Long> previousStarts = new LinkedHashMap<>();
+        List<StoreStatus> waiting = new ArrayList<>();
+        for (StoreStatus store : refreshed(group)) {
+            if (journal.hasRestarted(store) && !store.isSilent()) {
+                progress(store.name() + ": restarted by the earlier run");
+                previousStarts.put(store.id(), journal.startBefore(store.id()));
+            } else {
+                waiting.add(store);
+            }
+        }
+        if (!waiting.isEmpty()) {
+            progress(names(waiting) + ": checking, and moving the leaders away");
+            // The maintenance is renewed before the command, and must outlast it and one wait.
+            steps.begin(ids(waiting), limit.multipliedBy(3).plusMinutes(1), who);
+            List<StoreStatus> stores = refreshed(waiting);
+            stores.forEach(store -> previousStarts.put(store.id(), store.startTime()));
+            journal.executing(previousStarts);
+            progress(names(stores) + ": running the command");
+            execute(stores);
+        }
+        try {
+            steps.awaitReturn(ids(group), previousStarts);
+        } catch (CtlException e) {
+            throw e.exit() == ExitCode.UNKNOWN_OUTCOME
+                    ? e.withHint(
+                            "check the store's log and that the command"
+                                    + " restarts this store, or raise --limit")
+                    : e;
+        }
+        steps.end(ids(group));
+    }
+
+    private List<StoreStatus> refreshed(List<StoreStatus> stores) {
+        Map<Long, StoreStatus> all = steps.read(() -> StoreStatus.readAll(steps.client()));
+        return stores.stream().map(store -> StoreStatus.require(all, store.id())).toList();
+    }
+
+    /** Runs the command for all stores at once. A failure does not abort the other commands. */
+    private void execute(List<StoreStatus> stores) {
+        List<StoreProcess> processes = new ArrayList<>();
+        try {
+            for (StoreStatus store : stores) {
+                Cancellation.check();
+                processes.add(
+                        new StoreProcess(
+                                call.option(StoreRestartCommand.EXEC),
+                                store,
+                                call.session().console()));
+            }
+            long start = System.nanoTime();
+            List<StoreProcess> running = new ArrayList<>(processes);
+            while (!running.isEmpty() && System.nanoTime() - start < limit.toNanos()) {
+                running.removeIf(StoreProcess::poll);
+                // Also pauses after the last exit: Ctrl-C may reach the command before pdctl.
+                steps.client().pause(POLL_MILLIS);
+            }
+            List<String> failures =
+                    processes.stream()
+                            .map(StoreProcess::failure)
+                            .filter(text -> !text.isEmpty())
+                            .toList();
+            if (!failures.isEmpty()) {
+                throw new CtlException(
+                        running.isEmpty() ? ExitCode.FAILED : ExitCode.UNKNOWN_OUTCOME,
+                        String.join("; ", failures),
+                        "check whether the store is running, and correct the command");
+            }
+        } finally {
+            processes.forEach(StoreProcess::close);
+        }
+    }
+
+    private Map<String, Object> addResult(int step, StoreStatus store, String result) {
+        Map<String, Object> item = new LinkedHashMap<>();
+        item.put("step", step);
+        item.put("store_id", StoreStatus.json(store.id()));
+        item.put("address", store.address());
+        item.put("result", result);
+        results.add(item);
+        return item;
+    }
+
+    private void showResults() {
+        call.show(
+                new TabularResponse(Json.pretty(Map.of("stores", results)), RollingRestart::table));
+    }
+
+    private static Table table(Object tree) {
+        List<List<String>> rows = new ArrayList<>();
+        for (Object item : Json.list(tree, "stores")) {
+            rows.add(
+                    List.of(
+                            Json.text(item, "step"),
+                            Json.text(item, "store_id"),
+                            Json.text(item, "address"),
+                            Json.text(item, "result")));
+        }
+        return new Table(List.of("STEP", "ID", "ADDRESS", "RESULT"), rows);
+    }
+
+    private static List<Long> ids(List<StoreStatus> stores) {
+        return stores.stream().map(StoreStatus::id).toList();
+    }
+
+    private static String names(List<StoreStatus> stores) {
+        return OutageVerdict.storeNames(ids(stores));
+    }
+}

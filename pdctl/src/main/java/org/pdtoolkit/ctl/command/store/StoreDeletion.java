@@ -1,0 +1,108 @@
+package org.pdtoolkit.ctl.command.store;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.pdtoolkit.ctl.cli.ChangePreview;
+import org.pdtoolkit.ctl.cli.Confirmation;
+import org.pdtoolkit.ctl.cli.Effect;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.ctl.client.Outages;
+import org.pdtoolkit.ctl.client.Request;
+import org.pdtoolkit.ctl.client.StoreLiveness;
+
+/** {@code store delete}: takes one or several stores offline. */
+final class StoreDeletion {
+    private static final String REPLICATION = "/pd/api/v1/config/replicate";
+
+    private StoreDeletion() {}
+
+    /**
+     * Deletes the stores. PD takes one store per request, so several are checked together first.
+     */
+    static void run(Invocation call, List<String> storeIds, boolean destroyed) {
+        List<String> ids = storeIds.stream().distinct().toList();
+        List<Request> requests = new ArrayList<>();
+        for (String id : ids) {
+            String path = StoreCommand.STORE + id + (destroyed ? "?force=true" : "");
+            requests.add(new Request("delete store " + id, "DELETE", path, null));
+        }
+        call.predict(() -> ids.stream().map(id -> effect(call, id)).toList());
+        call.stopIfDryRun(requests);
+        if (ids.size() > 1) {
+            checkTogether(call, ids, requests, destroyed);
+        }
+        Confirmation.ask(
+                call,
+                names(ids)
+                        + " will be drained and removed from the cluster"
+                        + (destroyed ? ", irreversibly" : ""),
+                String.join(" ", call.arguments()),
+                requests);
+        for (int i = 0; i < requests.size(); i++) {
+            try {
+                call.client().call(requests.get(i));
+            } catch (CtlException e) {
+                throw i == 0 ? e : partial(e, ids.subList(0, i));
+            }
+        }
+        call.success(ids.size() == 1 ? Map.of("store_id", ids.get(0)) : Map.of("store_ids", ids));
+    }
+
+    /** Fails before the first request if PD would reject a later one. */
+    private static void checkTogether(
+            Invocation call, List<String> ids, List<Request> requests, boolean destroyed) {
+        Object report = call.client(ChangePreview.TIMEOUT).validate(List.of(), requests);
+        if (report instanceof Map<?, ?> fields && fields.containsKey("forecast")) {
+            return;
+        }
+        StoreLiveness stores = StoreLiveness.read(call.client());
+        ids.forEach(id -> effect(call, id));
+        int left = 0;
+        boolean tikv = false;
+        for (Object item : stores.stores().values()) {
+            Object store = Json.field(item, "store");
+            boolean named = ids.contains(Json.text(store, "id"));
+            boolean holdsReplicas =
+                    !Set.of("Offline", "Tombstone").contains(Json.text(store, "state_name"))
+                            && !Outages.info(stores, JsonNumbers.unsigned(store, "id")).tiflash();
+            left += holdsReplicas && !named ? 1 : 0;
+            tikv |= holdsReplicas && named;
+        }
+        String body = call.client().get("get the settings", REPLICATION).body();
+        long wanted = JsonNumbers.unsigned(Json.parse(body), "max-replicas");
+        if (tikv && !destroyed && left < wanted) {
+            throw new CtlException(
+                    ExitCode.FAILED,
+                    "cannot delete "
+                            + names(ids)
+                            + ": the number of Up stores would be "
+                            + left
+                            + ", but max-replicas is "
+                            + wanted,
+                    "add a store first, or lower max-replicas");
+        }
+    }
+
+    private static CtlException partial(CtlException cause, List<String> deleted) {
+        return new CtlException(
+                cause.exit() == ExitCode.INTERRUPTED ? cause.exit() : ExitCode.PARTIAL,
+                "set " + names(deleted) + " Offline, but " + cause.getMessage(),
+                "'pdctl store' shows the states; 'pdctl store cancel-delete ID' keeps a store",
+                cause);
+    }
+
+    private static String names(List<String> ids) {
+        return (ids.size() == 1 ? "store " : "stores ") + String.join(", ", ids);
+    }
+
+    private static Effect effect(Invocation call, String id) {
+        Object store = Json.field(StoreCommand.store(call, id), "store");
+        return new Effect("state of store " + id, Json.field(store, "state_name"), "Offline");
+    }
+}

@@ -1,0 +1,246 @@
+package org.pdtoolkit.ctl.command.store;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.Durations;
+import org.pdtoolkit.ctl.cli.GrpcDryRun;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Poller;
+import org.pdtoolkit.ctl.cli.TabularResponse;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.ShutdownGuard;
+import org.pdtoolkit.ctl.client.StoreMaintenance;
+import org.pdtoolkit.ctl.client.StoreMaintenance.Entry;
+import org.pdtoolkit.ctl.client.StoreStatus;
+import org.pdtoolkit.ctl.client.Times;
+import org.pdtoolkit.ctl.render.Table;
+import org.pdtoolkit.schedule.outage.OutageVerdict;
+
+/** {@code store maintenance}: prepares stores for a stop, and returns them to service. */
+final class StoreMaintenanceCommand {
+    private static final String FOR = "--for";
+    private static final String NOW = "--now";
+    private static final String BEGIN = "pdctl store maintenance begin 3 --for 30m";
+    private static final String END = "pdctl store maintenance end 3";
+    private static final String WAIT = "maximum time for each wait, default 10m";
+    private static final Duration DEFAULT_DURATION = Duration.ofMinutes(30);
+
+    private StoreMaintenanceCommand() {}
+
+    static CommandNode node() {
+        return CommandNode.command(
+                        "maintenance",
+                        "Lists the stores in maintenance.",
+                        StoreMaintenanceCommand::list)
+                .about("A store in maintenance leads no region, and may be stopped at any moment.")
+                .example("pdctl store maintenance")
+                .with(beginNode())
+                .with(endNode());
+    }
+
+    private static CommandNode beginNode() {
+        CommandNode node =
+                CommandNode.command(
+                        "begin", "Prepares stores for a stop.", StoreMaintenanceCommand::begin);
+        StoreSelection.addTiflashFlag(StoreSelection.addTo(node));
+        return Poller.withLimit(node, WAIT)
+                .option(
+                        FOR,
+                        "TIME",
+                        "time after which pd-node ends the maintenance, default 30m",
+                        List.of("30m", "2h"))
+                .about(
+                        "Checks that every region keeps a quorum, also without the other stores in"
+                                + " maintenance, and moves the leaders away. Exits with 0 when the"
+                                + " stores may stop, and with 7 if that is not safe. A failure or"
+                                + " Ctrl-C undoes the command. Run it again to extend the time.",
+                        "pd-node does not replace the stores' peers unless a region is at risk."
+                                + " On pd-server, the command adds leader evictions, which neither"
+                                + " expire nor delay repairs.")
+                .example(BEGIN, "pdctl store maintenance begin --label zone=z1 --for 2h");
+    }
+
+    private static CommandNode endNode() {
+        CommandNode node =
+                CommandNode.command(
+                        "end", "Returns stores to service.", StoreMaintenanceCommand::end);
+        return Poller.withLimit(StoreSelection.addTo(node), WAIT)
+                .flag(NOW, "do not wait, for example for a store that will not come back")
+                .about(
+                        "Waits until the stores send heartbeats and have caught up, then lets the"
+                                + " leaders return. After a timeout, the maintenance continues. A"
+                                + " leader eviction that existed before the maintenance stays.")
+                .example(END);
+    }
+
+    private static void list(Invocation call) {
+        Map<Long, StoreStatus> stores = StoreStatus.readAll(call.client());
+        List<Object> items = new ArrayList<>();
+        for (Entry entry : StoreMaintenance.of(call.client()).list().values()) {
+            StoreStatus store = stores.getOrDefault(entry.store(), new StoreStatus(Map.of()));
+            Map<String, Object> item = new LinkedHashMap<>();
+            item.put("store_id", StoreStatus.json(entry.store()));
+            item.put("address", store.address());
+            item.put("state", store.state());
+            item.put("leader_count", store.leaderCount());
+            item.put("restarted", store.startTime() != 0 && store.startTime() != entry.startTime());
+            item.put("since", Times.utc(entry.since()));
+            item.put("expires", entry.expires().map(Times::utc).orElse(null));
+            item.put("who", entry.who());
+            items.add(item);
+        }
+        call.show(
+                new TabularResponse(
+                        Json.pretty(Map.of("stores", items)),
+                        tree -> table(tree, call.client().now())));
+    }
+
+    private static Table table(Object tree, Instant now) {
+        List<List<String>> rows = new ArrayList<>();
+        for (Object item : Json.list(tree, "stores")) {
+            rows.add(
+                    List.of(
+                            Json.text(item, "store_id"),
+                            Json.text(item, "state"),
+                            Json.text(item, "leader_count"),
+                            Json.text(item, "restarted").equals("true") ? "yes" : "no",
+                            relative(Json.text(item, "since"), now),
+                            relative(Json.text(item, "expires"), now),
+                            Json.text(item, "who")));
+        }
+        return rows.isEmpty()
+                ? new Table(List.of(), List.of(List.of("no store is in maintenance")))
+                : new Table(
+                        List.of("ID", "STATE", "LEADERS", "RESTARTED", "BEGUN", "EXPIRES", "BY"),
+                        rows);
+    }
+
+    private static String relative(String time, Instant now) {
+        return time.isEmpty() ? "never" : Times.relative(Instant.parse(time), now);
+    }
+
+    private static void begin(Invocation call) {
+        Duration duration =
+                call.option(FOR) == null
+                        ? DEFAULT_DURATION
+                        : Durations.parse(FOR, call.option(FOR));
+        Duration limit = Poller.limit(call, MaintenanceSteps.DEFAULT_LIMIT);
+        List<Long> ids = StoreSelection.read(call, BEGIN);
+        Map<Long, StoreStatus> stores = StoreStatus.readAll(call.client());
+        ids.forEach(id -> StoreStatus.require(stores, id));
+        MaintenanceSteps steps = new MaintenanceSteps(call, limit);
+        steps.noteLimits();
+        if (call.isDryRun()) {
+            previewBegin(call, steps, ids, duration);
+            return;
+        }
+        Map<Long, Entry> before = steps.read(steps.maintenance()::list);
+        for (long id : ids) {
+            if (before.containsKey(id)) {
+                call.note(
+                        stores.get(id).name()
+                                + " is already in maintenance: "
+                                + before.get(id).describe(call.client().now()));
+            }
+        }
+        ShutdownGuard.run(
+                () -> {
+                    try {
+                        steps.begin(ids, duration, MaintenanceSteps.who(call));
+                    } catch (CtlException e) {
+                        steps.abandon();
+                        throw e;
+                    }
+                });
+        call.note(
+                OutageVerdict.storeNames(ids)
+                        + " may stop now; afterwards, run: "
+                        + steps.command("store maintenance end", ids));
+        call.success(Map.of("store_ids", ids.stream().map(StoreStatus::json).toList()));
+    }
+
+    private static void previewBegin(
+            Invocation call, MaintenanceSteps steps, List<Long> ids, Duration duration) {
+        OutageVerdict verdict = steps.check(ids, true);
+        if (!verdict.safe()) {
+            throw OkToStopCommand.refusal(verdict);
+        }
+        String names = OutageVerdict.storeNames(ids);
+        call.note("every region keeps a quorum without " + names);
+        if (!steps.maintenance().isNative()) {
+            GrpcDryRun.stopBefore(
+                    call,
+                    "evict the leaders of " + names + " and record that",
+                    "etcdserverpb.KV/Txn",
+                    null);
+        }
+        StoreMaintenance.of(call.client())
+                .begin(
+                        ids,
+                        duration,
+                        MaintenanceSteps.who(call),
+                        call.flag(StoreSelection.ALLOW_TIFLASH));
+    }
+
+    private static void end(Invocation call) {
+        Duration limit = Poller.limit(call, MaintenanceSteps.DEFAULT_LIMIT);
+        List<Long> ids = StoreSelection.read(call, END);
+        Map<Long, StoreStatus> stores = StoreStatus.readAll(call.client());
+        MaintenanceSteps steps = new MaintenanceSteps(call, limit);
+        Map<Long, Entry> entries = steps.read(steps.maintenance()::list);
+        for (long id : ids) {
+            if (!entries.containsKey(id)) {
+                call.note(StoreStatus.require(stores, id).name() + " is not in maintenance");
+            }
+        }
+        if (call.isDryRun()) {
+            if (!steps.maintenance().isNative()) {
+                GrpcDryRun.stopBefore(
+                        call,
+                        "end the maintenance of " + OutageVerdict.storeNames(ids),
+                        "etcdserverpb.KV/DeleteRange",
+                        null);
+            }
+            StoreMaintenance.of(call.client()).end(ids);
+            return;
+        }
+        // A store that was removed during its maintenance never comes back.
+        List<Long> present =
+                ids.stream()
+                        .filter(id -> stores.containsKey(id) && !stores.get(id).isTombstone())
+                        .toList();
+        if (!call.flag(NOW)) {
+            awaitReturn(steps, present);
+        }
+        steps.end(ids);
+        Map<Long, StoreStatus> after = steps.read(() -> StoreStatus.readAll(steps.client()));
+        for (long id : present) {
+            StoreStatus store = StoreStatus.require(after, id);
+            if (entries.containsKey(id) && entries.get(id).startTime() == store.startTime()) {
+                call.note(store.name() + " has not restarted during its maintenance");
+            }
+        }
+        steps.noteEvictions(present);
+        call.success(Map.of("store_ids", ids.stream().map(StoreStatus::json).toList()));
+    }
+
+    private static void awaitReturn(MaintenanceSteps steps, List<Long> ids) {
+        try {
+            steps.awaitReturn(ids, Map.of());
+        } catch (CtlException e) {
+            throw e.exit() != ExitCode.UNKNOWN_OUTCOME
+                    ? e
+                    : e.withHint(
+                            "the maintenance continues. Start the store and run the command"
+                                    + " again, or stop waiting with: "
+                                    + steps.command("store maintenance end --now", ids));
+        }
+    }
+}

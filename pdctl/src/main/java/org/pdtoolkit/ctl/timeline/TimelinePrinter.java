@@ -1,0 +1,264 @@
+package org.pdtoolkit.ctl.timeline;
+
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.TimeRange;
+import org.pdtoolkit.ctl.client.Times;
+import org.pdtoolkit.ctl.keys.KeyLabel;
+import org.pdtoolkit.ctl.render.Colors;
+import org.pdtoolkit.ctl.render.Format;
+import org.pdtoolkit.ctl.render.SafeText;
+import org.pdtoolkit.ctl.render.Screen;
+import org.pdtoolkit.ctl.render.Table;
+import org.pdtoolkit.ctl.render.View;
+
+/**
+ * Prints a timeline, with an event of the kind {@code gap} for each missing period. A terminal gets
+ * local times under a heading for each day; other formats get one result per event, in UTC.
+ */
+public final class TimelinePrinter {
+    private static final String LIMIT = "--limit";
+    private static final int LIMIT_DEFAULT = 10_000;
+    private static final int LIMIT_MAX = 100_000;
+    private static final int SPLIT_KEYS_SHOWN_MAX = 3;
+    private static final int KIND_WIDTH = "operator".length();
+
+    private final Invocation call;
+    private final boolean forPeople;
+    private final ZoneId zone;
+    private String heading = "";
+
+    public TimelinePrinter(Invocation call) {
+        this.call = call;
+        Format format = call.settings().format();
+        boolean terminal = format == null && call.session().console().tty().out();
+        forPeople = call.settings().jq() == null && (format == Format.TABLE || terminal);
+        zone = forPeople ? ZoneId.systemDefault() : ZoneOffset.UTC;
+    }
+
+    /** Adds the flag {@code --limit} to a command. */
+    public static CommandNode withLimit(CommandNode node) {
+        return node.option(
+                LIMIT,
+                "N",
+                "only the newest N events; default 10000, at most 100000",
+                List.of("20", "1000", "100000"));
+    }
+
+    /** Returns the value of {@code --limit}. */
+    public static int limit(Invocation call) {
+        String text = call.option(LIMIT);
+        if (text == null) {
+            return LIMIT_DEFAULT;
+        }
+        if (!text.matches("[1-9]\\d{0,5}") || Integer.parseInt(text) > LIMIT_MAX) {
+            throw CtlException.usage(
+                    "invalid " + LIMIT + " '" + text + "': expected 1 to " + LIMIT_MAX,
+                    "read a longer history in parts, with --since and --until");
+        }
+        return Integer.parseInt(text);
+    }
+
+    /** Prints the result of a query for a period, and its notes. */
+    public void print(Timeline.Result result, TimeRange period) {
+        List<Gap> gaps = new ArrayList<>(result.gaps());
+        if (result.truncated() && !result.events().isEmpty()) {
+            gaps.add(
+                    new Gap(
+                            new TimeRange(period.since(), result.events().get(0).time()),
+                            "",
+                            "only the newest "
+                                    + result.events().size()
+                                    + " events are shown; use a filter, --until or --limit"));
+        }
+        print(result.events(), gaps);
+        result.notes().forEach(call::note);
+        if (result.events().isEmpty()) {
+            call.note(
+                    gaps.stream().allMatch(Gap::beforeHistory)
+                            ? "found no events from " + period.text(ZoneId.systemDefault())
+                            : "found no events, but the history of this period is incomplete");
+        }
+    }
+
+    /** Prints events and gaps in the order of time. */
+    public void print(List<TimelineEvent> events, List<Gap> gaps) {
+        List<TimelineEvent> lines = new ArrayList<>();
+        gaps.stream().filter(gap -> !gap.beforeHistory()).map(this::event).forEach(lines::add);
+        lines.addAll(events);
+        lines.sort(Comparator.comparing(TimelineEvent::time));
+        if (!forPeople) {
+            Format format = call.settings().format();
+            boolean flat = format == Format.CSV || format == Format.TSV;
+            lines.forEach(event -> call.show(new EventView(event, !flat)));
+        } else if (!lines.isEmpty()) {
+            call.show(new DaysView(lines, zone, heading));
+            heading = DaysView.heading(lines.get(lines.size() - 1).time(), zone);
+        }
+        for (Gap gap : gaps) {
+            // A filter such as --jq or grep can hide the gap's line.
+            if (gap.beforeHistory() || !forPeople) {
+                call.note(gap.text(ZoneId.systemDefault()));
+            }
+        }
+    }
+
+    private TimelineEvent event(Gap gap) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("until", millis(gap.period().until()));
+        fields.put("reason", gap.reason());
+        return TimelineEvent.of(gap.period().since(), "gap", gap.text(zone), gap.member(), fields);
+    }
+
+    private static String millis(Instant time) {
+        return time.truncatedTo(ChronoUnit.MILLIS).toString();
+    }
+
+    /** Returns an event's text; for a split, with the keys at which the region was split. */
+    public static String text(TimelineEvent event) {
+        List<TimelineEvent.KeyRange> ranges = event.ranges();
+        if (!event.kind().equals("split") || ranges.size() < 3) {
+            return event.text();
+        }
+        // The first range is the whole region, and the others are its parts.
+        List<String> keys =
+                ranges.stream()
+                        .skip(2)
+                        .limit(SPLIT_KEYS_SHOWN_MAX)
+                        .map(range -> KeyLabel.of(range.start()))
+                        .toList();
+        String more = ranges.size() - 2 > keys.size() ? ", ..." : "";
+        return event.text() + " (at " + String.join(", ", keys) + more + ")";
+    }
+
+    /**
+     * One event. Its first six fields are those of a live event.
+     *
+     * @param detailed false to leave out the fields that differ by kind, for a single CSV header
+     */
+    private record EventView(TimelineEvent event, boolean detailed) implements View {
+        @Override
+        public String raw() {
+            return Times.utc(event.time()) + " " + SafeText.oneLine(text(event)) + "\n";
+        }
+
+        @Override
+        public Object tree() {
+            List<Json.Num> regions = event.regions().stream().map(Json.Num::new).toList();
+            List<Json.Num> stores = event.stores().stream().map(Json.Num::new).toList();
+            boolean ofMember =
+                    List.of("leader", "member", "gap").contains(event.kind())
+                            && !event.member().isEmpty();
+            Map<String, Object> tree = new LinkedHashMap<>();
+            tree.put("time", millis(event.time()));
+            tree.put("event", text(event));
+            tree.put("kind", event.kind());
+            tree.put("region", regions.isEmpty() ? null : regions.get(0));
+            tree.put("store", stores.size() == 1 ? stores.get(0) : null);
+            tree.put("member", ofMember ? event.member() : null);
+            tree.put("regions", regions);
+            tree.put("stores", stores);
+            tree.put("count", Math.max(1, event.count()));
+            if (detailed) {
+                tree.put("ranges", event.ranges().stream().map(EventView::range).toList());
+                tree.put("details", event.fields());
+            }
+            return tree;
+        }
+
+        private static Map<String, Object> range(TimelineEvent.KeyRange range) {
+            Map<String, Object> tree = new LinkedHashMap<>();
+            tree.put("region", new Json.Num(range.region()));
+            tree.put("start_key", range.start());
+            tree.put("end_key", range.end());
+            return tree;
+        }
+    }
+
+    /**
+     * Events under a heading for each day.
+     *
+     * @param previous the heading that is already on the screen
+     */
+    private record DaysView(List<TimelineEvent> events, ZoneId zone, String previous)
+            implements View {
+        private static final int DATE_CHARS = "2026-03-01 ".length();
+
+        static String heading(Instant time, ZoneId zone) {
+            String date = Times.local(time, zone).substring(0, DATE_CHARS);
+            return date + "(" + Times.zone(time, zone) + ")";
+        }
+
+        @Override
+        public String raw() {
+            return table().text(0, Colors.NONE);
+        }
+
+        @Override
+        public Object tree() {
+            return events.stream().map(event -> new EventView(event, true).tree()).toList();
+        }
+
+        @Override
+        public boolean defaultsToTable() {
+            return true;
+        }
+
+        @Override
+        public Table table() {
+            List<List<String>> rows = new ArrayList<>();
+            for (TimelineEvent event : events) {
+                Instant time = event.time();
+                rows.add(row(Times.local(time, zone) + " " + Times.zone(time, zone), event));
+            }
+            return new Table(List.of(), rows);
+        }
+
+        private static List<String> row(String time, TimelineEvent event) {
+            return List.of(time, event.kind(), text(event));
+        }
+
+        @Override
+        public String render(Screen screen, Colors paint) {
+            StringBuilder text = new StringBuilder();
+            String shown = previous;
+            for (TimelineEvent event : events) {
+                String day = heading(event.time(), zone);
+                if (!day.equals(shown)) {
+                    text.append(paint.as(Colors.Style.HEADING, day)).append('\n');
+                    shown = day;
+                }
+                text.append(lines(event, screen.columns(), paint));
+            }
+            return text.toString();
+        }
+
+        private String lines(TimelineEvent event, int columns, Colors paint) {
+            String kind = paint.sanitize(event.kind());
+            String start =
+                    Times.local(event.time(), zone).substring(DATE_CHARS)
+                            + "  "
+                            + kind
+                            + " ".repeat(Math.max(0, KIND_WIDTH - kind.length()) + 2);
+            int width = columns <= 0 ? 0 : Math.max(start.length(), columns - start.length());
+            String wrapped =
+                    new Table(List.of(), List.of(List.of(text(event)))).wrapped(width, paint);
+            String indented =
+                    wrapped.stripTrailing().replace("\n", "\n" + " ".repeat(start.length()));
+            return (kind.equals("gap") ? paint.as(Colors.Style.WARNING, start) : start)
+                    + indented
+                    + "\n";
+        }
+    }
+}

@@ -1,0 +1,133 @@
+package org.pdtoolkit.ctl;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.pdtoolkit.ctl.EtcdServer.proto;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.pdtoolkit.ctl.client.Json;
+
+/** Tests that doctor and the GC tables name what holds GC back, and for how long. */
+class GcLagTest {
+    private final EtcdServer pd = new EtcdServer();
+    private final Instant now = Instant.now();
+
+    GcLagTest() {
+        MemberChangesTest.cluster(pd, "v");
+        pd.get("v1/stores?state=0&state=1&state=2", "{}").on("Range", call -> call.reply(proto()));
+        states(proto());
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        pd.close();
+    }
+
+    private long hoursAgo(long hours) {
+        return now.minus(Duration.ofHours(hours)).toEpochMilli() << 18;
+    }
+
+    private void states(byte[] response) {
+        pd.on("GetAllKeyspacesGCStates", call -> call.reply(response));
+    }
+
+    /** Sets the ages of the GC safe point, the GC worker and one service, in hours. */
+    private void unified(long gc, long worker, long service, long ttlSeconds) {
+        List<?> services =
+                List.of(
+                        Map.of(
+                                "service_id",
+                                "gc_worker",
+                                "safe_point",
+                                hoursAgo(worker),
+                                "expired_at",
+                                Long.MAX_VALUE),
+                        Map.of(
+                                "service_id",
+                                "ticdc",
+                                "safe_point",
+                                hoursAgo(service),
+                                "expired_at",
+                                now.getEpochSecond() + ttlSeconds));
+        pd.get(
+                "v1/gc/safepoint",
+                Json.compact(
+                        Map.of("gc_safe_point", hoursAgo(gc), "service_gc_safe_points", services)));
+    }
+
+    private String run(String line) {
+        return Cli.run(("-u " + pd.url() + " " + line).split(" ", -1)).out();
+    }
+
+    private String findings() {
+        return run("doctor -o tsv")
+                .lines()
+                .filter(line -> line.startsWith("gc\t"))
+                .collect(Collectors.joining("\n"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "2,   2,   2,   900,  ok, the GC safe point is 2h old",
+        "2,   2,   216, -900, ok, the GC safe point is 2h old",
+        "216, 216, 216, 900,  warning, the service ticdc holds GC back by 9d",
+        "216, 1,   216, 900,  warning, service-gc-safepoint delete ticdc",
+        "50,  50,  1,   900,  warning, tidb_gc_enable",
+        "50,  1,   1,   900,  warning, GC rounds start but have not finished"
+    })
+    void unifiedGc(long gc, long worker, long service, long ttl, String verdict, String phrase) {
+        unified(gc, worker, service, ttl);
+        String found = findings();
+        assertTrue(found.startsWith("gc\t" + verdict) && found.contains(phrase), found);
+        assertEquals(1, found.lines().count(), found);
+    }
+
+    @Test
+    void barriersOfKeyspacesGlobalBarriersAndTransactions() {
+        unified(30, 30, 1, 900);
+        pd.on(
+                "Range",
+                call ->
+                        call.reply(
+                                proto(
+                                        2,
+                                        proto(
+                                                1,
+                                                call.request().text(1) + "uuid",
+                                                5,
+                                                Long.toString(hoursAgo(30))))));
+        byte[] barrier = proto(1, "br", 2, hoursAgo(72), 3, Long.MAX_VALUE);
+        states(proto(2, proto(1, proto(1, 5), 2, 1, 3, hoursAgo(72), 4, hoursAgo(72), 5, barrier)));
+        String found = findings();
+        assertTrue(found.contains("the TiDB server uuid has run for 1d6h"), found);
+        assertTrue(found.contains("the barrier br holds GC of keyspace 5 back by 3d"), found);
+        String table = run("gc-state all -o table");
+        assertTrue(table.matches("(?s).*\n5 +br +\\S+Z +3d +never +blocks GC\n"), table);
+
+        states(proto(3, barrier));
+        found = findings();
+        assertTrue(
+                found.contains("br holds GC of all keyspaces back") && !found.contains("\n"),
+                found);
+        assertTrue(run("gc-state all -o table").contains("(all)"));
+    }
+
+    @Test
+    void theServiceTableHasTimesAndJsonKeepsTheTimestamps() {
+        unified(216, 216, 216, 9_030);
+        String table = run("service-gc-safepoint -o table");
+        assertTrue(table.matches("(?s).*\nticdc +\\S+Z +9d +in 2h30m +blocks GC\n"), table);
+        assertFalse(table.contains(Long.toString(hoursAgo(216))), table);
+        assertTrue(run("service-gc-safepoint").contains(Long.toString(hoursAgo(216))));
+    }
+}

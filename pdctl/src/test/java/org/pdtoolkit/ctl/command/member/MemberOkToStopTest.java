@@ -1,0 +1,65 @@
+package org.pdtoolkit.ctl.command.member;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.pdtoolkit.ctl.client.MemberStates;
+import org.pdtoolkit.ctl.client.MemberStates.Role;
+
+class MemberOkToStopTest {
+    /** Creates a member from its role, or a follower that is BEHIND or in an OLD term. */
+    private static MemberStates.Member member(int number, String state) {
+        Role role = state.matches("BEHIND|OLD") ? Role.FOLLOWER : Role.valueOf(state);
+        long commit = state.equals("BEHIND") ? 10 : 5_000;
+        return new MemberStates.Member(
+                Integer.toString(number),
+                "pd" + number,
+                List.of(),
+                List.of(),
+                role == Role.LEARNER,
+                role == Role.UNREACHABLE ? "" : "http://pd" + number,
+                new MemberStates.Status(
+                        role, "1", state.equals("OLD") ? 1 : 2, commit, commit, null),
+                null,
+                null);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            LEADER FOLLOWER FOLLOWER         | pd1     | true  | 2 of 3 voters
+            LEADER FOLLOWER FOLLOWER         | pd2 pd2 | true  | ok to stop pd2:
+            LEADER FOLLOWER FOLLOWER         | pd2 pd3 | false | 1 of 3 voters
+            LEADER                           | pd1     | false | 0 of 1 voters
+            LEADER FOLLOWER LEARNER          | pd2     | false | 1 of 2 voters
+            LEADER FOLLOWER LEARNER          | pd3     | true  | 2 of 2 voters
+            LEADER FOLLOWER UNREACHABLE      | pd2     | false | pd3: unreachable
+            LEADER FOLLOWER UNREACHABLE      | pd3     | true  | 2 of 3 voters
+            LEADER FOLLOWER UNKNOWN          | pd2     | false | pd3: state unknown
+            LEADER FOLLOWER LEADERLESS       | pd2     | false | pd3: no leader
+            LEADER FOLLOWER BEHIND           | pd2     | false | pd3: 4990 entries behind
+            LEADER FOLLOWER OLD              | pd2     | false | pd3: in another term
+            UNREACHABLE FOLLOWER FOLLOWER    | pd1     | false | pd2: lag unknown
+            LEADERLESS UNREACHABLE LEARNER   | pd3     | false | PD has no quorum now
+            LEADER FOLLOWER FOLLOWER FOLLOWER FOLLOWER | pd1 pd2 | true | a quorum needs 3
+            """)
+    void countsOnlyHealthyVotersThatStay(String states, String stop, boolean safe, String phrase) {
+        List<MemberStates.Member> members = new ArrayList<>();
+        for (String state : states.split(" ", -1)) {
+            members.add(member(members.size() + 1, state));
+        }
+        MemberStates cluster =
+                new MemberStates(members, !states.startsWith("LEADERLESS"), List.of(), List.of());
+
+        MemberOkToStop check = new MemberOkToStop(cluster, List.of(stop.split(" ", -1)));
+
+        assertEquals(safe, check.safe(), check.message());
+        assertTrue(check.message().contains(phrase), check.message());
+    }
+}
