@@ -7,7 +7,7 @@
   <parent>
     <groupId>org.pdtoolkit</groupId>
     <artifactId>pd-node</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.4.0</version>
     <relativePath>../pom.xml</relativePath>
   </parent>
 
@@ -49,6 +49,19 @@
       <artifactId>pd-tools</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
+    </dependency>
+    <!-- The simulated operator follows the verdict of 'pdctl recover'. -->
+    <dependency>
+      <groupId>org.pdtoolkit</groupId>
+      <artifactId>pdctl</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.pdtoolkit</groupId>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>org.pdtoolkit</groupId>
     <artifactId>pd-node</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.4.0</version>
     <relativePath>../pom.xml</relativePath>
   </parent>
 
@@ -18,7 +18,13 @@
   <properties>
     <!-- One fork can compute while the other waits for its nodes. With more forks on two cores, nodes
          get too little CPU to keep their leases. -->
-    <test.forks>2</test.forks>
+    <test.process.forks>2</test.process.forks>
+    <test.without.jars>**/structure/*Test.java, **/docs/*Test.java, **/report/*Test.java, **/bench/**/*Test.java,
+      **/DeviationsTest.java, **/ReplayTest.java</test.without.jars>
+    <test.smoke>**/SmokeTest.java</test.smoke>
+    <test.tikv>**/tikv/*Test.java</test.tikv>
+    <test.recorded>**/GoldenTest.java</test.recorded>
+    <test.guides>**/guides/*Test.java</test.guides>
   </properties>
 
   <dependencies>
@@ -105,53 +111,88 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Starts the cluster tests early, because they take longest. The structure tests run first,
-               while the other forks wait for the nodes' class-data archive. -->
-          <runOrder>reversealphabetical</runOrder>
+          <includes>
+            <include>${test.without.jars}</include>
+          </includes>
+          <classpathDependencyExcludes>
+            <classpathDependencyExclude>org.tikv:tikv-client-java</classpathDependencyExclude>
+          </classpathDependencyExcludes>
+        </configuration>
+      </plugin>
+      <!-- Tests that start the packaged programs. Each execution is a part of scripts/test, and only "smoke" is bound
+           to a phase. "process" runs every class that no other execution includes. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <skipITs>false</skipITs>
+          <argLine>${test.jvm.arguments} -Dtest.fork=${surefire.forkNumber} -Dtest.packaged=true</argLine>
+          <forkCount>${test.process.forks}</forkCount>
+          <excludedGroups>${test.excluded.groups}</excludedGroups>
+          <reportsDirectory>${project.build.directory}/surefire-reports/${test.part}</reportsDirectory>
+          <summaryFile>${project.build.directory}/surefire-reports/${test.part}/failsafe-summary.xml</summaryFile>
+          <classesDirectory>${project.build.outputDirectory}</classesDirectory>
+          <failIfNoTests>true</failIfNoTests>
+          <trimStackTrace>true</trimStackTrace>
+          <classpathDependencyExcludes>
+            <classpathDependencyExclude>org.tikv:tikv-client-java</classpathDependencyExclude>
+          </classpathDependencyExcludes>
         </configuration>
         <executions>
           <execution>
-            <id>default-test</id>
-            <configuration>
-              <excludedGroups>${test.excluded.groups},tikv-client,golden</excludedGroups>
-              <classpathDependencyExcludes>
-                <classpathDependencyExclude>org.tikv:tikv-client-java</classpathDependencyExclude>
-              </classpathDependencyExcludes>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- GoldenTest runs many clusters concurrently, so no other test runs beside it. -->
-            <id>golden-test</id>
-            <phase>test</phase>
+            <id>smoke</id>
             <goals>
-              <goal>test</goal>
+              <goal>integration-test</goal>
+              <goal>verify</goal>
             </goals>
             <configuration>
-              <groups>golden</groups>
               <includes>
-                <include>**/GoldenTest.java</include>
+                <include>${test.smoke}</include>
               </includes>
-              <forkCount>1</forkCount>
-              <classpathDependencyExcludes>
-                <classpathDependencyExclude>org.tikv:tikv-client-java</classpathDependencyExclude>
-              </classpathDependencyExcludes>
             </configuration>
           </execution>
           <execution>
-            <id>tikv-client-test</id>
-            <phase>test</phase>
-            <goals>
-              <goal>test</goal>
-            </goals>
+            <id>process</id>
             <configuration>
-              <groups>tikv-client</groups>
-              <!-- Test discovery cannot load the other classes without jetcd. -->
               <includes>
-                <include>**/tikv/*Test.java</include>
+                <include>**/*Test.java</include>
+              </includes>
+              <excludes>
+                <exclude>${test.without.jars}</exclude>
+                <exclude>${test.smoke}</exclude>
+                <exclude>${test.tikv}</exclude>
+                <exclude>${test.recorded}</exclude>
+                <exclude>${test.guides}</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+          <execution>
+            <id>tikv-client</id>
+            <configuration>
+              <includes>
+                <include>${test.tikv}</include>
               </includes>
               <classpathDependencyExcludes>
                 <classpathDependencyExclude>io.etcd:jetcd-*</classpathDependencyExclude>
               </classpathDependencyExcludes>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- GoldenTest runs many clusters at once by itself. -->
+            <id>recorded</id>
+            <configuration>
+              <includes>
+                <include>${test.recorded}</include>
+              </includes>
+              <forkCount>1</forkCount>
+            </configuration>
+          </execution>
+          <execution>
+            <id>guides</id>
+            <configuration>
+              <includes>
+                <include>${test.guides}</include>
+              </includes>
             </configuration>
           </execution>
         </executions>
@@ -175,70 +216,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- Makes Maven build the archive and the .deb before these tests install them. -->
-      <id>packages</id>
-      <activation>
-        <property>
-          <name>!skipTests</name>
-        </property>
-      </activation>
-      <dependencies>
-        <dependency>
-          <groupId>org.pdtoolkit</groupId>
-          <artifactId>pd-dist</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-      </dependencies>
-    </profile>
-    <profile>
-      <id>quick</id>
-      <activation>
-        <property>
-          <name>quick</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default-test</id>
-                <configuration>
-                  <includes>
-                    <include>**/structure/*Test.java</include>
-                    <include>**/docs/*Test.java</include>
-                  </includes>
-                </configuration>
-              </execution>
-              <execution>
-                <id>golden-test</id>
-                <configuration>
-                  <skip>true</skip>
-                </configuration>
-              </execution>
-              <execution>
-                <id>tikv-client-test</id>
-                <configuration>
-                  <skip>true</skip>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

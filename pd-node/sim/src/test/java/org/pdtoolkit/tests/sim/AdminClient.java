@@ -1,5 +1,6 @@
 package org.pdtoolkit.tests.sim;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -7,7 +8,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
-import org.pdtoolkit.cluster.keyspace.Keyspaces;
 import org.pdtoolkit.cluster.operator.OperatorRequests;
 import org.pdtoolkit.cluster.operator.SchedulerOptions;
 import org.pdtoolkit.cluster.operator.SchedulerRequests;
@@ -15,8 +15,10 @@ import org.pdtoolkit.cluster.rule.RuleRequests;
 import org.pdtoolkit.cluster.settings.ReplicatedConfig;
 import org.pdtoolkit.cluster.store.RecoveryRequests;
 import org.pdtoolkit.cluster.store.StoreChanges;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.recovery.UnsafeRecovery;
 import org.pdtoolkit.schedule.region.PeerRole;
+import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.rule.RuleInput;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
@@ -48,6 +50,7 @@ final class AdminClient extends AuditedClient {
     private final Stores stores;
     private final ServerInvariants invariants;
     private boolean tuned;
+    private boolean healed;
     private ServerProcess lastLeader;
     private long counter = 1_000;
 
@@ -80,7 +83,7 @@ final class AdminClient extends AuditedClient {
             case 3, 4, 5, 6, 7 -> addOperator();
             case 8 -> changeScheduler(any(SCHEDULERS), anyStore());
             case 9 -> changeRule();
-            case 14, 15 -> allocateIds((int) world.between(1, 2_000));
+            case 14, 15 -> allocateIds((int) world.between(1, 2_000), invariants);
             case 10, 11 -> changeSetting();
             case 12, 13 -> changeKeyspace("ks" + world.random.nextInt(4));
             default -> {
@@ -107,7 +110,7 @@ final class AdminClient extends AuditedClient {
     }
 
     /** Shortens PD's waits and raises its limits, so that a run of minutes sees their effects. */
-    private void tune() {
+    void tune() {
         Map<String, String> waits =
                 Map.of("split-merge-interval", "10s", "max-store-down-time", "30s");
         StoreChanges.NewLimit limit = new StoreChanges.NewLimit(120.0, 120.0);
@@ -116,6 +119,17 @@ final class AdminClient extends AuditedClient {
                 "set config",
                 request -> config(request).merge("schedule", waits),
                 (done, failure) -> tuned = failure == null);
+    }
+
+    /** Keeps moving peers at random, at most {@code perMinute} to and from each store. */
+    void shuffleRegions(double perMinute) {
+        StoreChanges.NewLimit limit = new StoreChanges.NewLimit(perMinute, perMinute);
+        request("set store limit", request -> storeChanges(request).setAllLimits(limit));
+        request(
+                "add scheduler",
+                request ->
+                        new SchedulerRequests(request)
+                                .add(SchedulerType.SHUFFLE_REGION, new SchedulerOptions(Map.of())));
     }
 
     void deleteAnyStore() {
@@ -145,18 +159,6 @@ final class AdminClient extends AuditedClient {
         }
     }
 
-    private void allocateIds(int count) {
-        request(
-                "allocate ids",
-                request -> request.server.driver.allocateIds(count),
-                (last, failure) -> {
-                    if (failure == null) {
-                        invariants.onIds(
-                                last - count + 1, last, "a client at " + world.now() + " ns");
-                    }
-                });
-    }
-
     private void addOperator() {
         List<Region> regions = stores.model.regions();
         int index = world.random.nextInt(regions.size());
@@ -177,6 +179,17 @@ final class AdminClient extends AuditedClient {
                     case 6 -> new OperatorRequests.Split(id, "approximate", List.of());
                     default -> new OperatorRequests.ScatterRegion(id, "");
                 };
+        add(operator);
+    }
+
+    /** Moves all peers of a region to these stores. */
+    void moveRegion(long regionId, List<Long> storeIds) {
+        Map<Long, Rule.Role> roles = new TreeMap<>();
+        storeIds.forEach(id -> roles.put(id, Rule.Role.VOTER));
+        add(new OperatorRequests.TransferRegion(regionId, roles));
+    }
+
+    private void add(OperatorRequests.Request operator) {
         request(
                 "add operator",
                 request ->
@@ -257,14 +270,6 @@ final class AdminClient extends AuditedClient {
         }
     }
 
-    private static Keyspaces keyspaces(AuditedRequest request) {
-        return new Keyspaces(
-                request,
-                new KeyspaceDirectory(request::records),
-                request.server::wallMillis,
-                request.server.timer());
-    }
-
     private void changeKeyspace(String name) {
         if (world.chance(0.5)) {
             Map<String, String> config =
@@ -273,12 +278,12 @@ final class AdminClient extends AuditedClient {
                             : Map.of();
             request(
                     "create keyspace",
-                    request -> keyspaces(request).create(OptionalLong.empty(), name, config));
+                    request -> request.keyspaces().create(OptionalLong.empty(), name, config));
         } else {
             KeyspaceState state = KeyspaceState.forNumber(any(List.of(0, 0, 1, 1, 2, 3)));
             request(
                     "change keyspace state",
-                    request -> keyspaces(request).updateState(name, state));
+                    request -> request.keyspaces().updateState(name, state));
         }
     }
 
@@ -287,23 +292,46 @@ final class AdminClient extends AuditedClient {
         if (stores.model.unavailableRegions() == 0) {
             return;
         }
+        removeDestroyedStores();
+    }
+
+    /** Requests unsafe recovery from the loss of the destroyed stores that PD lists. */
+    void removeDestroyedStores() {
         Set<Long> lost = new TreeSet<>(stores.ids(StoreClient::isDestroyed));
-        List<Long> known =
-                invariants.state().stores().stream().map(store -> store.getId()).toList();
-        boolean allKnown = known.containsAll(lost);
-        if (!lost.isEmpty()) {
-            lost.retainAll(known);
-            recover(lost, !allKnown);
+        if (lost.isEmpty()) {
+            return;
         }
+        request(
+                "list stores",
+                request -> request.query(state -> state.recovery().unregistered().ids()),
+                (unregistered, failure) -> {
+                    if (failure == null) {
+                        List<Long> listed = new ArrayList<>(unregistered);
+                        invariants.state().stores().forEach(store -> listed.add(store.getId()));
+                        boolean unlisted = lost.retainAll(listed);
+                        boolean recovered = invariants.state().get(KeyPath.RECOVERED) != null;
+                        recover(lost, unlisted, healed && recovered);
+                    }
+                });
+    }
+
+    /** Stops the random requests. From now on, the administrator knows that all stores are up. */
+    @Override
+    void stop() {
+        super.stop();
+        healed = true;
     }
 
     private void recover(Set<Long> failed) {
-        recover(failed, false);
+        recover(failed, false, false);
     }
 
-    private void recover(Set<Long> failed, boolean autoDetect) {
+    /**
+     * @param sure whether to confirm that the keys which no store reports are lost
+     */
+    private void recover(Set<Long> failed, boolean autoDetect, boolean sure) {
         UnsafeRecovery.Request wanted =
-                new UnsafeRecovery.Request(failed, autoDetect, RECOVERY_MILLIS, PLAN_MILLIS, false);
+                new UnsafeRecovery.Request(failed, autoDetect, RECOVERY_MILLIS, PLAN_MILLIS, sure);
         Runnable refused = invariants.onRecoveryRequest(failed);
         request(
                 "start recovery",

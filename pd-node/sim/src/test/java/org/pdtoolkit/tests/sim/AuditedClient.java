@@ -22,7 +22,19 @@ abstract class AuditedClient extends Client {
     }
 
     protected final <T> T any(List<T> choices) {
-        return choices.get(world.random.nextInt(choices.size()));
+        return world.any(choices);
+    }
+
+    protected final void allocateIds(int count, ServerInvariants invariants) {
+        request(
+                "allocate ids",
+                request -> request.server.driver.allocateIds(count),
+                (last, failure) -> {
+                    if (failure == null) {
+                        invariants.onIds(
+                                last - count + 1, last, "a client at " + world.now() + " ns");
+                    }
+                });
     }
 
     /** Sends a request whose outcome the client does not need. */
@@ -36,7 +48,13 @@ abstract class AuditedClient extends Client {
             String name,
             Function<AuditedRequest, CompletableFuture<T>> action,
             BiConsumer<T, Throwable> outcome) {
-        Node target = members.leaderOr(nodes.get(0));
+        ServerProcess leader = members.leader();
+        if (leader == null) {
+            PlacementException none = new PlacementException(PlacementError.NOT_LEADER, "none");
+            world.at(0, "no leader", () -> outcome.accept(null, none));
+            return;
+        }
+        Node target = leader.node;
         call(
                 target,
                 () -> execute(name, new AuditedRequest(members.process(target)), action),

@@ -7,6 +7,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
+import org.pdtoolkit.cluster.keyspace.Keyspaces;
 import org.pdtoolkit.cluster.record.InvalidSettingException;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.OpResult;
@@ -50,6 +52,11 @@ final class AuditedRequest implements PdScheduling, PdKv {
                 || failure instanceof RuleRefused
                 || failure instanceof OperatorRefused
                 || failure instanceof SchedulerRequestException;
+    }
+
+    Keyspaces keyspaces() {
+        return new Keyspaces(
+                this, new KeyspaceDirectory(this::records), server::wallMillis, server.timer());
     }
 
     String changed() {

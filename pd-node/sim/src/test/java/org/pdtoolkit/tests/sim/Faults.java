@@ -1,6 +1,10 @@
 package org.pdtoolkit.tests.sim;
 
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import org.pdtoolkit.member.start.RepairState;
+import org.pdtoolkit.storage.tck.disk.SimulatedDisk;
 
 /** Injects random faults, limited so that the cluster can always regain its quorum. */
 final class Faults {
@@ -16,6 +20,9 @@ final class Faults {
 
     private final long paceMax;
     private boolean over;
+
+    /** Whether to inject clock jumps and damaged disks, which a recovery cannot always survive. */
+    boolean lasting = true;
 
     Faults(World world, Network network, List<Node> nodes, QuorumGuard census) {
         this(world, network, nodes, census, world.logUniform(World.SECOND / 2, 6 * World.SECOND));
@@ -198,6 +205,9 @@ final class Faults {
     }
 
     private void jump(Node node) {
+        if (!lasting) {
+            return;
+        }
         world.count("fault.clock jump");
         long millis = world.logUniform(10, 7_200_000);
         node.wallOffsetMillis += world.chance(0.5) ? millis : -millis;
@@ -290,12 +300,41 @@ final class Faults {
 
     /** Corrupts the node's disk, but only if the others can keep a quorum without it. */
     private void damage(Node node) {
-        if (node.isDamaged() || !mayLose(node)) {
+        if (!lasting || node.isDamaged() || !mayLose(node)) {
             return;
         }
         node.kill();
         node.damage();
         restartLater(node);
+    }
+
+    /** Flips one bit of the log or the stored state. Returns false if the disk has neither. */
+    static boolean flipBit(World world, SimulatedDisk disk) {
+        List<Map.Entry<Path, Integer>> files =
+                disk.files().entrySet().stream()
+                        .filter(file -> file.getValue() > 0 && isData(file.getKey().toString()))
+                        .toList();
+        if (!files.isEmpty()) {
+            world.count("fault.damaged record");
+            Map.Entry<Path, Integer> file = world.any(files);
+            disk.flip(
+                    file.getKey(),
+                    world.random.nextInt(file.getValue()),
+                    world.random.nextInt(Byte.SIZE));
+        }
+        return !files.isEmpty();
+    }
+
+    private static boolean isData(String file) {
+        return (file.endsWith(".log") || file.endsWith(".state"))
+                && !file.contains(RepairState.SET_ASIDE)
+                && !file.endsWith(RepairState.FILE);
+    }
+
+    /** Returns the disk with a random subset of its unsynced writes. */
+    static SimulatedDisk afterPowerLoss(World world, SimulatedDisk disk) {
+        return disk.afterPowerLoss(
+                world.any(List.of(SimulatedDisk.Survivors.values())), world.random.nextLong());
     }
 
     private boolean mayLose(Node node) {

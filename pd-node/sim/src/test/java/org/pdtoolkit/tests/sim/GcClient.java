@@ -3,11 +3,14 @@ package org.pdtoolkit.tests.sim;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.gc.GcHolds;
 import org.pdtoolkit.cluster.gc.GcScope;
 import org.pdtoolkit.cluster.gc.SafePoints;
 import org.pdtoolkit.cluster.gc.ServiceSafePoints;
 import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
+import org.pdtoolkit.placement.tso.Timestamps;
 import org.pdtoolkit.tests.sim.GcInvariants.Key;
 import org.pdtoolkit.tests.sim.GcInvariants.Promise;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
@@ -24,6 +27,9 @@ final class GcClient extends AuditedClient {
      * request may still overwrite a later one.
      */
     private final List<Bytes> idleIds = new ArrayList<>();
+
+    /** The time from which safe points are computed, less the GC life time. */
+    LongSupplier nowMillis = world::wallMillis;
 
     private int idPairs;
     private long advances;
@@ -68,7 +74,7 @@ final class GcClient extends AuditedClient {
 
     /** Returns a timestamp of the last few seconds. */
     private long recent() {
-        return Math.max(1, world.now() / World.MILLI - world.between(0, 3_000));
+        return Timestamps.of(nowMillis.getAsLong() - world.between(0, 3_000), 0);
     }
 
     void advance(long keyspace) {
@@ -83,9 +89,27 @@ final class GcClient extends AuditedClient {
                     advances += keyspace == GcScope.NO_KEYSPACE ? 1 : 0;
                     advance.blocker().ifPresent(blocker -> world.count("gc.held by a barrier"));
                     long gc = world.chance(0.8) ? advance.reached() : recent();
+                    if (keyspace == GcScope.NO_KEYSPACE) {
+                        invariants.gc.onRequested(gc);
+                    }
                     request(
                             "advance GC safe point",
                             request -> safePoints(request).advanceGcSafePoint(keyspace, gc));
+                });
+    }
+
+    /**
+     * Asks PD to end the hold of the safe point. Unless forced, PD must refuse while a store could
+     * panic.
+     */
+    void releaseHold(boolean force) {
+        request(
+                "release GC hold",
+                request -> new GcHolds(safePoints(request), request).release(force),
+                (released, failure) -> {
+                    if (failure == null && released) {
+                        world.count("gc.hold released");
+                    }
                 });
     }
 
@@ -161,7 +185,7 @@ final class GcClient extends AuditedClient {
             world.count("gc.burst of barriers");
             return;
         }
-        long ts = world.now() / World.MILLI;
+        long ts = Timestamps.of(nowMillis.getAsLong(), 0);
         Bytes id = Bytes.utf8("dump-" + left);
         request(
                 "set short barrier",

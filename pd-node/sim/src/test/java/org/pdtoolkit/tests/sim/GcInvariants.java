@@ -1,8 +1,10 @@
 package org.pdtoolkit.tests.sim;
 
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.gc.GcScope;
 import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
@@ -26,10 +28,38 @@ final class GcInvariants {
 
     private final World world;
     private final Map<Key, Promise> promises = new LinkedHashMap<>();
+    private final Set<Long> requested = new HashSet<>();
+    private long polls;
     private long nextExpiryMillis = Long.MAX_VALUE;
 
     GcInvariants(World world) {
         this.world = world;
+    }
+
+    /** Called before a client asks PD to advance the shared GC safe point. */
+    void onRequested(long safePoint) {
+        requested.add(safePoint);
+    }
+
+    /**
+     * Checks the shared GC safe point that a store has received.
+     *
+     * @param seen the highest value that the store has received since it started
+     */
+    void onPolled(long storeId, long seen, long safePoint) {
+        world.count("gc.safe point polled");
+        polls++;
+        world.check(
+                safePoint >= seen,
+                () -> "a store sees a lower safe point: " + safePoint + " after " + seen);
+        world.check(
+                safePoint == 0 || requested.contains(safePoint),
+                () -> "store " + storeId + " sees a safe point that no client set: " + safePoint);
+    }
+
+    /** Returns how often a store has received the safe point. */
+    long polls() {
+        return polls;
     }
 
     Map<Key, Promise> promises() {

@@ -6,6 +6,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.pdtoolkit.member.MemberRemovedException;
 import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.storage.AppliedState;
 import org.pdtoolkit.storage.Batch;
@@ -19,7 +21,7 @@ import org.pdtoolkit.storage.Space;
  * Checks safety invariants across all members and restarts, by observing their disk writes and
  * messages. Covers figure 3 of the Raft paper and the runtime's additional guarantees.
  */
-final class Invariants {
+final class Invariants implements MemberObserver {
     private record Position(long term, long index) {}
 
     private record Written(int kind, int dataHash, long termBefore) {}
@@ -65,10 +67,6 @@ final class Invariants {
         this.sameBatches = sameBatches;
     }
 
-    MemberHistory history() {
-        return history;
-    }
-
     int leaderships() {
         return leaderOfTerm.size();
     }
@@ -79,7 +77,8 @@ final class Invariants {
     }
 
     /** Checks that a restarted member still has the term and vote that it had durably written. */
-    void onOpened(Node node, LogStore log) {
+    @Override
+    public void onOpened(Node node, LogStore log) {
         logs.put(node.number, log);
         HardState before = confirmed.getOrDefault(node.number, HardState.EMPTY);
         HardState now = log.hardState();
@@ -90,16 +89,19 @@ final class Invariants {
         confirmed.put(node.number, now);
     }
 
-    void onStart(Node node) {
+    @Override
+    public void onStart(Node node) {
         members.put(node.number, node.runtime().consensus().memberId());
     }
 
-    void onEnd(Node node) {
+    @Override
+    public void onEnd(Node node) {
         logs.remove(node.number);
     }
 
     /** Checks that the entries about to be written do not overwrite an applied entry. */
-    void onOverwrite(Node node, LogStore log, List<LogRecord> entries) {
+    @Override
+    public void onOverwrite(Node node, LogStore log, List<LogRecord> entries) {
         for (LogRecord entry : entries) {
             Applied committed = applied.get(entry.index());
             world.check(
@@ -112,7 +114,8 @@ final class Invariants {
     }
 
     /** Checks the invariants after a member has durably written its hard state and entries. */
-    void onAppend(Node node, HardState state, long termBefore, List<LogRecord> entries) {
+    @Override
+    public void onAppend(Node node, HardState state, long termBefore, List<LogRecord> entries) {
         HardState before = confirmed.getOrDefault(node.number, HardState.EMPTY);
         world.check(
                 state.term() >= before.term() && state.commit() >= before.commit(),
@@ -151,7 +154,8 @@ final class Invariants {
                 () -> node.name + " voted twice in term " + term);
     }
 
-    void onSend(Node node, Message message) {
+    @Override
+    public Consumer<Node> onSend(Node node, Message message) {
         LogStore log = logs.get(node.number);
         switch (message.type()) {
             case APP, HEARTBEAT, SNAP, TIMEOUT_NOW -> onLeader(node, message.term());
@@ -177,6 +181,22 @@ final class Invariants {
                                             + message.index());
             default -> {}
         }
+        return receiver -> {};
+    }
+
+    @Override
+    public boolean mayExit(Node node, Throwable failure) {
+        if (!(failure instanceof MemberRemovedException)) {
+            return false;
+        }
+        world.check(history.isRemoved(node.memberId()), () -> node.name + " was not removed");
+        world.count("node.ended, being removed");
+        return true;
+    }
+
+    @Override
+    public void onServed(Node node, long asked) {
+        history.checkMayAnswer(node, asked);
     }
 
     private void onLeader(Node node, long term) {
@@ -217,8 +237,8 @@ final class Invariants {
         history.checkElected(node, voters, candidacy.index(), log);
     }
 
-    /** Called after a member applies an entry, opens its storage or installs a snapshot. */
-    void onStored(Node node, OrderedStore store, Batch batch) {
+    @Override
+    public void onStored(Node node, OrderedStore store, Batch batch) {
         long index = store.applied().index();
         boolean concerned =
                 batch == null
@@ -230,8 +250,8 @@ final class Invariants {
         history.onApplied(node.memberId(), index);
     }
 
-    /** Called before a member applies an entry. */
-    void onApply(Node node, long indexBefore, AppliedState at, Batch batch) {
+    @Override
+    public void onApply(Node node, long indexBefore, AppliedState at, Batch batch) {
         world.check(
                 at.index() == indexBefore + 1,
                 () -> node.name + " applies " + at.index() + " after " + indexBefore);
@@ -246,7 +266,8 @@ final class Invariants {
         world.trace(at.index() * 31 + at.term());
     }
 
-    void onInstall(Node node, AppliedState at) {
+    @Override
+    public void onInstall(Node node, AppliedState at) {
         world.check(
                 at.index() <= lastApplied(), () -> node.name + " installs what nobody has applied");
         onApplied(node, at);
@@ -258,9 +279,5 @@ final class Invariants {
         world.check(
                 known == null || known.term() == at.term(),
                 () -> "different entries applied at " + at.index() + ", one by " + node.name);
-    }
-
-    Map<Integer, Long> members() {
-        return members;
     }
 }

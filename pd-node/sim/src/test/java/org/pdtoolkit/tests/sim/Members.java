@@ -1,22 +1,19 @@
 package org.pdtoolkit.tests.sim;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.pdtoolkit.kv.Maintenance;
 import org.pdtoolkit.member.group.ReconfigurationRules;
-import org.pdtoolkit.member.start.BootstrapState;
-import org.pdtoolkit.member.start.NodeOptions;
+import org.pdtoolkit.member.start.ColdStart;
+import org.pdtoolkit.member.start.InitialCluster;
 import org.pdtoolkit.schedule.operator.Command;
 import org.pdtoolkit.schedule.region.Region;
-import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.tools.snapshot.SnapshotRestore;
 
-/** The PD members of a {@link ServerSimulation}. A restore replaces all of them. */
+/** The PD members of a {@link ServerSimulation}. */
 final class Members implements ServerProcess.Observer {
     /** Longer than the server's ticks, which would dominate the cost of a run of minutes. */
     private static final int TICK_MILLIS = 200;
@@ -24,15 +21,29 @@ final class Members implements ServerProcess.Observer {
     /** The current members. Clients share this list. */
     final List<Node> nodes = new ArrayList<>();
 
+    final SimulationOptions options;
+
+    /** The true histories of the members' data; null unless an operator replaces that data. */
+    final Histories histories;
+
     private final World world;
-    private final SimulationOptions options;
     private final ServerInvariants invariants;
     private final long faultPace;
     private final Map<Node, ServerProcess> processes = new LinkedHashMap<>();
+    private MemberObserver observer;
+    private Network network;
     private Faults faults;
     private int numbers;
 
+    /** Creates members whose Raft group stays the same until {@link #replace}. */
     Members(World world, ServerInvariants invariants) {
+        this(world, invariants, false);
+    }
+
+    /**
+     * @param operated whether an operator wipes, restores, forces and moves the members
+     */
+    Members(World world, ServerInvariants invariants, boolean operated) {
         this.world = world;
         this.invariants = invariants;
         options =
@@ -44,24 +55,46 @@ final class Members implements ServerProcess.Observer {
                         world.between(1, 50),
                         false,
                         Mutation.NONE);
-        faultPace = world.logUniform(4 * World.SECOND, 60 * World.SECOND);
+        faultPace = world.logUniform((operated ? 10 : 4) * World.SECOND, 60 * World.SECOND);
+        histories = operated ? new Histories(world, nodes, invariants) : null;
         create();
     }
 
     private void create() {
-        Invariants raft = new Invariants(world, new MemberHistory(world, options.size()), true);
-        Network network = new Network(world, raft);
+        boolean operated = histories != null;
+        observer =
+                operated
+                        ? histories
+                        : new Invariants(world, new MemberHistory(world, options.size()), true);
+        network = new Network(world, observer);
+        network.routesByUrl = operated;
         nodes.clear();
         processes.clear();
         for (int i = 1; i <= options.size(); i++) {
-            String name = options.nameOf(i);
-            Node node = new Node(world, network, raft, options, ++numbers, name, options::founding);
-            node.placementTickNanos = TICK_MILLIS * World.MILLI;
-            node.raftTickMillis = TICK_MILLIS;
-            node.wiring = () -> processes.put(node, new ServerProcess(world, node, this));
-            nodes.add(node);
+            add(options::founding);
         }
-        faults = new Faults(world, network, List.copyOf(nodes), null, faultPace);
+        faults = new Faults(world, network, operated ? nodes : List.copyOf(nodes), null, faultPace);
+        faults.lasting = !operated;
+    }
+
+    /** Adds a host with an empty disk. Its member is not started. */
+    Node add(ColdStart coldStart) {
+        String name = options.nameOf(nodes.size() + 1);
+        Node node = new Node(world, network, observer, options, ++numbers, name, coldStart);
+        node.placementTickNanos = TICK_MILLIS * World.MILLI;
+        node.raftTickMillis = TICK_MILLIS;
+        node.wiring = () -> processes.put(node, new ServerProcess(world, node, this));
+        nodes.add(node);
+        return node;
+    }
+
+    Network network() {
+        return network;
+    }
+
+    /** Returns whether the node has the data that stores and clients use. */
+    boolean isCurrent(Node node) {
+        return histories == null || histories.isCurrent(node);
     }
 
     /** Starts the members, and then the faults. */
@@ -77,10 +110,13 @@ final class Members implements ServerProcess.Observer {
         return processes.get(node);
     }
 
-    /** Returns a process that regards itself as the PD leader, or null if there is none. */
+    /**
+     * Returns a process that regards itself as the PD leader, or null if there is none. Like PD's
+     * clients, ignores a cluster with another cluster id.
+     */
     ServerProcess leader() {
         for (ServerProcess process : processes.values()) {
-            if (process.leads()) {
+            if (process.leads() && (histories == null || !histories.isAccidental(process.node))) {
                 return process;
             }
         }
@@ -112,40 +148,36 @@ final class Members implements ServerProcess.Observer {
 
     /** Stops the faults, and cancels the disk faults that are scheduled for a later write. */
     void heal() {
+        stopFaults();
+        nodes.forEach(Node::start);
+    }
+
+    /** Like {@link #heal}, but starts no member. */
+    void stopFaults() {
         faults.heal();
         processes.values().forEach(process -> process.regionFile.full = false);
         for (Node node : nodes) {
             node.disk().makeRoom();
             node.disk().failAt(Integer.MAX_VALUE);
             node.disk().losePowerAt(Integer.MAX_VALUE);
-            node.start();
         }
-    }
-
-    /** Returns what {@code pdctl snapshot save} would receive from the node, without the digest. */
-    static byte[] snapshot(Node node) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (Maintenance.Image image = node.runtime().maintenance().image()) {
-            image.writeTo(bytes::write);
-        }
-        return bytes.toByteArray();
     }
 
     /** Destroys all members and builds new ones from a snapshot. They wait for {@link #start}. */
-    void replace(byte[] snapshot) {
+    void replace(Backup backup) {
         faults.heal();
         nodes.forEach(Node::retire);
         create();
-        for (Node node : nodes) {
-            NodeOptions of =
-                    options.nodeOptions(
-                            node.number, node.name, node.disk().path("/data"), TICK_MILLIS);
-            try (Storage storage = options.provider().open(of.dataDir(), of.storage().options())) {
-                SnapshotRestore.restore(
-                        snapshot, BootstrapState.of(options.founding(), node.name), storage);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+        nodes.forEach(node -> restore(node, backup, options.founding()));
+    }
+
+    /** Runs {@code snapshot restore} into the node's data directory, which must not exist. */
+    void restore(Node node, Backup backup, InitialCluster cluster) {
+        try {
+            SnapshotRestore.restore(
+                    backup.snapshot().toArray(), cluster, options.nodeOptions(node));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -157,9 +189,14 @@ final class Members implements ServerProcess.Observer {
     /** Replaces the region sync stream, which needs a socket. A follower misses some regions. */
     @Override
     public void onRoutingChanged(ServerProcess leader, Region region) {
+        // The stream carries no proof of a heartbeat, so a new leader must wait for its own.
+        Region synced = region.toBuilder().reported(false).build();
         for (ServerProcess follower : processes.values()) {
-            if (follower != leader && world.chance(0.8)) {
-                follower.cluster.applySyncedRegions(List.of(region), () -> {});
+            if (follower != leader
+                    && isCurrent(leader.node)
+                    && isCurrent(follower.node)
+                    && world.chance(0.8)) {
+                follower.cluster.applySyncedRegions(List.of(synced), () -> {});
             }
         }
     }

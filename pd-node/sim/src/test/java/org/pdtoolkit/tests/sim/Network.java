@@ -6,14 +6,22 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.member.group.HistoryStamp;
+import org.pdtoolkit.member.peer.Handshake;
 import org.pdtoolkit.member.peer.MachineProbe;
 import org.pdtoolkit.member.peer.PeerHandler;
+import org.pdtoolkit.member.peer.PeerIdentity;
 import org.pdtoolkit.member.peer.PeerNetwork;
 import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.MessageType;
@@ -24,17 +32,21 @@ import org.pdtoolkit.raft.MessageType;
  *
  * <p>Forwarded proposals are never duplicated, because TCP does not duplicate and the upper layers
  * cannot detect a duplicate.
+ *
+ * <p>A member sends only to peers that have accepted its handshake. The handshake takes no time.
  */
 final class Network {
     private static final long DELAY_MIN = 50 * World.MICRO;
     private static final long DELAY_MAX = 2 * World.MILLI;
     private static final long LATE_MAX = 2 * World.SECOND;
+    private static final long REDIAL = World.SECOND;
     private static final long PROMOTION_PATIENCE = 5 * World.SECOND;
     private static final long SNAPSHOT_PATIENCE = 10 * World.SECOND;
 
     private final World world;
-    private final Invariants invariants;
+    private final MemberObserver observer;
     private final Map<Long, Node> byMember = new TreeMap<>();
+    private final Map<Node, Port> ports = new LinkedHashMap<>();
     private final TreeMap<Integer, Integer> cut = new TreeMap<>();
 
     /** When each previously cut link was restored. */
@@ -43,13 +55,19 @@ final class Network {
     /** Paused nodes whose machines accept no connections, while the old ones still look open. */
     final List<Node> lostMachines = new ArrayList<>();
 
+    /**
+     * Whether members find each other by URL, which is needed where addresses change or two
+     * processes may have the same member id. Otherwise every member is reachable by its id.
+     */
+    boolean routesByUrl;
+
     double loss;
     double repeat;
     double late;
 
-    Network(World world, Invariants invariants) {
+    Network(World world, MemberObserver observer) {
         this.world = world;
-        this.invariants = invariants;
+        this.observer = observer;
     }
 
     void heal() {
@@ -88,61 +106,183 @@ final class Network {
                 : world.between(DELAY_MIN, DELAY_MAX);
     }
 
-    /**
-     * Reconnects {@code node} to its peers. If a peer knows that the node was removed from the
-     * cluster, it notifies the node.
-     */
+    /** Dials the peers of {@code node} to which it is not connected, or which have removed it. */
     void reconnect(Node node) {
-        long id = node.memberId();
-        for (Node other : List.copyOf(byMember.values())) {
-            if (other != node
-                    && other.isRunning()
-                    && !other.isPaused()
-                    && !isCut(node, other)
-                    && !isCut(other, node)
-                    && other.handler.shouldRejectAsRemoved(id)) {
-                node.handler.onRemoved(other.memberId());
+        Port port = ports.get(node);
+        for (long peer : List.copyOf(routesByUrl ? port.peers.keySet() : byMember.keySet())) {
+            Node to = port.connected(peer);
+            if (to != null && to.handler.shouldRejectAsRemoved(port.memberId)) {
+                port.links.remove(peer);
             }
+            port.connect(peer);
         }
     }
 
-    /** Returns the network interface for a node's current process, from its start until it dies. */
-    PeerNetwork port(Node self, long memberId, PeerHandler handler) {
-        byMember.put(memberId, self);
-        return new Port(self, self.life(), memberId, handler);
+    /** Returns the running node at one of the URLs, or null. */
+    Node listeningAt(List<URI> urls) {
+        for (Node node : ports.keySet()) {
+            if (node.isRunning() && urls.stream().anyMatch(u -> u.getHost().equals(node.address))) {
+                return node;
+            }
+        }
+        return null;
     }
+
+    /** Returns whether {@code to} would respond to a request of {@code from} now. */
+    boolean responds(Node from, Node to) {
+        return to != null
+                && to.isRunning()
+                && !to.isPaused()
+                && !isCut(from, to)
+                && !isCut(to, from);
+    }
+
+    /** Returns the network interface for a node's current process, from its start until it dies. */
+    PeerNetwork port(Node self, PeerIdentity identity, PeerHandler handler) {
+        Port port = new Port(self, identity, handler);
+        byMember.put(identity.memberId(), self);
+        ports.put(self, port);
+        return port;
+    }
+
+    /** An accepted connection to one process of a peer. */
+    private record Link(Node to, int life) {}
 
     private final class Port implements PeerNetwork {
         private final Node self;
         private final int life;
+        private final PeerIdentity identity;
+        private final PeerHandler handler;
         private final long memberId;
-        private Map<Long, List<URI>> peers = Map.of();
+        private final Map<Long, List<URI>> peers = new TreeMap<>();
 
-        Port(Node self, int life, long memberId, PeerHandler handler) {
+        /** The peers that are not in the local member list yet. */
+        private final Set<Long> strangers = new HashSet<>();
+
+        private final Map<Long, Link> links = new HashMap<>();
+
+        /** The earliest time of the next handshake with each peer that has not accepted one. */
+        private final Map<Long, Long> redialAt = new HashMap<>();
+
+        Port(Node self, PeerIdentity identity, PeerHandler handler) {
             this.self = self;
-            this.life = life;
-            this.memberId = memberId;
+            this.identity = identity;
+            life = self.life();
+            memberId = identity.memberId();
+            this.handler = handler;
             self.handler = handler;
         }
 
         @Override
         public void listen(InetSocketAddress address) {
-            // Simulated nodes are addressed by member id.
+            // A simulated node listens while it runs.
         }
 
         @Override
         public void setPeers(Map<Long, List<URI>> members) {
-            peers = members;
+            strangers.removeIf(
+                    id -> members.containsKey(id) || self.handler.shouldRejectAsRemoved(id));
+            peers.keySet().retainAll(strangers);
+            peers.putAll(members);
+            peers.remove(memberId);
+            if (routesByUrl) {
+                links.keySet().retainAll(peers.keySet());
+            }
         }
 
         @Override
         public void addPeer(long id, List<URI> urls) {
-            // Every simulated node is already reachable by its member id.
+            if (id != memberId && peers.putIfAbsent(id, urls) == null) {
+                strangers.add(id);
+            }
+        }
+
+        private Node find(long peer, List<URI> urls) {
+            return routesByUrl ? listeningAt(urls) : byMember.get(peer);
+        }
+
+        /** Returns the peer if a connection to its current process is open, or null. */
+        private Node connected(long peer) {
+            Link link = links.get(peer);
+            return link != null && link.to().life() == link.life() ? link.to() : null;
+        }
+
+        /** Like {@link #connected}, but tries a handshake first if there is no connection. */
+        private Node connect(long peer) {
+            if (connected(peer) == null
+                    && peer != memberId
+                    && world.now() >= redialAt.getOrDefault(peer, 0L)) {
+                Node to = find(peer, peers.getOrDefault(peer, List.of()));
+                if (to != null && to != self && to.isRunning() && !isCut(self, to)) {
+                    redialAt.put(peer, world.now() + REDIAL);
+                    to.arrive(() -> shakeHands(peer, to));
+                }
+            }
+            return connected(peer);
+        }
+
+        /** Runs on the accepting member. */
+        private void shakeHands(long peer, Node to) {
+            if (self.life() != life) {
+                return;
+            }
+            Link link = new Link(to, to.life());
+            Port other = ports.get(to);
+            boolean peerPublished = self.handler.hasPublished(peer);
+            Handshake.Reply reply = reply(peer, to);
+            if (reply.refusal() == null && admits(to) && !to.handler.isMember(memberId)) {
+                other.addPeer(memberId, self.handler.ownUrls().stream().map(URI::create).toList());
+            }
+            String url = SimulationOptions.peerUrlOf(to.address);
+            self.enter(
+                    life,
+                    () -> {
+                        if (Handshake.onReply(self.handler, peer, url, peerPublished, reply)) {
+                            links.put(peer, link);
+                            redialAt.remove(peer);
+                        } else {
+                            world.count("net.handshake refused");
+                        }
+                    });
+        }
+
+        private Handshake.Reply reply(long peer, Node to) {
+            long pdClusterId = handler.stamp().pdClusterId();
+            return Handshake.reply(ports.get(to).identity, to.handler, identity, peer, pdClusterId);
+        }
+
+        private boolean admits(Node to) {
+            return admits(to, handler.stamp());
+        }
+
+        /** Returns whether the peer takes a message with this stamp. Otherwise it hangs up. */
+        private boolean admits(Node to, HistoryStamp stamp) {
+            boolean admitted = Handshake.admit(to.handler, memberId, handler.ownUrls(), stamp);
+            if (!admitted) {
+                links.values().removeIf(link -> link.to() == to);
+            }
+            return admitted;
+        }
+
+        @Override
+        public Optional<List<String>> announcedUrls(long peer) {
+            if (!routesByUrl) {
+                return PeerNetwork.super.announcedUrls(peer);
+            }
+            for (Port other : ports.values()) {
+                if (other.memberId == peer
+                        && other.self.life() == other.life
+                        && other.connectedMillis(memberId) >= 0
+                        && other.connected(memberId) == self) {
+                    return Optional.of(other.handler.ownUrls());
+                }
+            }
+            return Optional.empty();
         }
 
         @Override
         public long connectedMillis(long peer) {
-            Node to = byMember.get(peer);
+            Node to = routesByUrl ? connected(peer) : byMember.get(peer);
             if (to == null || !to.isRunning() || isCut(self, to) || isCut(to, self)) {
                 return -1;
             }
@@ -162,7 +302,7 @@ final class Network {
         @Override
         public CompletableFuture<Void> promote(long leader, long learner) {
             CompletableFuture<Void> answer = new CompletableFuture<>();
-            Node to = byMember.get(leader);
+            Node to = connect(leader);
             world.at(
                     PROMOTION_PATIENCE,
                     "promotion patience",
@@ -203,7 +343,7 @@ final class Network {
 
         @Override
         public int peersUp() {
-            return peers.size() - 1;
+            return peers.size();
         }
 
         @Override
@@ -215,17 +355,16 @@ final class Network {
         public void send(List<Message> messages) {
             for (Message message : messages) {
                 if (self.life() == life) {
-                    invariants.onSend(self, message);
-                    send(message);
+                    send(message, observer.onSend(self, message));
                 }
             }
         }
 
-        private void send(Message message) {
-            Node to = byMember.get(message.to());
+        private void send(Message message, Consumer<Node> arrival) {
+            Node to = connect(message.to());
             boolean lost = to == null || isCut(self, to) || world.chance(loss);
             if (message.type() == MessageType.SNAP) {
-                sendSnapshot(message, to, lost);
+                sendSnapshot(message, to, lost, arrival);
                 return;
             }
             if (lost) {
@@ -238,39 +377,43 @@ final class Network {
                 }
                 return;
             }
-            deliver(message, to);
+            deliver(message, to, arrival);
             if (message.type() != MessageType.PROP && world.chance(repeat)) {
                 world.count("net.repeated");
-                deliver(message, to);
+                deliver(message, to, arrival);
             }
         }
 
-        private void deliver(Message message, Node to) {
+        private void deliver(Message message, Node to, Consumer<Node> arrival) {
+            int toLife = to.life();
             String what = message.type().toString();
             int promiseMillis = self.handler.promiseMillis();
+            HistoryStamp stamp = handler.stamp();
             world.at(
                     delay(),
                     what,
                     () -> {
                         world.trace(message.index() * 31 + message.term());
-                        to.arrive(
+                        to.enter(
+                                toLife,
                                 () -> {
                                     boolean removed =
                                             to.handler.shouldRejectAsRemoved(message.from());
                                     // Sometimes deliver a removed member's message, because a
                                     // connection from before the removal may still be open.
-                                    if (!removed || world.chance(0.5)) {
+                                    if ((!removed || world.chance(0.5)) && admits(to, stamp)) {
                                         // Before the message, tell the receiver how long the sender
                                         // rejects vote requests after hearing from a leader. The
                                         // real transport sends this duration in its handshake.
                                         to.handler.onPromise(message.from(), promiseMillis);
+                                        arrival.accept(to);
                                         to.handler.onMessage(message);
                                     }
                                 });
                     });
         }
 
-        private void sendSnapshot(Message message, Node to, boolean lost) {
+        private void sendSnapshot(Message message, Node to, boolean lost, Consumer<Node> arrival) {
             world.count("net.snapshots");
             Report report = new Report(message.to());
             world.at(SNAPSHOT_PATIENCE, "snapshot patience", () -> report.send(false));
@@ -278,15 +421,19 @@ final class Network {
                     delay(),
                     "snapshot",
                     () -> {
-                        if (lost || !to.isRunning() || world.chance(loss)) {
+                        if (lost
+                                || connected(message.to()) != to
+                                || !admits(to)
+                                || world.chance(loss)) {
                             report.send(false);
                             return;
                         }
-                        self.enter(life, () -> stream(message, to, report));
+                        self.enter(life, () -> stream(message, to, report, arrival));
                     });
         }
 
-        private void stream(Message message, Node to, Report report) {
+        private void stream(Message message, Node to, Report report, Consumer<Node> arrival) {
+            int toLife = to.life();
             List<byte[]> pieces = new ArrayList<>();
             Message actual;
             try (PeerHandler.SnapshotSource source = self.handler.openSnapshot()) {
@@ -299,7 +446,13 @@ final class Network {
             world.at(
                     delay() * 4,
                     "snapshot content",
-                    () -> to.arrive(() -> report.send(receive(actual, pieces, kept, to))));
+                    () ->
+                            to.enter(
+                                    toLife,
+                                    () -> {
+                                        arrival.accept(to);
+                                        report.send(receive(actual, pieces, kept, to));
+                                    }));
         }
 
         /**
@@ -343,11 +496,16 @@ final class Network {
 
         @Override
         public boolean probePublished(URI url, long peer, int timeoutMillis) throws IOException {
-            Node to = byMember.get(peer);
-            if (to == null || !to.isRunning() || isCut(self, to) || isCut(to, self)) {
+            Node to = find(peer, List.of(url));
+            if (!responds(self, to)) {
                 throw new IOException("no answer");
             }
-            return to.handler.hasPublished(memberId);
+            boolean peerPublished = handler.hasPublished(peer);
+            Handshake.Reply reply = reply(peer, to);
+            if (!Handshake.onReply(handler, peer, url.toString(), peerPublished, reply)) {
+                throw new IOException("refused");
+            }
+            return reply.published();
         }
 
         @Override

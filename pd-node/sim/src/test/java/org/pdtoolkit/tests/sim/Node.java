@@ -1,15 +1,13 @@
 package org.pdtoolkit.tests.sim;
 
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import org.pdtoolkit.bytes.Bytes;
+import java.util.function.BooleanSupplier;
 import org.pdtoolkit.kv.ReplicatedKv;
-import org.pdtoolkit.member.MemberRemovedException;
 import org.pdtoolkit.member.NodeRuntime;
 import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.member.loop.Environment;
@@ -22,7 +20,6 @@ import org.pdtoolkit.member.start.ColdStart;
 import org.pdtoolkit.member.start.NodeOptions;
 import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.placement.AllocatorPeers;
-import org.pdtoolkit.placement.PlacementConfig;
 import org.pdtoolkit.placement.TimeSource;
 import org.pdtoolkit.placement.driver.PlacementDriver;
 import org.pdtoolkit.storage.Storage;
@@ -37,8 +34,6 @@ import org.pdtoolkit.storage.tck.disk.SimulatedDisk;
  * throw {@link Killed} when they return from a blocking call.
  */
 final class Node {
-    private static final long WALL_START_MILLIS = 1_700_000_000_000L;
-
     /** Unwinds the tasks that were running when the process died. */
     private static final class Killed extends Error {
         private static final long serialVersionUID = 1L;
@@ -61,16 +56,26 @@ final class Node {
 
     final int number;
     final String name;
-    private final ColdStart coldStart;
     final SimulationOptions options;
     private final World world;
     private final Network network;
-    private final Invariants invariants;
+    private final MemberObserver observer;
     private final List<Slot> slots = new ArrayList<>();
     private final Deque<Runnable> ownerTasks = new ArrayDeque<>();
     private final List<Runnable> deferred = new ArrayList<>();
 
     PeerHandler handler;
+    ColdStart coldStart;
+    boolean forceNewCluster;
+
+    /** The host name in the node's URLs. */
+    String address;
+
+    /** Returns false while the operator or a lost host keeps the process from starting. */
+    BooleanSupplier mayStart = () -> true;
+
+    private long startedAs;
+    private String exitCause;
     private SimulatedDisk disk = new SimulatedDisk();
     private NodeRuntime runtime;
     private PlacementDriver driver;
@@ -113,18 +118,19 @@ final class Node {
     Node(
             World world,
             Network network,
-            Invariants invariants,
+            MemberObserver observer,
             SimulationOptions options,
             int number,
             String name,
             ColdStart coldStart) {
         this.world = world;
         this.network = network;
-        this.invariants = invariants;
+        this.observer = observer;
         this.options = options;
         this.number = number;
         this.name = name;
         this.coldStart = coldStart;
+        address = name;
     }
 
     int life() {
@@ -149,7 +155,7 @@ final class Node {
         return lost;
     }
 
-    /** Returns whether the node exited after learning of its removal. */
+    /** Returns whether the node exited because it was removed or refused to start. */
     boolean hasEnded() {
         return ended;
     }
@@ -161,7 +167,7 @@ final class Node {
     /** Returns the member id, or 0 for an initial member that has not started yet. */
     long memberId() {
         long joining = coldStart instanceof Newcomer newcomer ? newcomer.joining.self().id() : 0;
-        return invariants.members().getOrDefault(number, joining);
+        return startedAs == 0 ? joining : startedAs;
     }
 
     NodeRuntime runtime() {
@@ -195,7 +201,7 @@ final class Node {
     // ---- process start and exit ---------------------------------------------------------------
 
     void start() {
-        if (running || lost) {
+        if (running || lost || !mayStart.getAsBoolean()) {
             return;
         }
         int mine = ++life;
@@ -206,16 +212,16 @@ final class Node {
             Environment environment = new SimulatedEnvironment();
             runtime =
                     NodeRuntime.open(
-                            options.nodeOptions(number, name, disk.path("/data"), raftTickMillis),
+                            options.nodeOptions(this),
                             coldStart,
                             failure -> fail(mine, failure),
                             environment);
             driver = placement(mine);
-            runtime.incarnation(driver::clusterId);
-            invariants.onStart(this);
+            startedAs = runtime.consensus().memberId();
+            observer.onStart(this);
             wiring.run();
             runtime.start();
-            ended = false;
+            ended &= mine != life;
             driver.start();
             runtime.onElection(() -> own(mine, driver::tick));
             world.at(placementTickNanos, "placement", () -> placementTick(mine));
@@ -228,21 +234,6 @@ final class Node {
     }
 
     private PlacementDriver placement(int mine) {
-        long memberId = runtime.consensus().memberId();
-        PlacementConfig config =
-                new PlacementConfig(
-                        PlacementConfig.DEFAULT_LEASE_SECONDS,
-                        PlacementConfig.DEFAULT_TSO_SAVE_INTERVAL_MILLIS,
-                        PlacementConfig.DEFAULT_TSO_UPDATE_INTERVAL_MILLIS,
-                        PlacementConfig.DEFAULT_LEADER_PRIORITY_CHECK_MILLIS / 10,
-                        Bytes.ofLong(memberId),
-                        value -> OptionalLong.of(value.toLong()),
-                        "/deploy/" + name,
-                        "1",
-                        "",
-                        false,
-                        "",
-                        world.random::nextLong);
         TimeSource time =
                 new TimeSource() {
                     @Override
@@ -257,7 +248,7 @@ final class Node {
                     }
                 };
         return new PlacementDriver(
-                config,
+                SimulationOptions.placement(this, world.random::nextLong),
                 options.mutation().placement(runtime.kv()),
                 options.mutation().placement(runtime.consensus()),
                 time,
@@ -284,13 +275,8 @@ final class Node {
     void losePower() {
         if (running) {
             world.count("fault.power loss");
-            end(disk.afterPowerLoss(survivors(), world.random.nextLong()));
+            end(Faults.afterPowerLoss(world, disk));
         }
-    }
-
-    private SimulatedDisk.Survivors survivors() {
-        SimulatedDisk.Survivors[] all = SimulatedDisk.Survivors.values();
-        return all[world.random.nextInt(all.length)];
     }
 
     /** Schedules a power loss during one of the next disk operations. */
@@ -308,7 +294,7 @@ final class Node {
         ownerBusy = false;
         deferred.clear();
         stuckUntil = 0;
-        invariants.onEnd(this);
+        observer.onEnd(this);
     }
 
     private void fail(int mine, Throwable failure) {
@@ -318,20 +304,18 @@ final class Node {
         if (failure instanceof AssertionError broken) {
             throw broken;
         }
-        if (failure instanceof MemberRemovedException) {
-            world.check(
-                    invariants.history().isRemoved(memberId()), () -> name + " was not removed");
-            world.count("node.ended, being removed");
-            ended = true;
-            end(disk.afterKill());
-            return;
-        }
         boolean explained =
                 failure instanceof StorageException.Failed
                         || failure instanceof StorageException.Full
                         || (damaged
                                 && (failure instanceof StorageException
                                         || failure instanceof NodeStartException));
+        if (!explained && observer.mayExit(this, failure)) {
+            ended = true;
+            exitCause = failure.getMessage();
+            end(disk.afterKill());
+            return;
+        }
         if (!explained) {
             AssertionError error = world.violation(name + " gave up: " + failure);
             error.initCause(failure);
@@ -350,31 +334,29 @@ final class Node {
     private void checkPower() {
         if (running && disk.lostPower()) {
             world.count("fault.power loss in a disk step");
-            end(disk.afterPowerLoss(survivors(), world.random.nextLong()));
+            end(Faults.afterPowerLoss(world, disk));
         }
     }
 
     /** Flips one bit on the disk of a stopped member. */
     void damage() {
-        List<Map.Entry<java.nio.file.Path, Integer>> files =
-                disk.files().entrySet().stream()
-                        .filter(file -> file.getValue() > 0 && isData(file.getKey()))
-                        .toList();
-        if (!files.isEmpty()) {
-            world.count("fault.damaged record");
-            Map.Entry<java.nio.file.Path, Integer> file =
-                    files.get(world.random.nextInt(files.size()));
-            disk.flip(
-                    file.getKey(),
-                    world.random.nextInt(file.getValue()),
-                    world.random.nextInt(Byte.SIZE));
-            damaged = true;
-        }
+        damaged |= Faults.flipBit(world, disk);
     }
 
-    private static boolean isData(java.nio.file.Path file) {
-        String text = file.toString();
-        return text.endsWith(".log") || text.endsWith(".state");
+    /** Gives the stopped node another disk, or the same one after a tool has changed it. */
+    void setDisk(SimulatedDisk other) {
+        disk = other;
+    }
+
+    /** Called when the data of the stopped node was erased or replaced. */
+    void onDataReplaced() {
+        damaged = false;
+        lost = false;
+        ended = false;
+    }
+
+    Path dataDir() {
+        return disk.path("/data");
     }
 
     // ---- running ------------------------------------------------------------------------------
@@ -429,7 +411,7 @@ final class Node {
      * @param asked the time at which the request was sent
      */
     void checkMayServe(long asked) {
-        invariants.history().checkMayAnswer(this, asked);
+        observer.onServed(this, asked);
     }
 
     /** Delivers an external event. The event is dropped if the node is down. */
@@ -517,7 +499,7 @@ final class Node {
     }
 
     long wallMillis() {
-        return WALL_START_MILLIS + world.now() / World.MILLI + wallOffsetMillis;
+        return world.wallMillis() + wallOffsetMillis;
     }
 
     /** Pauses the whole process for the given time. */
@@ -612,12 +594,12 @@ final class Node {
         public Storage openStorage(NodeOptions node) {
             StorageChoice choice = node.storage();
             Storage opened = options.provider().open(node.dataDir(), choice.options());
-            return ObservedStorage.of(Node.this, options.mutation().storage(opened), invariants);
+            return ObservedStorage.of(Node.this, options.mutation().storage(opened), observer);
         }
 
         @Override
         public PeerNetwork network(PeerIdentity self, PeerHandler peers, NodeOptions node) {
-            return network.port(Node.this, self.memberId(), peers);
+            return network.port(Node.this, self, peers);
         }
 
         @Override
@@ -671,7 +653,7 @@ final class Node {
         return name
                 + (running ? "" : " down")
                 + (lost ? " lost" : "")
-                + (ended ? " ended" : "")
+                + (ended ? " ended (" + exitCause + ")" : "")
                 + (isPaused() ? " paused" : "")
                 + (running
                         ? " applied="

@@ -14,18 +14,18 @@ import org.pdtoolkit.storage.support.ForwardingOrderedStore;
 /** Wraps a member's storage to add write latency and to report writes to the invariant checks. */
 final class ObservedStorage {
     private final Node node;
-    private final Invariants invariants;
+    private final MemberObserver observer;
 
-    private ObservedStorage(Node node, Invariants invariants) {
+    private ObservedStorage(Node node, MemberObserver observer) {
         this.node = node;
-        this.invariants = invariants;
+        this.observer = observer;
     }
 
-    static Storage of(Node node, Storage storage, Invariants invariants) {
-        ObservedStorage observed = new ObservedStorage(node, invariants);
+    static Storage of(Node node, Storage storage, MemberObserver observer) {
+        ObservedStorage observed = new ObservedStorage(node, observer);
         Log log = observed.new Log(storage.log());
-        invariants.onOpened(node, log);
-        invariants.onStored(node, storage.ordered(), null);
+        observer.onOpened(node, log);
+        observer.onStored(node, storage.ordered(), null);
         return new Forwarding.Parts(log, observed.new Ordered(storage.ordered()), storage);
     }
 
@@ -39,11 +39,11 @@ final class ObservedStorage {
             node.diskTakesTime();
             long termBefore =
                     entries.isEmpty() ? 0 : inner.term(Math.max(0, entries.get(0).index() - 1));
-            invariants.onOverwrite(node, inner, entries);
+            observer.onOverwrite(node, inner, entries);
             node.logWriteTakesTime();
             inner.append(state, entries);
             node.diskTakesTime();
-            invariants.onAppend(node, state, termBefore, entries);
+            observer.onAppend(node, state, termBefore, entries);
         }
 
         @Override
@@ -57,7 +57,7 @@ final class ObservedStorage {
             node.diskTakesTime();
             inner.reset(index, term, state);
             node.diskTakesTime();
-            invariants.onAppend(node, state, 0, List.of());
+            observer.onAppend(node, state, 0, List.of());
         }
     }
 
@@ -69,11 +69,11 @@ final class ObservedStorage {
         @Override
         public void commit(Batch batch, AppliedState applied) {
             if (applied.index() > inner.applied().index()) {
-                invariants.onApply(node, inner.applied().index(), applied, batch);
+                observer.onApply(node, inner.applied().index(), applied, batch);
             }
             node.diskTakesTime();
             inner.commit(batch, applied);
-            invariants.onStored(node, inner, batch);
+            observer.onStored(node, inner, batch);
         }
 
         @Override
@@ -86,8 +86,8 @@ final class ObservedStorage {
         public void replace(Iterator<Batch.Write> writes, AppliedState applied) {
             node.diskTakesTime();
             inner.replace(writes, applied);
-            invariants.onInstall(node, applied);
-            invariants.onStored(node, inner, null);
+            observer.onInstall(node, applied);
+            observer.onStored(node, inner, null);
             node.diskTakesTime();
         }
     }

@@ -23,7 +23,7 @@ enum PatchedBug {
      * it, even with the faults of {@link PausedLeaders}.
      */
     LEASE_ENDED_BY_AN_EARLIER_TERM(
-            557, member("NodeRuntime.java", "kv.revokeExpired(id, term)", "kv.leaseRevoke(id)")) {
+            817, member("NodeRuntime.java", "kv.revokeExpired(id, term)", "kv.leaseRevoke(id)")) {
         @Override
         Scenario scenario(long seed) {
             return new PausedLeaders(seed);
@@ -35,7 +35,7 @@ enum PatchedBug {
      * to a new member, which the others reject.
      */
     REMOVED_IDS_FORGOTTEN_AT_RESTART(
-            11,
+            29,
             member(
                     "group/Membership.java",
                     "removed.add(Bytes.copyOf(key, REMOVED_PREFIX.size(), key.length).toLong());",
@@ -66,8 +66,7 @@ enum PatchedBug {
      * The bug: a removed member exits immediately, although members that have not applied the
      * removal yet still need its vote.
      */
-    REMOVED_MEMBER_LEAVES_AT_ONCE(
-            415, member("RemovalShutdown.java", "if (mostKnow()", "if (true || mostKnow()")),
+    REMOVED_MEMBER_LEAVES_AT_ONCE(475, member("RemovalShutdown.java", "|| mostKnow()", "|| true")),
 
     /** The bug: a leader keeps serving requests after it has been removed from the cluster. */
     REMOVED_LEADER_GOES_ON(
@@ -115,7 +114,10 @@ enum PatchedBug {
     }
 
     static Patch patch(String module, String file, String text, String replacement) {
-        Path source = Path.of("..", module, "src/main/java/org/pdtoolkit", module).resolve(file);
-        return new Patch(source, text, replacement);
+        Path sources =
+                module.equals("pdctl")
+                        ? Path.of("../../pdctl/src/main/java/org/pdtoolkit/ctl")
+                        : Path.of("..", module, "src/main/java/org/pdtoolkit", module);
+        return new Patch(sources.resolve(file), text, replacement);
     }
 }

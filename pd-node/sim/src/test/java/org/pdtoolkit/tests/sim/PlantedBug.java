@@ -49,7 +49,7 @@ enum PlantedBug implements Mutation {
         }
     },
     /** The log acknowledges an append before writing it, so acknowledged entries may be lost. */
-    WRITE_BEHIND_LOG(11) {
+    WRITE_BEHIND_LOG(17) {
         @Override
         public Storage storage(Storage real) {
             return log(real, new WriteBehindLog(real.log()));
@@ -69,7 +69,7 @@ enum PlantedBug implements Mutation {
                     });
         }
     },
-    APPLIED_INDEX_AHEAD_OF_DATA(10) {
+    APPLIED_INDEX_AHEAD_OF_DATA(13) {
         @Override
         public Storage storage(Storage real) {
             return ordered(
@@ -155,7 +155,7 @@ enum PlantedBug implements Mutation {
             return new AnswerFirst(real, "/alloc_id", true);
         }
     },
-    WRITES_NOT_GUARDED_BY_LEADERSHIP(5) {
+    WRITES_NOT_GUARDED_BY_LEADERSHIP(7) {
         @Override
         public ReplicatedKv placement(ReplicatedKv real) {
             return new Forwarding.Kv(real) {

@@ -59,6 +59,19 @@ class PlantedBugsTest {
         requireFound(bug, bug.firstSeed(), (long) found);
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void isFoundByTheOperator(OperatorBug bug) {
+        PatchedClasses product = new PatchedClasses("org.pdtoolkit.", bug.patches());
+        Object found =
+                product.call(
+                        "tests.sim.PlantedBugsTest",
+                        "firstOperatorSeed",
+                        bug.firstSeed(),
+                        bug.violation());
+        requireFound(bug, bug.firstSeed(), (long) found);
+    }
+
     /** Fails in the normal suite when a change to production code outdates a patch. */
     @Test
     void patchesOfTheServerCompile() {
@@ -100,6 +113,10 @@ class PlantedBugsTest {
     /** Like {@link #firstSeedOf}, for a seed of the whole server that fails as expected. */
     static long firstServerSeed(long first, String violation) {
         return firstFailure(ServerSimulation::new, first, SEEDS_MAX, violation);
+    }
+
+    static long firstOperatorSeed(long first, String violation) {
+        return firstFailure(OperatorSimulation::new, first, SEEDS_MAX, violation);
     }
 
     private static long firstSeedThatShows(Mutation mutation, long first, int seeds) {

@@ -1,6 +1,7 @@
 package org.pdtoolkit.tests.sim;
 
 import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +12,7 @@ import java.util.function.LongFunction;
 /** Runs a {@link Scenario} with many seeds, and adds up what happened in the runs. */
 final class SeedRunner {
     /** The number of seeds between progress reports. */
-    private static final int PROGRESS = 1_000;
+    private static final int PROGRESS = 250;
 
     /** Stop after this many failures, because one bug usually fails many seeds. */
     private static final int FAILURES_MAX = 10;
@@ -32,6 +33,12 @@ final class SeedRunner {
 
     long count(String what) {
         return counts.getOrDefault(what, 0L);
+    }
+
+    /** Fails unless each activity has happened at least {@code times} times in all runs. */
+    void requireReached(List<String> activities, long times) {
+        List<String> missed = activities.stream().filter(what -> count(what) < times).toList();
+        assertEquals(List.of(), missed, "activities that happened fewer than " + times + " times");
     }
 
     void runAll(long first, int count) {

@@ -25,7 +25,7 @@ enum ServerBug {
             "a connected store is Tombstone",
             patch(
                     "schedule",
-                    "recovery/UnsafeRecovery.java",
+                    "recovery/RecoveryEvidence.java",
                     "store.silent(",
                     "store.disconnected(")),
 
@@ -33,14 +33,22 @@ enum ServerBug {
     IDS_REPEAT_AFTER_RESTORE(
             32,
             "an id repeats",
-            patch("tools", "snapshot/RestoreMargins.java", "this.ids = ids;", "this.ids = 0;"),
+            patch(
+                    "placement",
+                    "RecoveryPlan.java",
+                    "advance(stored.id(), margins.ids(), limit, millis),",
+                    "stored.id(),"),
             patch("placement", "id/IdPool.java", "<= 0 || raise(id);", "<= 0 || true;")),
 
     /** The same for keyspace ids: a new keyspace gets the data of a lost one. */
     KEYSPACE_IDS_REPEAT_AFTER_RESTORE(
             14,
             "a keyspace id repeats",
-            patch("placement", "AllocationLimit.java", "Math.min(half,", "Math.min(0,")),
+            patch(
+                    "placement",
+                    "RecoveryPlan.java",
+                    "stored.keyspaceId() + skipped,",
+                    "stored.keyspaceId(),")),
 
     /** Barrier ids are stored as UTF-8, so two ids that are not UTF-8 overwrite each other. */
     GC_BINARY_SERVICE_ID(

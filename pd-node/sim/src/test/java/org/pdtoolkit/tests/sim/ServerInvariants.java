@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.operator.CommandMessages;
 import org.pdtoolkit.cluster.region.RegionMessages;
+import org.pdtoolkit.kv.machine.KvMachine;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.operator.Command;
 import org.pdtoolkit.schedule.region.Region;
@@ -60,11 +61,12 @@ final class ServerInvariants {
     /** The Tombstone stores, and whether unsafe recovery has given up their data. */
     private final Map<Long, Boolean> tombstones = new TreeMap<>();
 
-    /** The id of every keyspace that has existed, including those that a restore has lost. */
-    private final Set<Integer> keyspaceIds = new HashSet<>();
+    /** The name and creation time of each keyspace by id, also if a restore has lost it. */
+    private final Map<Integer, String> keyspaceIds = new HashMap<>();
 
     private final Set<Long> counterValues = new HashSet<>();
     private StoredState state = StoredState.EMPTY;
+    private boolean newHistory;
 
     ServerInvariants(World world, StoreModel model) {
         this.world = world;
@@ -77,24 +79,48 @@ final class ServerInvariants {
         return state;
     }
 
-    void afterEvent(List<Node> nodes) {
+    /**
+     * @param current selects the members whose data the stores and clients use
+     */
+    void afterEvent(List<Node> nodes, Predicate<Node> current) {
         gc.expireBarriers(nodes);
         for (Node node : nodes) {
-            while (node.isRunning() && node.runtime().machine().revision() > state.revision()) {
-                StoredState before = state;
-                state = StoredState.read(node, before.revision() + 1);
-                checkStores();
-                checkKeyspaces(before);
-                checkSettings(before);
-                gc.check(before, state);
+            if (node.isRunning()
+                    && (newHistory || node.runtime().machine().revision() > state.revision())
+                    && current.test(node)) {
+                follow(node);
             }
         }
     }
 
-    /** Continues from a backup. The ids in use and the stores' data remain as they are. */
-    void onRestore(StoredState backup) {
-        state = backup;
-        tombstones.keySet().removeIf(id -> !isTombstone(id));
+    private void follow(Node node) {
+        KvMachine machine = node.runtime().machine();
+        if (newHistory) {
+            newHistory = false;
+            state = StoredState.read(node, machine.revision());
+            tombstones.keySet().removeIf(id -> !isTombstone(id));
+            counterValues.add(state.setting(COUNTER_SETTING));
+            checkKeyspaces(state);
+        }
+        while (machine.revision() > state.revision()) {
+            StoredState before = state;
+            // A recovery skips revisions, and compacts the earlier ones.
+            long next = Math.max(before.revision() + 1, machine.compactRevision());
+            state = StoredState.read(node, next);
+            checkStores();
+            checkKeyspaces(before);
+            checkSettings(before);
+            gc.check(before, state);
+        }
+    }
+
+    /**
+     * Continues from the older state of a backup or a forced member. The ids in use and the stores'
+     * data remain as they are.
+     */
+    void onNewHistory(Map<GcInvariants.Key, GcInvariants.Promise> barriers) {
+        newHistory = true;
+        gc.onRestore(barriers);
     }
 
     private boolean isTombstone(long id) {
@@ -201,6 +227,7 @@ final class ServerInvariants {
     void onRecoveryPlan(RecoveryPlan plan) {
         for (org.pdtoolkit.wire.metapb.Region created : plan.getCreatesList()) {
             world.count("recovery.region recreated");
+            checkCoversNoData(created);
             String owner =
                     "the region of recovery step "
                             + plan.getStep()
@@ -210,6 +237,21 @@ final class ServerInvariants {
             onId(created.getPeers(0).getId(), "the peer of " + owner);
         }
         plan.getDemotesList().forEach(demotion -> world.count("recovery.voters demoted"));
+    }
+
+    /** Records a heartbeat that the leader refused because it has no record of the store. */
+    void onUnknownStore(long storeId) {
+        world.count("store.unknown to PD");
+        heardAt.put(storeId, world.now());
+    }
+
+    /** Checks that no store has data in the range, unless an administrator has given it up. */
+    private void checkCoversNoData(org.pdtoolkit.wire.metapb.Region created) {
+        for (long id : model.storesWithData(created)) {
+            world.check(
+                    mayGiveUp(id) || isTombstone(id),
+                    () -> "an empty region covers live data of store " + id);
+        }
     }
 
     // ---- no operator takes a quorum away ------------------------------------------------------
@@ -256,11 +298,11 @@ final class ServerInvariants {
         for (KeyspaceMeta keyspace : state.keyspaces()) {
             Bytes index = state.get(KeyPath.KEYSPACE_IDS + keyspace.getName());
             ids.put(keyspace.getName(), keyspace.getId());
-            if (before.get(KeyPath.keyspaceMetaPath(keyspace.getId())) == null) {
-                world.check(
-                        keyspaceIds.add(keyspace.getId()),
-                        () -> "a keyspace id repeats: " + keyspace.getId());
-            }
+            String owner = keyspace.getName() + " of " + keyspace.getCreatedAt();
+            String first = keyspaceIds.computeIfAbsent(keyspace.getId(), id -> owner);
+            world.check(
+                    first.equals(owner),
+                    () -> "a keyspace id repeats: " + keyspace.getId() + " was " + first);
             world.check(
                     Bytes.utf8(Integer.toString(keyspace.getId())).equals(index),
                     () -> "the name of keyspace " + keyspace.getId() + " points to " + index);

@@ -14,44 +14,35 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import org.pdtoolkit.cluster.keyspace.KeyspaceRecords;
+import org.pdtoolkit.cluster.assembly.AssemblyListener;
+import org.pdtoolkit.cluster.assembly.ClusterAssembly;
+import org.pdtoolkit.cluster.assembly.ClusterExecutors;
+import org.pdtoolkit.cluster.gc.SafePoints;
+import org.pdtoolkit.cluster.history.MemoryHistory;
+import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
 import org.pdtoolkit.cluster.operator.RegionSplits;
-import org.pdtoolkit.cluster.operator.SchedulerRecords;
-import org.pdtoolkit.cluster.record.ClusterMetaRecords;
-import org.pdtoolkit.cluster.record.ConfigRecords;
 import org.pdtoolkit.cluster.region.BucketReports;
 import org.pdtoolkit.cluster.region.RegionPersister;
-import org.pdtoolkit.cluster.region.RegionRecords;
 import org.pdtoolkit.cluster.replication.ReplicationMode;
-import org.pdtoolkit.cluster.replication.ReplicationRecords;
-import org.pdtoolkit.cluster.rule.AffinityRecords;
-import org.pdtoolkit.cluster.rule.LabelRecords;
-import org.pdtoolkit.cluster.rule.RuleRecords;
 import org.pdtoolkit.cluster.settings.TemporarySettings;
-import org.pdtoolkit.cluster.store.SchedulingPersister;
 import org.pdtoolkit.cluster.store.StoreChanges;
-import org.pdtoolkit.cluster.store.StoreConfigRecords;
 import org.pdtoolkit.cluster.store.StoreDirectory;
 import org.pdtoolkit.cluster.store.StoreHeartbeats;
-import org.pdtoolkit.cluster.store.StoreRecords;
-import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
 import org.pdtoolkit.pdapi.grpc.PdChecks;
 import org.pdtoolkit.pdapi.grpc.PdServices;
+import org.pdtoolkit.pdapi.grpc.gc.LegacyGcCalls;
 import org.pdtoolkit.pdapi.grpc.member.IdCalls;
 import org.pdtoolkit.pdapi.grpc.operator.SplitCalls;
 import org.pdtoolkit.pdapi.grpc.region.HeartbeatCalls;
 import org.pdtoolkit.pdapi.grpc.region.HeartbeatStreams;
 import org.pdtoolkit.pdapi.grpc.store.BootstrapCalls;
 import org.pdtoolkit.pdapi.grpc.store.StoreCalls;
-import org.pdtoolkit.placement.ClusterListener;
-import org.pdtoolkit.placement.PlacementException;
-import org.pdtoolkit.placement.RecordReader;
 import org.pdtoolkit.placement.TimeSource;
 import org.pdtoolkit.placement.cluster.RunningCluster;
 import org.pdtoolkit.placement.driver.PlacementDriver;
-import org.pdtoolkit.schedule.RegionChange;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Failures;
 import org.pdtoolkit.schedule.operator.Command;
@@ -61,25 +52,28 @@ import org.pdtoolkit.schedule.region.Region;
 
 /**
  * The PD services of one process of a {@link Node}: the running cluster, the region file and the
- * gRPC handlers that stores call. Wires the production classes as the server's {@code
- * ClusterWiring} and {@code StoreWiring} do, but with simulated threads and clocks.
+ * gRPC handlers that stores call. Runs the server's {@link ClusterAssembly} with simulated threads
+ * and clocks.
  */
-final class ServerProcess implements TimeSource {
-    /** Longer than the server's 10 ms, because idle ticks would dominate the cost of a run. */
-    private static final long TICK = 200 * World.MILLI;
+final class ServerProcess implements TimeSource, ClusterExecutors {
+    /**
+     * Ticks are longer than the server's, because idle ticks would dominate the cost of a run. TTLs
+     * are checked more often, because runs are short.
+     */
+    private static final ClusterAssembly.Intervals INTERVALS =
+            new ClusterAssembly.Intervals(200, 1);
 
     final Node node;
     final PlacementDriver driver;
     final RunningCluster cluster;
     final StoreDirectory stores;
-    final TemporarySettings temporary = new TemporarySettings(this::wallMillis);
+    final TemporarySettings temporary;
     final RegionFile regionFile;
     final Lane regionsThread;
 
     private final World world;
     private final int life;
     private final Observer observer;
-    private final RegionPersister persister;
     private final HeartbeatStreams streams;
     private final Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
 
@@ -99,49 +93,37 @@ final class ServerProcess implements TimeSource {
         driver = node.driver();
         regionsThread = new Lane(world, "regions", 100 * World.MICRO);
         regionFile = new RegionFile(world, node.runtime().regionStore());
-        persister = new RegionPersister(regionFile);
-        ReplicationRecords modes = new ReplicationRecords();
-        cluster =
-                new RunningCluster(
-                        this::onRegionsThread,
+        RegionPersister persister = new RegionPersister(regionFile);
+        ClusterAssembly assembly =
+                new ClusterAssembly(
+                        driver,
                         node.runtime().kv(),
+                        persister,
+                        new MemoryHistory(this::wallMillis),
                         this,
-                        driver,
-                        driver,
-                        persister.loaded(),
                         world.random.split(),
-                        readers(modes),
+                        this,
+                        INTERVALS,
                         new Listener());
-        stores = new StoreDirectory(cluster);
+        cluster = assembly.cluster();
+        stores = assembly.stores();
+        temporary = assembly.temporarySettings();
         streams = new HeartbeatStreams(driver, stores);
-        driver.setClusterService(cluster);
-        addServices(new ReplicationMode(cluster, driver, modes, this::wallMillis));
-        startTimers();
-    }
-
-    private List<RecordReader> readers(ReplicationRecords modes) {
-        return List.of(
-                new ClusterMetaRecords(),
-                new ConfigRecords(),
-                new StoreConfigRecords(),
-                temporary,
-                new StoreRecords(this::wallMillis),
-                new RegionRecords(),
-                new RuleRecords(),
-                new LabelRecords(this::wallMillis),
-                new AffinityRecords(),
-                new SchedulerRecords(),
-                new KeyspaceRecords(this::wallMillis),
-                modes);
+        addServices(assembly.replication());
+        startRegionDisk(persister);
+        assembly.start();
     }
 
     private void addServices(ReplicationMode replication) {
         StoreHeartbeats heartbeats = new StoreHeartbeats(cluster, stores, this::wallNanos);
         BucketReports buckets = new BucketReports(cluster, (store, taken, period) -> {});
+        SafePoints safePoints =
+                new SafePoints(driver, new KeyspaceDirectory(cluster::records), this::wallMillis);
         PdChecks checks = new PdChecks(driver, driver);
         List<PdCalls> calls =
                 List.of(
                         new IdCalls(driver),
+                        new LegacyGcCalls(safePoints, driver),
                         new BootstrapCalls(
                                 driver, () -> 3, new StoreChanges(cluster, stores)::markFirstStore),
                         new StoreCalls(driver, cluster, stores, heartbeats, replication),
@@ -159,36 +141,14 @@ final class ServerProcess implements TimeSource {
         }
     }
 
-    private void startTimers() {
+    /** Replaces the "region-disk" thread. */
+    private void startRegionDisk(RegionPersister persister) {
         after(
                 world.logUniform(World.MILLI, World.SECOND),
                 () -> {
                     persister.load(cluster::restore);
                     every(World.SECOND, persister::flush);
                 });
-        SchedulingPersister upkeep = new SchedulingPersister(cluster, stores);
-        every(
-                World.SECOND,
-                () -> {
-                    if (driver.bootstrapped()) {
-                        requireNoInternalError(upkeep.stores());
-                        requireNoInternalError(upkeep.persistChanges());
-                        requireNoInternalError(temporary.removeExpired(cluster));
-                    }
-                });
-    }
-
-    private void requireNoInternalError(CompletableFuture<?> task) {
-        CompletableFuture<?> unused =
-                task.whenComplete(
-                        (result, failure) -> {
-                            if (failure != null && isAlive()) {
-                                Throwable cause = KvException.unwrapped(failure);
-                                world.check(
-                                        cause instanceof PlacementException,
-                                        () -> "internal error in a periodic task: " + cause);
-                            }
-                        });
     }
 
     boolean isAlive() {
@@ -218,10 +178,39 @@ final class ServerProcess implements TimeSource {
                 });
     }
 
-    private void onRegionsThread(Runnable task) {
+    @Override
+    public void executeOnRegionsThread(Runnable task) {
         if (isAlive()) {
             regionsThread.execute(() -> enter(task));
         }
+    }
+
+    @Override
+    public Runnable repeatOnRegionsThread(int millis, Runnable task) {
+        AtomicBoolean canceled = new AtomicBoolean();
+        repeatOnRegionsThread(millis * World.MILLI, task, canceled);
+        return () -> canceled.set(true);
+    }
+
+    private void repeatOnRegionsThread(long nanos, Runnable task, AtomicBoolean canceled) {
+        Runnable once =
+                () -> {
+                    if (!canceled.get()) {
+                        task.run();
+                        repeatOnRegionsThread(nanos, task, canceled);
+                    }
+                };
+        after(nanos, () -> executeOnRegionsThread(once));
+    }
+
+    @Override
+    public void repeatOnTimer(long millis, Runnable task) {
+        every(millis * World.MILLI, task);
+    }
+
+    @Override
+    public void executeOnLogThread(Runnable task) {
+        task.run();
     }
 
     /** Returns a timer in virtual time. It supports only one-time tasks without a result. */
@@ -272,30 +261,12 @@ final class ServerProcess implements TimeSource {
         return wallMillis() * World.MILLI;
     }
 
-    private final class Listener implements ClusterListener, Failures.Listener {
-        /** The state whose ticks are running, or null on a follower. */
-        private Scheduling ticking;
-
+    private final class Listener implements AssemblyListener, Failures.Listener {
         @Override
         public void onStart(Scheduling scheduling) {
             world.count("leader.started scheduling");
             scheduling.cluster().failures().listener(this);
             scheduling.operators().watch(this::onOperatorEvent);
-            ticking = scheduling;
-            tick(scheduling);
-        }
-
-        private void tick(Scheduling scheduling) {
-            after(
-                    TICK,
-                    () ->
-                            onRegionsThread(
-                                    () -> {
-                                        if (ticking == scheduling) {
-                                            cluster.tick();
-                                            tick(scheduling);
-                                        }
-                                    }));
         }
 
         private void onOperatorEvent(Operator operator, OperatorEvent event) {
@@ -307,26 +278,14 @@ final class ServerProcess implements TimeSource {
         }
 
         @Override
-        public void onHeartbeat(RegionChange change) {
-            if (change.refused()) {
-                world.count("region.stale heartbeat");
-                streams.sendError(change.region(), change.newer());
-            } else {
-                persister.onChange(change);
-            }
-            if (change.routingChanged()) {
-                observer.onRoutingChanged(ServerProcess.this, change.region());
-            }
+        public void onStaleHeartbeat(Region stale, Region newer) {
+            world.count("region.stale heartbeat");
+            streams.sendError(stale, newer);
         }
 
         @Override
-        public void onRegionSynced(RegionChange change) {
-            persister.onChange(change);
-        }
-
-        @Override
-        public void onRegionRemoved(Region region) {
-            persister.delete(region);
+        public void onRoutingChanged(Region region) {
+            observer.onRoutingChanged(ServerProcess.this, region);
         }
 
         @Override
@@ -336,9 +295,10 @@ final class ServerProcess implements TimeSource {
         }
 
         @Override
-        public void onStop() {
-            ticking = null;
-            stores.clearHeartbeats();
+        public void onTaskFailure(Throwable cause) {
+            if (isAlive()) {
+                throw world.violation("internal error in a periodic task: " + cause);
+            }
         }
 
         @Override

@@ -1,8 +1,8 @@
 package org.pdtoolkit.tests.sim;
 
 import java.util.List;
-import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.pdtoolkit.cluster.gc.GcScope;
 import org.pdtoolkit.cluster.region.RegionMessages;
 import org.pdtoolkit.net.work.FailureLog;
@@ -14,26 +14,25 @@ import org.pdtoolkit.wire.metapb.Region;
  * backups while {@link ServerInvariants} checks each event, then stops the faults and checks that
  * the cluster recovers.
  */
-final class ServerSimulation implements Scenario {
+class ServerSimulation implements Scenario {
     private static final long HEALING_MAX = 400 * World.SECOND;
 
-    private record Backup(
-            byte[] snapshot,
-            StoredState state,
-            Map<GcInvariants.Key, GcInvariants.Promise> barriers) {}
-
-    private final World world;
-    private final Stores stores;
-    private final ServerInvariants invariants;
-    private final Members members;
-    private final AdminClient admin;
-    private final GcClient gc;
+    final World world;
+    final Stores stores;
+    final ServerInvariants invariants;
+    final Members members;
+    final AdminClient admin;
+    final GcClient gc;
 
     ServerSimulation(long seed) {
+        this(seed, false);
+    }
+
+    ServerSimulation(long seed, boolean operated) {
         world = new World(seed);
         stores = new Stores(world);
         invariants = new ServerInvariants(world, stores.model);
-        members = new Members(world, invariants);
+        members = new Members(world, invariants, operated);
         admin = new AdminClient(world, members, stores, invariants);
         gc = new GcClient(world, members, invariants);
     }
@@ -46,11 +45,21 @@ final class ServerSimulation implements Scenario {
     @Override
     public void run() {
         List<FailureLog.Entry> internalErrors = FailureLog.entries();
-        world.afterEvent(() -> invariants.afterEvent(members.nodes));
+        Predicate<Node> current = members::isCurrent;
+        world.afterEvent(() -> invariants.afterEvent(members.nodes, current));
         members.start();
+        gc.start();
+        play();
+        world.check(
+                FailureLog.entries().equals(internalErrors),
+                () -> "a server caught an internal error: " + FailureLog.entries());
+        stores.model.counts().forEach(world::count);
+    }
+
+    /** Starts the stores, causes the run's trouble, and checks that the cluster recovers. */
+    void play() {
         stores.start(members, invariants);
         admin.start();
-        gc.start();
         trouble(world.between(20, 60));
         if (world.chance(0.3)) {
             backUpAndRestore();
@@ -58,10 +67,6 @@ final class ServerSimulation implements Scenario {
         }
         heal();
         checkRegionFiles();
-        world.check(
-                FailureLog.entries().equals(internalErrors),
-                () -> "a server caught an internal error: " + FailureLog.entries());
-        stores.model.counts().forEach(world::count);
     }
 
     private void trouble(long seconds) {
@@ -89,21 +94,21 @@ final class ServerSimulation implements Scenario {
                 || leader.node.runtime().machine().revision() != state.revision()) {
             return;
         }
-        Backup backup = new Backup(Members.snapshot(leader.node), state, invariants.gc.promises());
+        Backup backup = Backup.of(leader.node, invariants);
         trouble(world.logUniform(1, 20));
         world.count("restore");
-        members.replace(backup.snapshot());
+        members.replace(backup);
         // Let the responses of the old members arrive before forgetting what they promised.
         world.runFor(3 * World.SECOND);
-        invariants.onRestore(backup.state());
-        invariants.gc.onRestore(backup.barriers());
+        invariants.onNewHistory(backup.barriers());
         if (world.chance(0.5)) {
             stores.hibernate();
         }
         members.start();
     }
 
-    private void heal() {
+    /** Stops the faults, and checks that regions, GC and the region cache recover. */
+    void heal() {
         admin.stop();
         gc.stop();
         await("no PD leader", () -> members.leader() != null, () -> {});
@@ -123,12 +128,13 @@ final class ServerSimulation implements Scenario {
     }
 
     /** Repeats {@code step} every second, without faults, until the condition holds. */
-    private void await(String problem, BooleanSupplier condition, Runnable step) {
+    void await(String problem, BooleanSupplier condition, Runnable step) {
         long end = world.now() + HEALING_MAX;
         while (true) {
             world.check(world.now() < end, () -> "healed, but " + problem);
             members.heal();
             stores.heal();
+            stores.restartUnknown();
             step.run();
             world.runFor(World.SECOND / 10);
             if (condition.getAsBoolean()) {

@@ -1,7 +1,6 @@
 package org.pdtoolkit.tests.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.apache.logging.log4j.Level;
@@ -11,8 +10,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the simulation of whole servers with many seeds. */
-@Tag("slow")
 class ServerSimulationTest {
+    private static final int FEW_SEEDS = 4;
     private static final int SEEDS = Integer.getInteger("sim.seeds", 8);
     private static final int LONG_SEEDS = 2_000;
     private static final long LONG_FIRST = 1_000_000;
@@ -63,32 +62,38 @@ class ServerSimulationTest {
     }
 
     @Test
+    void invariantsHoldForAFewSeeds() {
+        runSeeds(FEW_SEEDS);
+    }
+
+    @Test
+    @Tag("slow")
     void invariantsHoldUnderFaults() {
+        runSeeds(SEEDS);
+    }
+
+    /** Runs the first {@code count} seeds, or only the one that {@code -Dsim.seed} names. */
+    private void runSeeds(int count) {
         Long one = Long.getLong("sim.seed");
         if (one != null) {
             runner.runAll(one, 1);
             return;
         }
-        runner.runAll(1, SEEDS);
-        requireReached(FREQUENT, 1);
+        runner.runAll(1, count);
+        runner.requireReached(FREQUENT, 1);
     }
 
     @Test
+    @Tag("slow")
     @Tag("long")
     void invariantsHoldForLong() {
         runner.runAll(LONG_FIRST, LONG_SEEDS);
-        requireReached(FREQUENT, LONG_SEEDS / 2);
-        requireReached(RARE, LONG_SEEDS / 50);
-    }
-
-    private void requireReached(List<String> activities, long times) {
-        for (String activity : activities) {
-            long count = runner.count(activity);
-            assertTrue(count >= times, "'" + activity + "' happened only " + count + " times");
-        }
+        runner.requireReached(FREQUENT, LONG_SEEDS / 2);
+        runner.requireReached(RARE, LONG_SEEDS / 50);
     }
 
     @Test
+    @Tag("slow")
     void aSeedIsDeterministic() {
         for (long seed = 1; seed <= 2; seed++) {
             assertEquals(runner.run(seed), runner.run(seed), "seed " + seed);

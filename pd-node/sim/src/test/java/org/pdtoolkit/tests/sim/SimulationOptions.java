@@ -1,9 +1,11 @@
 package org.pdtoolkit.tests.sim;
 
-import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.LongSupplier;
+import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.member.group.ReconfigurationRules;
 import org.pdtoolkit.member.start.CompactionPolicy;
@@ -11,6 +13,7 @@ import org.pdtoolkit.member.start.InitialCluster;
 import org.pdtoolkit.member.start.NodeOptions;
 import org.pdtoolkit.member.start.RuntimeOptions;
 import org.pdtoolkit.member.start.StoreBounds;
+import org.pdtoolkit.placement.PlacementConfig;
 import org.pdtoolkit.storage.StorageProvider;
 import org.pdtoolkit.storage.file.FileStorageProvider;
 
@@ -63,12 +66,32 @@ record SimulationOptions(
         return "http://" + name + ":2380";
     }
 
-    NodeOptions nodeOptions(int number, String name, Path directory, int tickMillis) {
+    static String clientUrlOf(String address) {
+        return "http://" + address + ":2379";
+    }
+
+    static PlacementConfig placement(Node node, LongSupplier random) {
+        return new PlacementConfig(
+                PlacementConfig.DEFAULT_LEASE_SECONDS,
+                PlacementConfig.DEFAULT_TSO_SAVE_INTERVAL_MILLIS,
+                PlacementConfig.DEFAULT_TSO_UPDATE_INTERVAL_MILLIS,
+                PlacementConfig.DEFAULT_LEADER_PRIORITY_CHECK_MILLIS / 10,
+                Bytes.ofLong(node.runtime().consensus().memberId()),
+                value -> OptionalLong.of(value.toLong()),
+                "/deploy/" + node.name,
+                "1",
+                "",
+                false,
+                "",
+                random::getAsLong);
+    }
+
+    NodeOptions nodeOptions(Node node) {
         RuntimeOptions numbers =
                 new RuntimeOptions(
-                        tickMillis,
+                        node.raftTickMillis,
                         1,
-                        mixed ? ELECTION_TICKS + 2 * (number % 3 - 1) : ELECTION_TICKS,
+                        mixed ? ELECTION_TICKS + 2 * (node.number % 3 - 1) : ELECTION_TICKS,
                         true,
                         snapshotCount,
                         catchUpEntries,
@@ -79,15 +102,15 @@ record SimulationOptions(
                         0,
                         StoreBounds.NONE);
         return new NodeOptions(
-                name,
+                node.name,
                 "{}",
-                directory,
+                node.dataDir(),
                 new StorageChoice("file", STORAGE_OPTIONS),
                 List.of(),
-                List.of(peerUrlOf(name)),
-                List.of("http://" + name + ":2379"),
+                List.of(peerUrlOf(node.address)),
+                List.of(clientUrlOf(node.address)),
                 rules,
-                false,
+                node.forceNewCluster,
                 numbers,
                 null);
     }

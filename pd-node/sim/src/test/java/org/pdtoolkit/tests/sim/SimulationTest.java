@@ -12,8 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the cluster simulation with many seeds. */
-@Tag("slow")
 class SimulationTest {
+    private static final int FEW_SEEDS = 5;
     private static final int SEEDS = Integer.getInteger("sim.seeds", 500);
     private static final int LONG_SEEDS = 20_000;
     private static final long LONG_FIRST = 1_000_000;
@@ -27,6 +27,18 @@ class SimulationTest {
             new SeedRunner(SimulationTest.class, seed -> new Simulation(seed, Mutation.NONE));
 
     @Test
+    void promisesHoldForAFewSeeds() {
+        Long one = Long.getLong("sim.seed");
+        if (one != null) {
+            runner.runAll(one, 1);
+            return;
+        }
+        runner.runAll(1, FEW_SEEDS);
+        requireOperations(FEW_SEEDS);
+    }
+
+    @Test
+    @Tag("slow")
     void promisesHoldUnderFaults() {
         Long one = Long.getLong("sim.seed");
         if (one != null) {
@@ -38,11 +50,16 @@ class SimulationTest {
             String what = "op.member " + kind;
             assertTrue(runner.count(what) > SEEDS / 20, "hardly any " + what);
         }
-        assertTrue(runner.count("op.kv") > SEEDS * 200L, "the faults left nothing to check");
-        assertTrue(runner.count("op.tso") > SEEDS * 200L, "the faults left nothing to check");
+        requireOperations(SEEDS);
+    }
+
+    private void requireOperations(int seeds) {
+        assertTrue(runner.count("op.kv") > seeds * 200L, "the faults left nothing to check");
+        assertTrue(runner.count("op.tso") > seeds * 200L, "the faults left nothing to check");
     }
 
     @Test
+    @Tag("slow")
     @Tag("long")
     void promisesHoldForLong() {
         runner.runAll(LONG_FIRST, LONG_SEEDS);
@@ -63,12 +80,14 @@ class SimulationTest {
      * </ul>
      */
     @ParameterizedTest
+    @Tag("slow")
     @ValueSource(longs = {290, 1_004_757, 1_010_583, 1_010_655, 1_015_285})
     void whatWasFoundStaysFixed(long seed) {
         runner.run(seed);
     }
 
     @ParameterizedTest
+    @Tag("slow")
     @ValueSource(longs = {1, 2, 3, 4, 5})
     void aSeedIsDeterministic(long seed) {
         assertEquals(runner.run(seed), runner.run(seed));

@@ -16,6 +16,8 @@ import org.pdtoolkit.wire.pdpb.AskBatchSplitResponse;
 import org.pdtoolkit.wire.pdpb.BootstrapRequest;
 import org.pdtoolkit.wire.pdpb.BootstrapResponse;
 import org.pdtoolkit.wire.pdpb.ErrorType;
+import org.pdtoolkit.wire.pdpb.GetGCSafePointRequest;
+import org.pdtoolkit.wire.pdpb.GetGCSafePointResponse;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.PutStoreRequest;
 import org.pdtoolkit.wire.pdpb.PutStoreResponse;
@@ -30,6 +32,9 @@ import org.pdtoolkit.wire.pdpb.SplitID;
 import org.pdtoolkit.wire.pdpb.StoreHeartbeatRequest;
 import org.pdtoolkit.wire.pdpb.StoreHeartbeatResponse;
 import org.pdtoolkit.wire.pdpb.StoreStats;
+import org.pdtoolkit.wire.replication_modepb.DRAutoSync;
+import org.pdtoolkit.wire.replication_modepb.DRAutoSyncState;
+import org.pdtoolkit.wire.replication_modepb.RegionReplicationState;
 
 /**
  * One store's connection to PD: registration, store heartbeats, splits and the region heartbeat
@@ -49,8 +54,20 @@ final class StoreClient extends Client {
 
     private boolean registered;
     private boolean destroyed;
+
+    /** Whether PD refused the last heartbeat because it has no record of this store. */
+    private boolean unknown;
+
+    /** The highest GC safe point received since the store started. */
+    private long safePoint;
+
+    private long startSeconds = world.wallMillis() / 1_000;
+
     private long clusterId;
     private Stream stream;
+
+    /** The dr-auto-sync status that PD last sent; null in majority mode. */
+    private DRAutoSync drStatus;
 
     /** Until this time the store runs but cannot reach PD. */
     long isolatedUntil;
@@ -77,6 +94,16 @@ final class StoreClient extends Client {
         return meta == null ? 0 : meta.getId();
     }
 
+    /** Returns whether the store has an id and this zone label. */
+    boolean isInZone(String zone) {
+        return meta != null
+                && meta.getLabelsList().stream()
+                        .anyMatch(
+                                label ->
+                                        label.getKey().equals("zone")
+                                                && label.getValue().equals(zone));
+    }
+
     boolean isDestroyed() {
         return destroyed;
     }
@@ -97,7 +124,14 @@ final class StoreClient extends Client {
         if (!destroyed && !model.isRunning(id())) {
             model.setRunning(id(), true);
             registered = false;
+            unknown = false;
+            safePoint = 0;
+            startSeconds = world.wallMillis() / 1_000;
         }
+    }
+
+    boolean isUnknownToPd() {
+        return unknown && !destroyed;
     }
 
     private boolean reachesPd() {
@@ -127,14 +161,32 @@ final class StoreClient extends Client {
             register();
         } else {
             heartbeat(StoreHeartbeatRequest.newBuilder().setStats(model.stats(id())));
+            pollSafePoint();
         }
+    }
+
+    /** Polls the GC safe point. Like TiKV, ignores an error and cannot accept a lower value. */
+    private void pollSafePoint() {
+        long seen = safePoint;
+        rpc(
+                PDGrpc.getGetGCSafePointMethod(),
+                GetGCSafePointResponse.class,
+                GetGCSafePointRequest.newBuilder().setHeader(header()).build(),
+                response -> {
+                    if (response == null || response.getHeader().hasError()) {
+                        world.count("gc.poll failed");
+                    } else if (registered) {
+                        invariants.gc.onPolled(id(), seen, response.getSafePoint());
+                        safePoint = Math.max(safePoint, response.getSafePoint());
+                    }
+                });
     }
 
     /** Calls the leader. {@code outcome} receives null if the call fails or times out. */
     private <Q extends Message, A> void rpc(
             MethodDescriptor<Q, A> method, Class<A> type, Q request, Consumer<A> outcome) {
-        Node target = members.leaderOr(nodes.get(0));
-        if (reachesPd()) {
+        Node target = members.leaderOr(null);
+        if (target != null && reachesPd()) {
             call(
                     target,
                     () -> members.process(target).call(method, type, request),
@@ -192,10 +244,11 @@ final class StoreClient extends Client {
     }
 
     private void register() {
+        Store started = meta.toBuilder().setStartTimestamp(startSeconds).build();
         rpc(
                 PDGrpc.getPutStoreMethod(),
                 PutStoreResponse.class,
-                PutStoreRequest.newBuilder().setHeader(header()).setStore(meta).build(),
+                PutStoreRequest.newBuilder().setHeader(header()).setStore(started).build(),
                 response -> {
                     if (response != null && accepted(response.getHeader())) {
                         registered = true;
@@ -206,6 +259,11 @@ final class StoreClient extends Client {
 
     private void heartbeat(StoreHeartbeatRequest.Builder request) {
         long sent = world.now();
+        if (drStatus != null) {
+            request.getDrAutosyncStatusBuilder()
+                    .setState(drStatus.getState())
+                    .setStateId(drStatus.getStateId());
+        }
         rpc(
                 PDGrpc.getStoreHeartbeatMethod(),
                 StoreHeartbeatResponse.class,
@@ -217,6 +275,10 @@ final class StoreClient extends Client {
                     if (!request.hasStoreReport()) {
                         invariants.onStoreHeard(id(), sent);
                     }
+                    drStatus =
+                            response.getReplicationStatus().hasDrAutoSync()
+                                    ? response.getReplicationStatus().getDrAutoSync()
+                                    : null;
                     if (response.hasRecoveryPlan()) {
                         recover(response.getRecoveryPlan());
                     }
@@ -227,9 +289,11 @@ final class StoreClient extends Client {
         if (response.getError().getType() == ErrorType.STORE_TOMBSTONE) {
             destroy();
         } else if (response.getError().getMessage().contains("not found")) {
-            // PD was restored from a backup that is older than this store.
-            registered = false;
+            // PD's data is older than this store. TiKV registers only when it starts.
+            unknown = true;
+            invariants.onUnknownStore(id());
         }
+        unknown &= response.hasError();
         return !response.hasError();
     }
 
@@ -286,6 +350,13 @@ final class StoreClient extends Client {
     }
 
     void send(RegionHeartbeatRequest.Builder heartbeat) {
+        if (drStatus != null && drStatus.getState() == DRAutoSyncState.SYNC_RECOVER) {
+            // The model has no replication lag, so a region is in sync immediately.
+            heartbeat
+                    .getReplicationStatusBuilder()
+                    .setState(RegionReplicationState.INTEGRITY_OVER_LABEL)
+                    .setStateId(drStatus.getStateId());
+        }
         stream.send(heartbeat.setHeader(header()).build());
     }
 

@@ -29,12 +29,56 @@ final class Stores implements StoreModel.Connections {
     }
 
     void start(Members pd, ServerInvariants checks) {
+        start(pd, checks, world.between(4, 7));
+    }
+
+    void start(Members pd, ServerInvariants checks, long count) {
         members = pd;
         invariants = checks;
-        for (long left = world.between(4, 7); left > 0; left--) {
+        for (long left = count; left > 0; left--) {
             add();
         }
         tick();
+    }
+
+    /** Starts another store, up to a limit. */
+    void scaleOut() {
+        if (clients.size() < STORES_MAX) {
+            add();
+        }
+    }
+
+    /** Restarts the stores of which PD has no record, so that they register. */
+    void restartUnknown() {
+        restart(StoreClient::isUnknownToPd);
+    }
+
+    /** Restarts the stores that match. */
+    void restart(Predicate<StoreClient> which) {
+        for (long id : ids(which.and(client -> !client.isDestroyed()))) {
+            client(id).halt();
+            client(id).restart();
+        }
+    }
+
+    /** Stops the store, whose peers then miss the writes to their regions. */
+    void shutDown(long id) {
+        model.shutDown(id);
+        client(id).halt();
+    }
+
+    /** Starts a store after {@link #shutDown}. The store needs time to catch up. */
+    void startAgain(long id) {
+        client(id).restart();
+        model.catchUp(id);
+    }
+
+    /** Destroys the store, unless fewer than two others would be left. */
+    void destroy(long id) {
+        if (ids(client -> !client.isDestroyed()).size() > 2) {
+            world.count("fault.store destroyed");
+            client(id).destroy();
+        }
     }
 
     private void add() {
@@ -88,11 +132,7 @@ final class Stores implements StoreModel.Connections {
                 world.at(nanos, "slow store", () -> model.setSlow(victim.id(), false));
             }
             case 8 -> destroy(victim);
-            default -> {
-                if (clients.size() < STORES_MAX) {
-                    add();
-                }
-            }
+            default -> scaleOut();
         }
     }
 
@@ -100,9 +140,8 @@ final class Stores implements StoreModel.Connections {
     private void destroy(StoreClient victim) {
         for (StoreClient lost :
                 List.of(victim, clients.get(world.random.nextInt(clients.size())))) {
-            if (lost.id() != 0 && ids(client -> !client.isDestroyed()).size() > 2) {
-                world.count("fault.store destroyed");
-                lost.destroy();
+            if (lost.id() != 0) {
+                destroy(lost.id());
             }
         }
     }
@@ -114,6 +153,15 @@ final class Stores implements StoreModel.Connections {
         for (StoreClient client : clients) {
             if (world.chance(0.75)) {
                 client.mutedUntil = until;
+            }
+        }
+    }
+
+    /** Disconnects the stores of a zone from PD until {@link #heal}. */
+    void isolateZone(String zone) {
+        for (StoreClient client : clients) {
+            if (client.isInZone(zone)) {
+                client.isolatedUntil = Long.MAX_VALUE;
             }
         }
     }

@@ -1,5 +1,6 @@
 package org.pdtoolkit.tests.sim;
 
+import java.util.List;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -14,6 +15,7 @@ final class World {
     static final long MICRO = 1_000;
     static final long MILLI = 1_000_000;
     static final long SECOND = 1_000_000_000;
+    private static final long WALL_START_MILLIS = 1_700_000_000_000L;
     private static final int DEPTH_MAX = 6;
 
     private record Event(long time, long number, String what, Runnable task)
@@ -43,6 +45,15 @@ final class World {
 
     long now() {
         return now;
+    }
+
+    /** Returns the true Unix time, from which the members' clocks deviate. */
+    long wallMillis() {
+        return WALL_START_MILLIS + now / MILLI;
+    }
+
+    <T> T any(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
     }
 
     long events() {

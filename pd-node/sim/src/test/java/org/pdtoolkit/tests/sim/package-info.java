@@ -9,5 +9,9 @@
  * <p>{@link org.pdtoolkit.tests.sim.ServerSimulationTest} adds the rest of PD to the same nodes.
  * {@code ServerSimulation} drives such a run, {@code ServerProcess} wires the services, and {@code
  * ServerInvariants} holds the checks.
+ *
+ * <p>{@link org.pdtoolkit.tests.sim.OperatorSimulationTest} adds an operator. {@code
+ * OperatorSimulation} causes the incidents, {@code Procedures} and {@code RecoverAdvice} handle
+ * them, and {@code Histories} tracks which data each member really holds.
  */
 package org.pdtoolkit.tests.sim;

@@ -1,8 +1,11 @@
 package org.pdtoolkit.tools.simulator;
 
 import com.google.protobuf.ByteString;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -77,6 +80,27 @@ public final class StoreModel {
         }
     }
 
+    /** Stops a store and, unlike {@link #setRunning}, tracks the entries that its peers miss. */
+    public void shutDown(long storeId) {
+        cluster.stop(cluster.store(storeId), millis.getAsLong());
+    }
+
+    /** Lets a store that runs again after {@link #shutDown} receive the entries that it missed. */
+    public void catchUp(long storeId) {
+        cluster.restart(cluster.store(storeId), millis.getAsLong());
+    }
+
+    /** Returns whether the store runs and none of its peers lacks entries. */
+    public boolean hasCaughtUp(long storeId) {
+        for (SimRegion region : cluster.regions()) {
+            Peer peer = region.peerOnStore(storeId);
+            if (peer != null && region.isBehind(peer)) {
+                return false;
+            }
+        }
+        return isRunning(storeId);
+    }
+
     public void setSlow(long storeId, boolean slow) {
         cluster.store(storeId).slow = slow;
     }
@@ -107,6 +131,41 @@ public final class StoreModel {
         return cluster.regions().stream().filter(region -> !cluster.isAvailable(region)).count();
     }
 
+    /** Returns whether every region has a quorum of caught-up peers without the given stores. */
+    public boolean quorumsSurvive(Set<Long> stopped) {
+        for (SimRegion region : cluster.regions()) {
+            if (!region.majority(
+                    peer ->
+                            cluster.isPeerAlive(region, peer)
+                                    && !region.isBehind(peer)
+                                    && !stopped.contains(peer.getStoreId()))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns the running stores that hold data in the key range of {@code range}. */
+    public Set<Long> storesWithData(Region range) {
+        SimRegion wanted = new SimRegion(range, range.getPeers(0).getId(), 0);
+        Set<Long> stores = new TreeSet<>();
+        for (SimRegion region : cluster.regions()) {
+            if (region.id != wanted.id && overlap(region, wanted)) {
+                region.peers().stream()
+                        .filter(peer -> cluster.isPeerAlive(region, peer))
+                        .filter(peer -> !region.pending().contains(peer))
+                        .forEach(peer -> stores.add(peer.getStoreId()));
+            }
+        }
+        return stores;
+    }
+
+    private static boolean overlap(SimRegion one, SimRegion other) {
+        Comparator<ByteString> order = ByteString.unsignedLexicographicalComparator();
+        return (other.endKey.isEmpty() || order.compare(one.startKey, other.endKey) < 0)
+                && (one.endKey.isEmpty() || order.compare(other.startKey, one.endKey) < 0);
+    }
+
     public int peerCount(long storeId) {
         int count = 0;
         for (SimRegion region : cluster.regions()) {
@@ -128,6 +187,7 @@ public final class StoreModel {
                 .setAvailable((CAPACITY_MIB - usedMib) * MIB)
                 .setUsedSize(usedMib * MIB)
                 .setRegionCount(peerCount(storeId))
+                .setIsBusy(millis.getAsLong() < cluster.store(storeId).busyUntil)
                 .setSlowScore(cluster.store(storeId).slow ? 100 : 1)
                 .build();
     }

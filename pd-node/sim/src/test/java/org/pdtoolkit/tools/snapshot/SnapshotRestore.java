@@ -2,27 +2,39 @@ package org.pdtoolkit.tools.snapshot;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.util.Optional;
+import org.pdtoolkit.member.content.ContentEncoder;
+import org.pdtoolkit.member.content.ContentSink;
 import org.pdtoolkit.member.start.BootstrapState;
-import org.pdtoolkit.placement.PdRestore;
-import org.pdtoolkit.storage.Storage;
+import org.pdtoolkit.member.start.InitialCluster;
+import org.pdtoolkit.member.start.NodeOptions;
+import org.pdtoolkit.placement.RecoveryMargins;
 import org.pdtoolkit.tools.storage.ContentDecoder;
-import org.pdtoolkit.tools.storage.StorageSinks;
+import org.pdtoolkit.tools.storage.NewDirectory;
 
 /**
- * Transforms a snapshot as {@code pd-node snapshot restore} does with its default margins. The
+ * Builds a data directory as {@code pd-node snapshot restore} does with its default margins. The
  * command itself needs the default file system and resolves host names.
  */
 public final class SnapshotRestore {
     private SnapshotRestore() {}
 
-    /** Fills the empty storage of one member of a new cluster from a snapshot without digest. */
-    public static void restore(byte[] snapshot, BootstrapState group, Storage target)
+    /** Creates the data directory of one member of a new cluster from a snapshot without digest. */
+    public static void restore(byte[] snapshot, InitialCluster cluster, NodeOptions member)
             throws IOException {
-        RestoreMargins margins =
-                new RestoreMargins(PdRestore.ID_MARGIN, PdRestore.TIMESTAMP_MARGIN_SECONDS);
-        ContentDecoder.decodeSnapshot(
-                "backup",
-                new ByteArrayInputStream(snapshot),
-                new RestoreTransformer(StorageSinks.into(target), group, 0, margins));
+        BootstrapState group = BootstrapState.of(cluster, member.name());
+        PendingRecovery recovery = new PendingRecovery(Optional.of(RecoveryMargins.DEFAULT));
+        try (NewDirectory target = NewDirectory.begin(member.dataDir(), member.storage())) {
+            target.build(
+                    sink -> {
+                        ContentEncoder encoder = new ContentEncoder();
+                        ContentDecoder.decodeSnapshot(
+                                "backup",
+                                new ByteArrayInputStream(snapshot),
+                                new RestoreTransformer(
+                                        ContentSink.all(sink, encoder), group, 0, recovery));
+                        return encoder.sha256();
+                    });
+        }
     }
 }

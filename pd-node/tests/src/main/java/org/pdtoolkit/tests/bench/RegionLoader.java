@@ -11,6 +11,7 @@ import org.pdtoolkit.wire.metapb.Peer;
 import org.pdtoolkit.wire.metapb.Region;
 import org.pdtoolkit.wire.metapb.RegionEpoch;
 import org.pdtoolkit.wire.metapb.Store;
+import org.pdtoolkit.wire.metapb.StoreLabel;
 import org.pdtoolkit.wire.pdpb.BootstrapRequest;
 import org.pdtoolkit.wire.pdpb.GetMembersRequest;
 import org.pdtoolkit.wire.pdpb.GetRegionByIDRequest;
@@ -24,18 +25,20 @@ import org.pdtoolkit.wire.pdpb.StoreHeartbeatRequest;
 import org.pdtoolkit.wire.pdpb.StoreStats;
 
 /**
- * Bootstraps a new pd-node or PD with three stores, and reports regions with three peers and keys
- * as long as TiDB's row keys. They are balanced, so neither server schedules anything.
+ * Bootstraps a new pd-node or PD, and reports regions with three peers and keys as long as TiDB's
+ * row keys. The stores are in three zones, and each region has a peer in each zone.
  */
 final class RegionLoader {
-    private static final int STORES = 3;
+    private static final int REPLICAS = 3;
     private static final long FIRST_ID = 100;
 
     private final Channel channel;
     private final int regions;
+    private final int stores;
     private final RequestHeader header;
 
-    private RegionLoader(Channel channel, int regions) {
+    private RegionLoader(Channel channel, int regions, int stores) {
+        this.stores = stores;
         this.channel = channel;
         this.regions = regions;
         ResponseHeader members =
@@ -43,13 +46,18 @@ final class RegionLoader {
         header = RequestHeader.newBuilder().setClusterId(members.getClusterId()).build();
     }
 
-    /** Fills the cluster. */
+    /** Fills a cluster of three stores. They are balanced, so neither server schedules anything. */
     static RegionLoader fill(Channel channel, int regions)
             throws InterruptedException, StatusException {
-        RegionLoader loader = new RegionLoader(channel, regions);
+        return fill(channel, regions, REPLICAS);
+    }
+
+    static RegionLoader fill(Channel channel, int regions, int stores)
+            throws InterruptedException, StatusException {
+        RegionLoader loader = new RegionLoader(channel, regions, stores);
         loader.bootstrap();
         loader.reportStores();
-        for (int store = 0; store < STORES; store++) {
+        for (int store = 0; store < stores; store++) {
             loader.report(store);
         }
         return loader;
@@ -61,16 +69,20 @@ final class RegionLoader {
 
     /** Sends the stores' heartbeats. Stores count as disconnected 20 seconds after the last one. */
     void reportStores() {
-        for (int i = 0; i < STORES; i++) {
-            StoreStats.Builder stats =
-                    StoreStats.newBuilder()
-                            .setStoreId(1L + i)
-                            .setCapacity(1L << 46)
-                            .setAvailable(1L << 45);
-            StoreHeartbeatRequest.Builder request =
-                    StoreHeartbeatRequest.newBuilder().setHeader(header);
-            require(pd().storeHeartbeat(request.setStats(stats).build()).getHeader());
+        for (int i = 0; i < stores; i++) {
+            reportStore(i);
         }
+    }
+
+    void reportStore(int index) {
+        StoreStats.Builder stats =
+                StoreStats.newBuilder()
+                        .setStoreId(1L + index)
+                        .setCapacity(1L << 46)
+                        .setAvailable(1L << 45);
+        StoreHeartbeatRequest.Builder request =
+                StoreHeartbeatRequest.newBuilder().setHeader(header);
+        require(pd().storeHeartbeat(request.setStats(stats).build()).getHeader());
     }
 
     /** Returns the start key of the region at this position: a row key of table 100, encoded. */
@@ -93,7 +105,7 @@ final class RegionLoader {
         Region first = Region.newBuilder().setId(id(0)).addPeers(peer(0, 0)).build();
         BootstrapRequest.Builder request = BootstrapRequest.newBuilder().setHeader(header);
         require(pd().bootstrap(request.setStore(store(0)).setRegion(first).build()).getHeader());
-        for (int i = 0; i < STORES; i++) {
+        for (int i = 0; i < stores; i++) {
             PutStoreRequest.Builder put = PutStoreRequest.newBuilder().setHeader(header);
             require(pd().putStore(put.setStore(store(i)).build()).getHeader());
         }
@@ -104,7 +116,7 @@ final class RegionLoader {
         BlockingClientCall<RegionHeartbeatRequest, RegionHeartbeatResponse> stream =
                 PDGrpc.newBlockingV2Stub(channel).regionHeartbeat();
         int last = store;
-        for (int index = store; index < regions; index += STORES) {
+        for (int index = store; index < regions; index += stores) {
             stream.write(heartbeat(index));
             last = index;
         }
@@ -117,20 +129,20 @@ final class RegionLoader {
         stream.cancel("all regions are reported", null);
     }
 
-    private RegionHeartbeatRequest heartbeat(int index) {
+    RegionHeartbeatRequest heartbeat(int index) {
         Region.Builder region =
                 Region.newBuilder()
                         .setId(id(index))
                         .setStartKey(startKey(index))
                         .setEndKey(startKey((index + 1) % regions))
                         .setRegionEpoch(RegionEpoch.newBuilder().setVersion(50).setConfVer(5));
-        for (int store = 0; store < STORES; store++) {
-            region.addPeers(peer(index, store));
+        for (int zone = 0; zone < REPLICAS; zone++) {
+            region.addPeers(peer(index, zone));
         }
         return RegionHeartbeatRequest.newBuilder()
                 .setHeader(header)
                 .setRegion(region)
-                .setLeader(peer(index, index % STORES))
+                .setLeader(peer(index, index % stores % REPLICAS))
                 .setTerm(6)
                 .setApproximateSize(96)
                 .setApproximateKeys(960_000)
@@ -138,17 +150,31 @@ final class RegionLoader {
     }
 
     private static long id(int index) {
-        return FIRST_ID + (STORES + 1L) * index;
+        return FIRST_ID + (REPLICAS + 1L) * index;
     }
 
-    private static Peer peer(int index, int store) {
-        return Peer.newBuilder().setId(id(index) + 1 + store).setStoreId(1L + store).build();
+    /** Returns a region's peer in a zone. The leaders are assigned to the stores in turn. */
+    private Peer peer(int index, int zone) {
+        int leader = index % stores;
+        int inZone = (stores - zone + REPLICAS - 1) / REPLICAS;
+        int store =
+                leader % REPLICAS == zone
+                        ? leader
+                        : zone
+                                + REPLICAS
+                                        * ((leader / REPLICAS + index / stores * (zone + 1))
+                                                % inZone);
+        return Peer.newBuilder().setId(id(index) + 1 + zone).setStoreId(1L + store).build();
     }
 
     private static Store store(int index) {
         return Store.newBuilder()
                 .setId(1L + index)
                 .setAddress("mock://store-" + index)
+                .addLabels(
+                        StoreLabel.newBuilder()
+                                .setKey("zone")
+                                .setValue("z" + (1 + index % REPLICAS)))
                 .setVersion("8.5.0")
                 .build();
     }

@@ -23,8 +23,9 @@ import java.util.stream.Stream;
  * The class path of test nodes, and a class-data archive that cuts their startup CPU time to a
  * third. The test suite starts hundreds of nodes.
  *
- * <p>The JVM can archive only classes from jars. If a module is a directory, as in a build that
- * does not package, or if archiving fails, nodes start without the archive.
+ * <p>The JVM can archive only classes from jars. Nodes start without the archive if archiving
+ * fails, or if the modules are directories, as in an IDE, unless the system property {@code
+ * test.packaged} says that the jars are current.
  */
 public final class NodeClasses {
     static final String MAIN = "org.pdtoolkit.server.Main";
@@ -47,7 +48,10 @@ public final class NodeClasses {
     private static List<String> flags(List<String> first, Path folder) {
         List<String> all = List.of(System.getProperty("java.class.path").split(File.pathSeparator));
         List<String> jars = ofProduct();
-        if (all.stream().anyMatch(entry -> entry.contains("pd-server-")) && !jars.isEmpty()) {
+        boolean packaged =
+                Boolean.getBoolean("test.packaged")
+                        || all.stream().anyMatch(entry -> entry.contains("pd-server-"));
+        if (packaged && !jars.isEmpty()) {
             try {
                 return List.of(
                         "-Xlog:cds*=off",

@@ -28,19 +28,16 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that every class named in backticks in the Markdown docs exists. */
 class ClassNamesTest {
-    /** RPC methods of PD's Go API, headers, alerts and metric labels that look like class names. */
+    /** Headers, alerts and metric labels that look like class names. */
     private static final Set<String> OTHER_NAMES =
             Set.of(
-                    "AskBatchSplit",
                     "Authorization",
-                    "GetDCLocationInfo",
-                    "GetMembers",
                     "PdCertificateExpiresSoon",
+                    "PdGcBehind",
                     "PdNoLeader",
-                    "Remote",
-                    "ReportBuckets",
-                    "SyncMaxTS",
-                    "Tso");
+                    "Remote");
+
+    private static final Pattern RPC = Pattern.compile("(?m)^\\s*rpc (\\w+)");
 
     /** A class name with an optional package and an optional member: {@code a.b.Name.member()}. */
     private static final Pattern REFERENCE =
@@ -54,7 +51,7 @@ class ClassNamesTest {
     /** The source files that declare each class of this project, by simple name. */
     private static final Map<String, List<Path>> SOURCES = new HashMap<>();
 
-    /** The simple names of the classes of the JDK, of libraries and of protobuf messages. */
+    /** The simple names of the classes of the JDK and of libraries, messages and RPCs. */
     private static final Set<String> EXTERNAL = new HashSet<>();
 
     @BeforeAll
@@ -141,8 +138,8 @@ class ClassNamesTest {
     }
 
     /**
-     * Indexes the Java source files. Skips build output directories, which other modules change
-     * while this test runs.
+     * Indexes the Java and protobuf source files. Skips build output directories, which other
+     * modules change while this test runs.
      */
     private static final class SourceIndexer extends SimpleFileVisitor<Path> {
         @Override
@@ -160,6 +157,8 @@ class ClassNamesTest {
                 for (String name : Documents.matches(DECLARATION, Files.readString(file))) {
                     SOURCES.computeIfAbsent(name, key -> new ArrayList<>()).add(file);
                 }
+            } else if (file.toString().endsWith(".proto")) {
+                EXTERNAL.addAll(Documents.matches(RPC, Files.readString(file)));
             }
             return FileVisitResult.CONTINUE;
         }

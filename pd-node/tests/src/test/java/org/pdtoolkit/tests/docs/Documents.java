@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -36,6 +37,11 @@ final class Documents {
     /** Returns the contents of all inline code spans of a page. */
     static List<String> codeSpans(Path page) throws IOException {
         return matches(CODE_SPAN, prose(page));
+    }
+
+    /** Returns the anchor that GitHub generates for a heading. */
+    static String anchor(String heading) {
+        return heading.toLowerCase(Locale.ROOT).replaceAll("[^\\w -]", "").replace(' ', '-');
     }
 
     /** Returns the first group of every match. */

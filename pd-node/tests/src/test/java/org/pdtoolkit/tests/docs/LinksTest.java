@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
@@ -74,8 +73,7 @@ class LinksTest {
     /** Returns the anchors that GitHub generates for the headings of a page. */
     private static List<String> anchors(Path page) throws IOException {
         return Documents.matches(HEADING, Documents.prose(page)).stream()
-                .map(heading -> heading.toLowerCase(Locale.ROOT).replaceAll("[^\\w -]", ""))
-                .map(heading -> heading.replace(' ', '-'))
+                .map(Documents::anchor)
                 .toList();
     }
 }

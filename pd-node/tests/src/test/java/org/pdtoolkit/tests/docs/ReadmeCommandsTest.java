@@ -24,8 +24,8 @@ import org.pdtoolkit.tests.process.Ports;
  * Runs the commands of the README in order, against the playground that they start.
  *
  * <p>The commands run in a temporary copy of {@code scripts}, with links to the packaged jars. In
- * that copy {@code scripts/build} does nothing, because a build would replace the jars that other
- * tests are using.
+ * that copy {@code scripts/build} only records that it was called, because a build would replace
+ * the jars that other tests are using.
  */
 @Tag("slow")
 class ReadmeCommandsTest {
@@ -42,9 +42,7 @@ class ReadmeCommandsTest {
     /** Commands that run only with {@code --help}, and the reason for each. */
     private static final Map<String, String> HELP_ONLY =
             Map.of(
-                    "scripts/build",
-                    "it would replace the jars under test",
-                    "scripts/test --quick",
+                    "scripts/test",
                     "it would start the test suite again",
                     "scripts/playground --tikv /path/to/tikv-server --stores 3 --dir"
                             + " /tmp/real --detach",
@@ -65,7 +63,8 @@ class ReadmeCommandsTest {
                         StandardCopyOption.COPY_ATTRIBUTES);
             }
         }
-        Files.writeString(checkout.resolve("scripts/build"), "#!/usr/bin/env bash\n");
+        Files.writeString(
+                checkout.resolve("scripts/build"), "#!/usr/bin/env bash\n: >\"$0.called\"\n");
         Files.createSymbolicLink(checkout.resolve("man"), Documents.ROOT.resolve("man"));
         for (String dist : List.of("pd-node/server/target/dist", "pdctl/target/dist")) {
             Path lib = Documents.ROOT.resolve(dist).resolve("lib");
@@ -97,6 +96,10 @@ class ReadmeCommandsTest {
                 assertSucceeds(checkout, command);
             }
         }
+        assertTrue(commands.get(0).startsWith("scripts/playground "), commands.get(0));
+        assertTrue(
+                Files.exists(checkout.resolve("scripts/build.called")),
+                "the README's first command must build the project");
     }
 
     /** Checks the files that man would open, so that the test does not need man itself. */

@@ -18,7 +18,6 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.opentest4j.TestAbortedException;
 import org.pdtoolkit.tests.golden.RecordingSet.Scenario;
@@ -27,9 +26,9 @@ import org.pdtoolkit.tests.golden.RecordingSet.Scenario;
  * Replays every recorded scenario against pd-node processes, each on its own cluster.
  *
  * <p>A scenario passes if its cases differ from the recording exactly where {@link Deviations} says
- * so. The recordings contain real timeouts that a busy machine can exceed, so a failed scenario is
- * repeated once after the others have finished. The summary names the repeated scenarios, and the
- * logs of every failed attempt stay in {@code target/golden}.
+ * so. The recordings contain real timeouts that a busy machine can exceed, so a scenario that fails
+ * with a time-out or "not leader" is repeated once after the others have finished. The summary
+ * names the repeated scenarios, and the logs of every failed attempt stay in {@code target/golden}.
  *
  * <p>System properties:
  *
@@ -41,7 +40,6 @@ import org.pdtoolkit.tests.golden.RecordingSet.Scenario;
  *       the repository.
  * </ul>
  */
-@Tag("golden")
 class GoldenTest {
     private static final String SELECTION = System.getProperty("golden", "*");
 
@@ -120,7 +118,7 @@ class GoldenTest {
     private void verify(Replay replay, Replay.Result first) throws Exception {
         Scenario scenario = replay.scenario();
         Replay.Result result = first;
-        if (!first.problems().isEmpty()) {
+        if (first.mayBeRepeated()) {
             for (Future<Replay.Result> attempt : firstAttempts) {
                 attempt.get();
             }

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -14,7 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.pdtoolkit.net.support.TransientErrors;
 import org.pdtoolkit.tests.golden.RecordingSet.Scenario;
 import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.process.Ports;
@@ -52,7 +55,26 @@ record Replay(Scenario scenario, Tools tools, Deviations deviations) {
      * @param problems the failure messages; empty if the attempt passed
      */
     record Result(
-            Map<String, String> differences, Map<String, String> skipped, List<String> problems) {}
+            Map<String, String> differences, Map<String, String> skipped, List<String> problems) {
+        /** The lines of a unified diff that show the recording. */
+        private static final Pattern RECORDED_LINES = Pattern.compile("(?m)^[- ].*$");
+
+        /** The ways in which the players quote the recording within a line. */
+        private static final Pattern RECORDED_VALUES =
+                Pattern.compile("expected .*?(got|observed) |(instead of|does not fit) .*");
+
+        /**
+         * Returns whether the first problem is one of the {@link TransientErrors}. Later cases may
+         * differ in any way as a consequence. An error that only the recording has does not count.
+         */
+        boolean mayBeRepeated() {
+            if (problems.isEmpty()) {
+                return false;
+            }
+            String observed = RECORDED_LINES.matcher(problems.get(0)).replaceAll("");
+            return TransientErrors.matches(RECORDED_VALUES.matcher(observed).replaceAll(""));
+        }
+    }
 
     Result run() throws IOException, InterruptedException {
         Path directory =
@@ -119,7 +141,10 @@ record Replay(Scenario scenario, Tools tools, Deviations deviations) {
         Runtime.getRuntime().addShutdownHook(killOnExit);
         try {
             if (!player.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES)) {
-                System.err.println(scenario + " timed out after " + TIMEOUT_MINUTES + " minutes");
+                Files.writeString(
+                        directory.resolve("player.log"),
+                        "\ntimed out after " + TIMEOUT_MINUTES + " minutes\n",
+                        StandardOpenOption.APPEND);
             }
         } finally {
             kill(player);
@@ -140,7 +165,7 @@ record Replay(Scenario scenario, Tools tools, Deviations deviations) {
         File file = directory.resolve("result.json").toFile();
         if (!file.exists()) {
             problems.add(
-                    "the player failed or timed out:\n"
+                    "the player did not finish:\n"
                             + Files.readString(directory.resolve("player.log")));
             return new Result(differences, skipped, problems);
         }

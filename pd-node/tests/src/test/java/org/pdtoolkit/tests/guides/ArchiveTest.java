@@ -63,7 +63,10 @@ class ArchiveTest {
         assertShipped("scripts/systemd/examples", ".*", "share/pd-toolkit/examples");
         assertShipped("pd-node/dist/monitoring", ".*", "share/pd-toolkit/monitoring");
         assertShipped("pd-node/docs/guides", ".*", "share/doc/pd-toolkit/guides");
+        shell.run("gunzip unpacked/share/man/man?/*.gz");
         assertShipped("man", ".*", "share/man/man?");
+        shell.run("for name in $(ls unpacked/bin); do ls unpacked/share/man/man?/$name.?; done");
+        InstalledManualTest.assertLinksResolve(home.resolve("unpacked/share/doc/pd-toolkit"));
         shell.run("for program in unpacked/bin/*; do $program --help; done");
         assertTrue(
                 shell.run(". unpacked/share/bash-completion/completions/pdctl; complete -p pdctl")
@@ -81,6 +84,16 @@ class ArchiveTest {
                             || notices.contains(":" + library.replace('@', ':') + ")\n  License: "),
                     library + " has no notice");
         }
+    }
+
+    @Test
+    void theDebianPackagePassesLintianAndHasNoDeadLink() throws IOException {
+        Path deb = Files.copy(Packages.deb(), home.resolve("pd-toolkit.deb"));
+
+        Packages.assertPassesLintian(shell, deb);
+
+        shell.run("dpkg-deb --extract pd-toolkit.deb deb");
+        InstalledManualTest.assertLinksResolve(home.resolve("deb/usr/share/doc/pd-toolkit"));
     }
 
     private void assertShipped(String source, String names, String target) throws IOException {
@@ -108,6 +121,10 @@ class ArchiveTest {
         assertTrue(
                 shell.run("cat 'my programs'/lib/systemd/system/pd-node@.service")
                         .contains("\nExecStart=\"" + prefix + "/bin/pd-node\" --config "));
+        assertEquals(
+                1,
+                shell.attempt("grep '^Exec.*/usr/bin/pd' 'my programs'/lib/systemd/system/*")
+                        .exitCode());
 
         // A copy with new file times must work without its archives.
         shell.run("cp -R 'my programs' copy");

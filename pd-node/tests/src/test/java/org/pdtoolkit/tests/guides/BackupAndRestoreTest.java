@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.process.PdEndpoints;
@@ -20,7 +20,6 @@ import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
 
 /** Backs up a cluster, uses more ids and splits regions, loses all members, and restores. */
-@Tag("long")
 class BackupAndRestoreTest {
     /** More than one batch of the id allocator, so that the snapshot's limit is outdated. */
     private static final int IDS = 2_500;
@@ -36,6 +35,7 @@ class BackupAndRestoreTest {
             assertTrue(guide.run("Back up every hour").contains(".snapshot"));
             assertFailedWriteLeavesTheOldFile(host);
             assertRetention(host);
+            assertAnotherClusterFailsAndDeletesNothing(host);
 
             long lastId = allocateIds(host, IDS);
             split(host);
@@ -61,6 +61,7 @@ class BackupAndRestoreTest {
             assertTrue(
                     added.size() >= 4 && added.stream().allMatch(id -> id > firstId),
                     added::toString);
+            assertEarlierHistoryIsKept(host);
             assertEquals("[]", guide.run("Restore", 4).strip().replace("null", "[]"));
             guide.assertAllRan();
         }
@@ -78,17 +79,47 @@ class BackupAndRestoreTest {
         assertFalse(host.run("ls -A").contains(".part"));
     }
 
-    /** Keeps the new file although another sorts later, and deletes no file with another name. */
+    /**
+     * Keeps the new file although another sorts later, and deletes no file that has another name or
+     * cannot be read.
+     */
     private static void assertRetention(GuideHost host) {
         host.run(
-                "mkdir 'a b' && cd 'a b' && touch"
-                        + " pd-{2001,2002,2999}0101T000000Z.snapshot pd-mine.snapshot && touch -d"
-                        + " yesterday .pdctl-1.part && cd .. && pd-backup --keep 2 'a b'");
-        List<String> left = host.run("LC_ALL=C ls -A 'a b'").lines().toList();
+                "mkdir 'a b' && cd 'a b' && touch pd-20000101T000000Z.snapshot pd-mine.snapshot &&"
+                        + " for year in 2001 2999; do cp ../pd.snapshot"
+                        + " pd-${year}0101T000000Z.snapshot; done && touch -d yesterday"
+                        + " .pdctl-1.part && cd .. && pd-backup --keep 2 'a b'");
+        List<String> left = new ArrayList<>(host.run("LC_ALL=C ls -A 'a b'").lines().toList());
+        String saved = left.remove(2);
         assertEquals(
-                List.of("pd-29990101T000000Z.snapshot", "pd-mine.snapshot"),
-                left.subList(1, left.size()));
-        assertTrue(host.run("pd-node snapshot status 'a b'/" + left.get(0)).contains("HASH"));
+                List.of(
+                        ".pd-backup.index",
+                        "pd-20000101T000000Z.snapshot",
+                        "pd-29990101T000000Z.snapshot",
+                        "pd-mine.snapshot"),
+                left);
+        assertTrue(host.run("pd-node snapshot status 'a b'/" + saved).contains("HASH"));
+    }
+
+    /** The other cluster is what a member becomes if it starts after losing its disk. */
+    private static void assertAnotherClusterFailsAndDeletesNothing(GuideHost host) {
+        GuideHost.Result result =
+                host.attempt(
+                        "mkdir mixed; cp pd.snapshot mixed/pd-20010101T000000Z.snapshot;"
+                                + " pd-node --data-dir empty --client-urls http://10.0.1.14:2379"
+                                + " --peer-urls http://10.0.1.14:2380 > empty.log 2>&1 &"
+                                + " trap \"kill $!; wait\" EXIT; export PD_ADDR=10.0.1.14:2379;"
+                                + " pdctl wait ready; pd-backup --keep 1 mixed");
+        assertEquals(1, result.exitCode(), result.output());
+        assertTrue(result.output().contains("holds 1 of another cluster"), result.output());
+        assertEquals(2, host.run("ls mixed").lines().count());
+    }
+
+    private static void assertEarlierHistoryIsKept(GuideHost host) {
+        List<String> before = host.run("ls 'a b'").lines().toList();
+        String output = host.run("pd-backup --keep 1 'a b' 2>&1");
+        assertTrue(output.contains("kept 2 from before a restore"), output);
+        assertTrue(host.run("ls 'a b'").lines().toList().containsAll(before));
     }
 
     private static void assertQuorumIsRequired(GuideHost host) {

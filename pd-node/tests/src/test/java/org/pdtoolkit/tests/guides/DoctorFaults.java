@@ -108,7 +108,8 @@ abstract class DoctorFaults {
             scheduler add evict-leader-scheduler STORE    | evictions  | leaders off store STORE
             scheduler add grant-leader-scheduler STORE    | evictions  | leaders to store STORE
             maintenance set upgrade "it's $(over)"        | maintenance | it's $(over)
-            /checker/rule {"delay":3600}                  | scheduling | rule checker is paused
+            /checker/rule {"delay":3600}                  | scheduling | checker is paused until
+            /config?ttlSecond=900 {"schedule.leader-schedule-limit":0} | scheduling | temporarily 0
             /admin/cluster/markers/snapshot-recovering {} | maintenance | snapshot-recovering
             /admin/cluster/markers/pitr-restore-mode {}   | maintenance | pitr-restore-mode
             /config/schedule {"store-limit":{"STORE":{"add-peer":15,"remove-peer":0}}} \
@@ -162,7 +163,10 @@ abstract class DoctorFaults {
     @Test
     void tooFewStoresForTheReplicas() {
         lab.pdctl("config set max-replicas 5");
-        assertAdvises(doctor.find("replicas warning", "too few stores"), "lower the replica count");
+        // While PD still adds a fourth peer, doctor reports only the number of stores.
+        Problem problem = doctor.find("replicas warning", "PD cannot repair them");
+        assertTrue(problem.finding().contains("too few stores"), problem::toString);
+        assertAdvises(problem, "lower the replica count");
         lab.pdctl("config set max-replicas 3");
     }
 

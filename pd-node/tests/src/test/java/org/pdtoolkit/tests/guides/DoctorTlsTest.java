@@ -1,11 +1,9 @@
 package org.pdtoolkit.tests.guides;
 
 import java.time.Duration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the faults under mutual TLS, and adds those of certificates. */
-@Tag("long")
 class DoctorTlsTest extends DoctorFaults {
     @Override
     boolean tls() {

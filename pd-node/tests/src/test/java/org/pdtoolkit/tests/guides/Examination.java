@@ -16,6 +16,9 @@ final class Examination {
     /** The checks that judge the machine on which the test runs. */
     private static final Set<String> OF_THE_MACHINE = Set.of("disk", "swap");
 
+    /** The host's stores have zones that no rule uses, which these checks always report. */
+    private static final Set<String> OF_THE_ZONES = Set.of("tolerance", "labels");
+
     private static final long PAUSE_NANOS = 300_000_000;
 
     private final FaultyHost lab;
@@ -56,7 +59,9 @@ final class Examination {
         assertEquals(failed ? 9 : 0, output.exitCode(), output::toString);
         problems.removeIf(
                 problem ->
-                        problem.verdict().equals("ok") || OF_THE_MACHINE.contains(problem.check()));
+                        problem.verdict().equals("ok")
+                                || OF_THE_MACHINE.contains(problem.check())
+                                || OF_THE_ZONES.contains(problem.check()));
         return problems;
     }
 

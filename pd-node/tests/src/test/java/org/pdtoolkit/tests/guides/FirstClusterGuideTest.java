@@ -26,7 +26,7 @@ class FirstClusterGuideTest {
     private static final String SIMULATOR =
             """
             [[ $1 == --pd-endpoints && $* == *tikv3 ]] || exit 0
-            exec pd-node stores --pd "$2" --stores 3 --heartbeat 1
+            exec pd-node stores --pd "$2" --stores 3 --heartbeat 1 --region-heartbeat 1
             """;
 
     @Test

@@ -202,13 +202,17 @@ public final class GuideHost implements AutoCloseable {
     }
 
     /**
-     * Starts simulated stores with a heartbeat every second, and waits until they have joined.
+     * Starts simulated stores with store and region heartbeats every second, and waits until they
+     * have joined.
      *
      * @param flags further arguments of {@code pd-node stores}
      */
     public NodeProcess startStores(String... flags) {
         List<String> arguments = new ArrayList<>(List.of("stores", "--heartbeat=1"));
         arguments.add("--dir=" + directory.resolve("run"));
+        if (Stream.of(flags).noneMatch(flag -> flag.startsWith("--region-heartbeat"))) {
+            arguments.add("--region-heartbeat=1");
+        }
         if (Stream.of(flags).noneMatch(flag -> flag.startsWith("--pd"))) {
             arguments.add("--pd=" + String.join(",", clientUrls()));
         }

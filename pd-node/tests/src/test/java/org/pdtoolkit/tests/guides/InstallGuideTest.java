@@ -19,6 +19,7 @@ class InstallGuideTest {
     private static final String BUILD = "Build the packages";
     private static final String DEB = "From the Debian package";
     private static final String ARCHIVE = "From the archive";
+    private static final String PREFIX = "Another prefix";
     private static final String CLONE = "From a clone";
     private static final String NEW_JAVA = "After a change of Java";
     private static final String PURGE = "Remove the Debian package";
@@ -49,7 +50,7 @@ class InstallGuideTest {
         try (GuideHost host = new GuideHost(directory.resolve("host"))) {
             guide = host.guide("install.md");
         }
-        guide.assertAllRan(BUILD, DEB, ARCHIVE, CLONE, NEW_JAVA, PURGE, UNINSTALL);
+        guide.assertAllRan(BUILD, DEB, ARCHIVE, PREFIX, CLONE, NEW_JAVA, PURGE, UNINSTALL);
     }
 
     private String commands(String heading) {
@@ -134,7 +135,30 @@ class InstallGuideTest {
             Packages.assertArchivesAreMapped(
                     system.run(Packages.mainClassSources("/usr/local/bin")));
 
-            system.run(commands(UNINSTALL));
+            system.run(guide.blocks(UNINSTALL, "sh").get(0));
+            assertEquals(before, system.run(files));
+        }
+    }
+
+    @Test
+    void anotherPrefixServesSystemdAndSudoAndIsRemoved() throws IOException {
+        try (ScratchSystem system = new ScratchSystem(directory)) {
+            String files = "find /usr/local/{bin,lib,share} /opt ! -type d | sort | cksum";
+            String before = system.run(files);
+
+            // The real systemctl only edits files in a system that has not booted.
+            String output = system.run("unset -f systemctl\n" + commands(PREFIX));
+
+            assertTrue(output.contains("see '" + PREFIX + "'"), output);
+            assertTrue(output.contains("Version: v" + Packages.VERSION), output);
+            String units = " pd-node@pd1.service pd-backup.timer";
+            system.run("command systemctl enable" + units + "; command systemctl disable" + units);
+            assertEquals(
+                    "", system.run("systemd-analyze verify --man=no pd-backup.service" + units));
+            system.run("for name in $(ls /opt/pd/bin); do sudo -u pd-node $name --help; done");
+            system.run("test -s /usr/local/share/man/man8/pd-node.8.gz");
+
+            system.run(guide.blocks(UNINSTALL, "sh").get(1));
             assertEquals(before, system.run(files));
         }
     }
@@ -148,7 +172,7 @@ class InstallGuideTest {
         shell.run("cd 'a clone'\n" + commands(CLONE) + commands(BUILD));
         shell.run("tar -xzf 'a clone'/pd-node/dist/target/pd-toolkit-*.tar.gz");
         String depends = shell.run("dpkg-deb --field 'a clone'/pd-node/dist/target/*.deb Depends");
-        shell.run("rm -rf 'a clone'");
+        shell.run("mv 'a clone'/pd-node/dist/target/*.deb runtime.deb; rm -rf 'a clone'");
 
         Path local = directory.resolve(".local");
         Packages.assertArchivesAreMapped(shell.run(Packages.mainClassSources(local + "/bin")));
@@ -164,5 +188,6 @@ class InstallGuideTest {
         noJava.run("rm -r .local/state; pd-toolkit-*/install --prefix ~/.local");
         Packages.assertArchivesAreMapped(noJava.run(Packages.mainClassSources(local + "/bin")));
         Packages.assertRunsACluster(noJava, local, Ports.free(22));
+        Packages.assertPassesLintian(shell, directory.resolve("runtime.deb"));
     }
 }

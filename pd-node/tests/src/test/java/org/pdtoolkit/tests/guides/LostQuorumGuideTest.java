@@ -15,12 +15,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the guide, and the commands that {@code pdctl recover} prints, exactly as they appear. */
-@Tag("long")
 class LostQuorumGuideTest {
     private static final String PD_QUORUM = "PD has lost its quorum";
     private static final String REGIONS = "Regions have lost their quorum";
@@ -55,6 +53,7 @@ class LostQuorumGuideTest {
         repairDamagedMember(guide);
         recoverRegions(guide);
         recoverPdQuorum(guide);
+        rescueFromEmptyCluster(guide);
         restore(guide);
         guide.assertAllRan();
     }
@@ -99,6 +98,22 @@ class LostQuorumGuideTest {
         assertEquals("", host.run("cat /etc/pd-node/pd1.env"));
         assertTrue(timestamp() > before);
         guide.run(PD_QUORUM, 2);
+    }
+
+    private void rescueFromEmptyCluster(Guide guide) {
+        host.run(
+                """
+                systemctl kill 'pd-node@*'
+                rm -r /var/lib/pd-node/pd2 /var/lib/pd-node/pd3
+                printf 'pd-node@pd%s\\n' 2 3 | xargs -P 2 -n 1 systemctl start
+                """);
+        host.await("(pdctl recover || true) | grep 'No store has ever joined'");
+        host.run("systemctl start pd-node@pd1");
+        host.await("(pdctl recover || true) | grep 'The serving cluster is new'");
+        String first = guide.run("Members of different histories");
+        String forced = host.attempt(commands(first, "otherwise")).output();
+        assertContains("Make pd1 the only member", forced);
+        assertContains("Every region has a quorum", follow(forced));
     }
 
     private void restore(Guide guide) {
@@ -154,7 +169,6 @@ class LostQuorumGuideTest {
     private String follow(String first) {
         String plan = first;
         for (int round = 0; round < ROUNDS_MAX && !plan.contains(HEALTHY); round++) {
-
             assertFalse(commands(plan, "next").isEmpty(), plan);
             host.run(commands(plan, "next"));
             plan = host.attempt(commands(plan, "check")).output();

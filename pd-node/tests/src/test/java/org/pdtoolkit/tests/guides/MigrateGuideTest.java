@@ -14,7 +14,6 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,11 +27,14 @@ import org.pdtoolkit.tests.process.Ports;
  *
  * <p>The environment variables {@code PD_SERVER} and {@code ETCDUTL} are the absolute paths of
  * those programs. {@code -Dmigrate.pause-ms} (45000, the lease) is the longest pause that passes.
+ * {@code -Dmigrate.regions} (12) is the number of regions. As with TiKV, an idle region reports
+ * only once a minute, so a move passes only if it carries the routes.
  */
-@Tag("long")
 @Timeout(1_800)
 class MigrateGuideTest {
     private static final long PAUSE_MILLIS_MAX = Long.getLong("migrate.pause-ms", 45_000);
+    private static final String ALL_ROUTED = "every key has a region with a leader";
+    private static final int REGIONS = Integer.getInteger("migrate.regions", 12);
 
     /** Starts a member with the flags of TiUP's run_pd.sh. */
     private static final String RUN_SCRIPT =
@@ -50,6 +52,10 @@ class MigrateGuideTest {
             """
             #!/usr/bin/env bash
             set -eu
+            if [[ $* == "cluster display tidb -R pd" ]]; then
+                sed -n 's|^client=.*//\\(.*\\) peer.*|\\1 pd|p' "$GUIDE_HOST"/home/deploy/*/member
+                exit
+            fi
             test "$1 $2 $3 ${*:5}" = "cluster patch tidb -R pd --offline --overwrite --yes"
             for bin in "$GUIDE_HOST"/home/deploy/*/bin; do
                 tar --no-same-owner -zxf "$4" -C "$bin"
@@ -70,9 +76,9 @@ class MigrateGuideTest {
             """
             pdctl config set leader-schedule-limit 7
             pdctl config set location-labels zone,host
-            pdctl store weight 2 2 3
-            pdctl store limit 3 42
-            pdctl scheduler add evict-leader-scheduler 4
+            pdctl store weight %s 2 3
+            pdctl store limit %s 42
+            pdctl scheduler add evict-leader-scheduler %s
             pdctl config placement-rules rule-group set app 5 true
             pdctl keyspace create shop
             pdctl member leader_priority pd1 -1
@@ -82,6 +88,8 @@ class MigrateGuideTest {
             """
             pd-node certs init tls --client admin \\
                 --member pd1=10.0.1.11 --member pd2=10.0.1.12 --member pd3=10.0.1.13
+            pd-node certs add tls --server tikv1=10.0.1.21
+            export PDCTL_TIMEOUT=30s
             CA_PATH=$PWD/tls/ca.pem CERT_PATH=$PWD/tls/admin.pem KEY_PATH=$PWD/tls/admin-key.pem
             """;
 
@@ -91,7 +99,29 @@ class MigrateGuideTest {
             cacert-path = "%1$s/ca.pem"
             cert-path = "%1$s/pd%2$d.pem"
             key-path = "%1$s/pd%2$d-key.pem"
-            cert-allowed-cn = ["pd1", "pd2", "pd3", "admin"]
+            cert-allowed-cn = ["pd1", "pd2", "pd3", "admin", "tikv1"]
+            """;
+
+    /** Turns on roles in the configuration files that the rehearsal has written. */
+    private static final String ROLES =
+            """
+            for n in 1 2 3; do
+                printf '%s\\n' 'security.roles.admin = ["cert:admin"]' \\
+                    'security.roles.store = ["cert:tikv1"]' \\
+                    'security.roles.member = ["cert:pd1", "cert:pd2", "cert:pd3"]' \\
+                    >>/etc/pd-node/pd$n.toml
+            done
+            """;
+
+    /** Starts the members of an interrupted move, and stops two once they have had a leader. */
+    private static final String ELECT =
+            """
+            . ./migrate.sh
+            read -r _ _ target token <"$work/phase"
+            migration_lock=9
+            each start_unit "$target" "$token"
+            pdctl wait ready --members 3 --limit 4m
+            some '1 2' stop_unit "$target"
             """;
 
     private final String pdServer = System.getenv().getOrDefault("PD_SERVER", "");
@@ -108,6 +138,11 @@ class MigrateGuideTest {
                 "set PD_SERVER and ETCDUTL to the paths of pd-server and etcdutl");
         host = new GuideHost(directory);
         host.install("etcdutl", "#!/usr/bin/env bash\nexec '" + etcdutl + "' \"$@\"\n");
+        if (REGIONS > 1_000) {
+            // The JVM flags of the tests allow a heap of only 256 MiB.
+            Path launcher = GuideHost.ROOT.resolve("scripts/pd-node");
+            host.install("pd-node", "#!/usr/bin/env bash\nexec '" + launcher + "' \"$@\"\n");
+        }
     }
 
     @AfterEach
@@ -122,7 +157,7 @@ class MigrateGuideTest {
         List<String> urls = startPd("pd-server@pd%d", 0);
         NodeProcess stores = startStores(urls);
         Guide guide = host.guide("migrate.md");
-        try (MigrationLoad load = new MigrationLoad(urls, tls)) {
+        try (MigrationLoad load = startLoad(urls)) {
             assertTrue(guide.run("Check the cluster").contains("TiDB Dashboard"));
             guide.run("Plan for systemd");
             host.run("bash migrate.sh rehearse");
@@ -139,7 +174,7 @@ class MigrateGuideTest {
     }
 
     @Test
-    void movesAndGoesBackUnderMutualTls() {
+    void movesAndGoesBackUnderMutualTlsWithRoles() {
         host.run(CERTIFICATES);
         tls =
                 Optional.of(
@@ -154,9 +189,10 @@ class MigrateGuideTest {
         guide.run("Plan for systemd");
         // The script must not depend on the environment in which it was planned.
         host.run("env -u CA_PATH -u CERT_PATH -u KEY_PATH bash migrate.sh rehearse");
+        host.run(ROLES);
         host.run("pd-node certs add tls --client stranger");
         assertOnlyAllowedNamesConnect();
-        try (MigrationLoad load = new MigrationLoad(urls, tls)) {
+        try (MigrationLoad load = startLoad(urls)) {
             moveAndGoBack(guide, load, stores, this::assertOnlyAllowedNamesConnect);
         }
     }
@@ -179,7 +215,7 @@ class MigrateGuideTest {
                         + " pd-toolkit-tiup.tar.gz pd-server");
         Guide guide = host.guide("migrate.md");
         guide.run("Plan for TiUP");
-        try (MigrationLoad load = new MigrationLoad(urls, tls)) {
+        try (MigrationLoad load = startLoad(urls)) {
             // Copying pd3's new data fails, after all members have stopped and lost their data.
             host.install(
                     "tar",
@@ -194,6 +230,40 @@ class MigrateGuideTest {
             moveAndGoBack(guide, load, stores, () -> {});
         }
         guide.assertAllRan("Check the cluster", "Plan for systemd");
+    }
+
+    @Test
+    void discardsNewMembersOnlyIfTheirDataShowsNoLeader() {
+        startStores(startPd("pd-server@pd%d", 0));
+        host.guide("migrate.md").run("Plan for systemd");
+        host.run("export MIGRATE_SSH=failing-ssh");
+        for (String command : List.of("move", "back")) {
+            // Only the first new member starts, so it never wins an election.
+            failStarts(true);
+            assertEquals(1, host.attempt("bash migrate.sh " + command).exitCode());
+            failStarts(false);
+            String output = host.run("bash migrate.sh discard");
+            assertTrue(output.contains("serves the cluster again"), output);
+
+            // All new members start and elect a leader, unnoticed by the script. Two then stop.
+            failStarts(true);
+            assertEquals(1, host.attempt("bash migrate.sh " + command).exitCode());
+            failStarts(false);
+            host.write("elect.sh", ELECT);
+            host.run("bash elect.sh");
+            GuideHost.Result refused = host.attempt("bash migrate.sh discard");
+            assertEquals(1, refused.exitCode(), refused.output());
+            assertTrue(refused.output().contains("entries from the leader"), refused.output());
+            host.run("bash migrate.sh " + command);
+        }
+    }
+
+    /** Decides whether the connections that would start pd2 and pd3 fail. */
+    private void failStarts(boolean fail) {
+        String filter = "[[ ${2##*$'\\n'} != *migrate:\\ pd[23]:*host_activate* ]] || exit 255\n";
+        host.install(
+                "failing-ssh",
+                "#!/usr/bin/env bash\n" + (fail ? filter : "") + "exec ssh \"$@\"\n");
     }
 
     @Test
@@ -225,7 +295,11 @@ class MigrateGuideTest {
         between.run();
         assertTrue(host.run("bash migrate.sh move").contains("nothing more to do"));
         // The way back must carry what changed on pd-node.
+        // No region is split until the stores have reported, which takes a minute.
+        host.run("pdctl config set keyspace.wait-region-split false");
         host.run("pdctl config set region-schedule-limit 99; pdctl keyspace create later");
+        host.run("pdctl config set keyspace.wait-region-split true");
+        moveLeaderOffPd1();
         long turn = System.nanoTime();
         System.out.println(guide.run("Go back"));
         assertServing("pd-server", load);
@@ -244,25 +318,26 @@ class MigrateGuideTest {
             String move, MigrationLoad load, long fromNanos, long untilNanos) {
         long timestamps = load.timestampPauseMillis(fromNanos, untilNanos);
         long writes = load.writePauseMillis(fromNanos, untilNanos);
+        long routes = load.routePauseMillis(fromNanos, untilNanos);
         String text =
                 String.format(
                         Locale.ROOT,
-                        "pause of the move %s: timestamps %d ms, writes %d ms (target"
-                                + " 10000 ms; load average %.1f)",
+                        "pause of the move %s with %d regions: timestamps %d ms, writes %d ms,"
+                                + " routes %d ms (target 10000 ms; load average %.1f)",
                         move,
+                        REGIONS,
                         timestamps,
                         writes,
+                        routes,
                         ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
         System.out.println(text);
-        assertTrue(Math.max(timestamps, writes) <= PAUSE_MILLIS_MAX, text);
+        assertTrue(Math.max(routes, Math.max(timestamps, writes)) <= PAUSE_MILLIS_MAX, text);
     }
 
     private void assertServing(String program, MigrationLoad load) {
         load.awaitProgress();
         assertTrue(host.await("pdctl migrate leader").startsWith(program + " "));
-        host.await(
-                "test $(pdctl region --jq '[.regions[] | select(.leader.id > 0)] |"
-                        + " length') -ge 12");
+        assertTrue(host.run("pdctl migrate check").contains(ALL_ROUTED));
         host.await(
                 "test $(pdctl store --jq '[.stores[] | select(.store.state_name =="
                         + " \"Up\")] | length') = 4");
@@ -307,19 +382,40 @@ class MigrateGuideTest {
         }
         host.run(start.toString());
         host.await("pdctl wait ready --members 3");
+        moveLeaderOffPd1();
         return urls;
     }
 
+    /** Otherwise pd1's low priority would change the leader a minute later, during a move. */
+    private void moveLeaderOffPd1() {
+        host.await(
+                "[[ $(pdctl migrate leader -o raw) == *' 'pd[23]' '* ]]"
+                        + " || { pdctl member leader transfer pd2; false; }");
+    }
+
+    private MigrationLoad startLoad(List<String> urls) {
+        host.await("pdctl migrate check | grep -F '" + ALL_ROUTED + "'");
+        host.await(
+                "pdctl region -o raw | grep -o '\"start_key\": *\"[0-9A-F]*' | cut -d'\"' -f4"
+                        + " | sort >keys; test $(wc -l <keys) -ge "
+                        + REGIONS);
+        return new MigrationLoad(urls, tls, host.run("cat keys").lines().toList());
+    }
+
     private NodeProcess startStores(List<String> urls) {
-        List<String> flags = new ArrayList<>(List.of("--stores=4", "--regions=12"));
+        List<String> flags =
+                new ArrayList<>(
+                        List.of("--stores=4", "--regions=" + REGIONS, "--region-heartbeat=60"));
         flags.add("--pd=" + String.join(",", urls));
         if (tls.isPresent()) {
             flags.add("--cacert=" + tls.get().authority().orElseThrow());
-            flags.add("--cert=" + tls.get().certificate());
-            flags.add("--key=" + tls.get().key());
+            flags.add("--cert=" + host.path("tls/tikv1.pem"));
+            flags.add("--key=" + host.path("tls/tikv1-key.pem"));
         }
         NodeProcess stores = host.startStores(flags.toArray(String[]::new));
-        CHANGES.lines().forEach(host::await);
+        // The ids start at 1001 if the leader has changed.
+        String ids = host.await("pdctl store --jq '.stores[].store.id' | sort -n | tail -n 3");
+        CHANGES.formatted(ids.lines().toArray()).lines().forEach(host::await);
         return stores;
     }
 }

@@ -42,12 +42,14 @@ import org.pdtoolkit.wire.etcdserverpb.WatchResponse;
 import org.pdtoolkit.wire.mvccpb.Event;
 import org.pdtoolkit.wire.mvccpb.KeyValue;
 import org.pdtoolkit.wire.pdpb.AllocIDRequest;
+import org.pdtoolkit.wire.pdpb.GetRegionRequest;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
 
 /**
  * The clients that run through a migration: timestamps, ids, bank transfers as etcd transactions, a
- * watch and a lease. Each retries on the next member, as etcd's and PD's clients do.
+ * watch, a lease, and a new client that looks up routes. Each retries on the next member, as etcd's
+ * and PD's clients do.
  *
  * <p>Every transfer also increments a sequence key. A lost transfer would therefore make a later
  * one repeat its number, and a missed event would leave a gap in the numbers that the watch sees.
@@ -57,6 +59,7 @@ final class MigrationLoad implements AutoCloseable {
     private static final int BALANCE = 1_000;
     private static final int LEASE_SECONDS = 45;
     private static final int CALL_SECONDS = 1;
+    private static final int SAMPLE_KEYS = 12;
     private static final ByteString SEQUENCE = ByteString.copyFromUtf8("/bank/sequence");
     private static final ByteString SESSION = ByteString.copyFromUtf8("/session");
 
@@ -74,13 +77,21 @@ final class MigrationLoad implements AutoCloseable {
     private final Queue<Long> acknowledged = new ConcurrentLinkedQueue<>();
     private final Queue<Long> watched = new ConcurrentLinkedQueue<>();
     private final List<Long> commitNanos = new CopyOnWriteArrayList<>();
+    private final List<Long> routedNanos = new CopyOnWriteArrayList<>();
+    private final List<ByteString> sampleKeys = new ArrayList<>();
     private final AtomicLong lastId = new AtomicLong();
     private final AtomicLong renewals = new AtomicLong();
     private final Random random = new Random(1);
     private volatile long watchedRevision;
     private volatile boolean running = true;
 
-    MigrationLoad(List<String> urls, Optional<TlsFiles> tls) {
+    /** The start keys are those of all regions, in hex. */
+    MigrationLoad(List<String> urls, Optional<TlsFiles> tls, List<String> startKeys) {
+        for (int i = 0; i < SAMPLE_KEYS; i++) {
+            sampleKeys.add(
+                    ByteString.fromHex(
+                            startKeys.get(i * (startKeys.size() - 1) / (SAMPLE_KEYS - 1))));
+        }
         endpoints = new PdEndpoints(urls, tls);
         LocalCluster.await("a cluster id", GuideHost.PATIENCE, () -> endpoints.clusterId() != 0);
         header = RequestHeader.newBuilder().setClusterId(endpoints.clusterId()).build();
@@ -101,6 +112,7 @@ final class MigrationLoad implements AutoCloseable {
             repeat(member, 50, this::transfer);
         }
         repeat(0, 50, this::allocateId);
+        repeat(0, 50, this::route);
         repeat(1, 50, this::watch);
         repeat(2, 1_000, this::renew);
     }
@@ -195,6 +207,23 @@ final class MigrationLoad implements AutoCloseable {
         assertTrue(id > lastId.getAndSet(id), "the id " + id + " did not go up");
     }
 
+    /** Looks up keys from the first to the last region, like a client without cached routes. */
+    private void route(ManagedChannel channel) throws TimeoutException {
+        for (ByteString key : sampleKeys) {
+            GetRegionRequest request =
+                    GetRegionRequest.newBuilder().setHeader(header).setRegionKey(key).build();
+            if (PDGrpc.newBlockingStub(channel)
+                            .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
+                            .getRegion(request)
+                            .getLeader()
+                            .getId()
+                    == 0) {
+                throw new TimeoutException("no route");
+            }
+        }
+        routedNanos.add(System.nanoTime());
+    }
+
     /** Resumes the watch after the last event, and follows it until the connection fails. */
     private void watch(ManagedChannel channel) throws StatusException, InterruptedException {
         BlockingClientCall<WatchRequest, WatchResponse> call =
@@ -236,6 +265,7 @@ final class MigrationLoad implements AutoCloseable {
         int transfers = acknowledged.size();
         long id = lastId.get();
         long renewed = renewals.get();
+        int routed = routedNanos.size();
         LocalCluster.await(
                 "progress of all clients",
                 GuideHost.PATIENCE,
@@ -244,6 +274,7 @@ final class MigrationLoad implements AutoCloseable {
                     return acknowledged.size() > transfers + 20
                             && watched.size() > transfers + 20
                             && lastId.get() > id
+                            && routedNanos.size() > routed
                             && renewals.get() > renewed;
                 });
         TsoClient.awaitMore(List.of(timestamps), 20, GuideHost.PATIENCE);
@@ -279,7 +310,16 @@ final class MigrationLoad implements AutoCloseable {
 
     /** Returns the longest time without a committed transfer in an interval. */
     long writePauseMillis(long fromNanos, long untilNanos) {
-        List<Long> times = commitNanos.stream().sorted().toList();
+        return longestGapMillis(commitNanos, fromNanos, untilNanos);
+    }
+
+    /** Returns the longest time in an interval during which a new client lacked a route. */
+    long routePauseMillis(long fromNanos, long untilNanos) {
+        return longestGapMillis(routedNanos, fromNanos, untilNanos);
+    }
+
+    private static long longestGapMillis(List<Long> nanos, long fromNanos, long untilNanos) {
+        List<Long> times = nanos.stream().sorted().toList();
         long longest = 0;
         for (int i = 1; i < times.size(); i++) {
             if (times.get(i) > fromNanos && times.get(i - 1) < untilNanos) {

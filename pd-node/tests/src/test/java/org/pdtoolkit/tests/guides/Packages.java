@@ -36,13 +36,19 @@ final class Packages {
     }
 
     static Path deb() {
-        return built("pd-toolkit_" + VERSION.replace("-SNAPSHOT", "~snapshot") + "_all.deb");
+        return built("pd-toolkit_" + VERSION + "_all.deb");
     }
 
     private static Path built(String name) {
         Path file = GuideHost.ROOT.resolve("pd-node/dist/target").resolve(name);
         assumeTrue(Files.exists(file), name + " is not built; run scripts/package");
         return file;
+    }
+
+    /** Checks that every error and warning of lintian has an override. */
+    static void assertPassesLintian(Shell shell, Path deb) {
+        assumeTrue(shell.succeeds("command -v lintian"), "lintian is not installed");
+        shell.run("lintian --no-cfg --fail-on error,warning '" + deb + "'");
     }
 
     /** Returns a script that prints where the JVM finds the main class of each program. */

@@ -4,12 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replaces a failed member and then a healthy one, and tries the changes that PD must refuse. */
-@Tag("long")
 class ReplaceAMemberTest {
     private static final String FAILED = "Replace a failed member";
     private static final String TIMING = "election-interval = \"3s\"\nlease = 20\n";

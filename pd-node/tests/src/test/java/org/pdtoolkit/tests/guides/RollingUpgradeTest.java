@@ -28,7 +28,9 @@ import org.pdtoolkit.tests.process.TsoClient;
  */
 @Tag("long")
 class RollingUpgradeTest {
-    private static final String RELEASE = "79709c9";
+    /** The commit of the previous release, 0.3.0. */
+    private static final String RELEASE = "f949d81";
+
     private static final String LEADER_CHANGES = "pdctl member history -o raw --jq '.[].cause'";
 
     /**

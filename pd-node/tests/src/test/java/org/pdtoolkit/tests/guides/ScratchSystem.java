@@ -53,7 +53,7 @@ final class ScratchSystem implements AutoCloseable {
             unset JAVA_HOME TMPDIR
             export PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/root
             export PD_ADDR=http://10.0.1.11:2379,http://10.0.1.12:2379,http://10.0.1.13:2379
-            sudo() { "$@"; }
+            sudo() { if [[ $1 == -u ]]; then runuser -u "$2" -- "${@:3}"; else "$@"; fi; }
             systemctl() {
                 GUIDE_HOST=/stand-ins GUIDE_UNITS=/usr/lib/systemd/system runuser -u \\
                     "$(sed -n 's/^User=//p' /usr/lib/systemd/system/pd-node@.service)" -- \\

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -13,7 +12,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the upgrade guide under mutual TLS, with one release. {@link RollingUpgradeTest} starts from
  * an older one.
  */
-@Tag("long")
 class UpgradeTest {
     private static final String PIDS =
             "for n in 1 2 3; do cat \"$GUIDE_HOST\"/run/pd-node@pd$n.service.pid; echo; done";
@@ -41,12 +39,24 @@ class UpgradeTest {
 
             host.run("systemctl stop pd-node@pd2");
             host.await("pdctl member history --jq '.[0].previous_leader' | grep pd2");
-            assertEquals(
-                    "stopped\n",
-                    host.await("pdctl member history -o raw --jq '.[0].cause' 2>/dev/null"));
             assertFails(host, "", 7, "pd2 is not healthy");
             host.run("pdctl member delete name pd2");
             assertFails(host, "", 7, "it needs 3 voters, and the cluster has 2");
+        }
+    }
+
+    @Test
+    void aCleanStopOfTheLeaderIsRecordedAsSuch(@TempDir Path directory) {
+        try (GuideHost host = new GuideHost(directory)) {
+            startWithMutualTls(host);
+            host.run("pdctl member leader transfer pd1; pdctl member leader transfer pd2");
+
+            host.run("systemctl stop pd-node@pd2");
+
+            host.await("pdctl member history --jq '.[0].previous_leader' | grep pd2");
+            assertEquals(
+                    "stopped\n",
+                    host.await("pdctl member history -o raw --jq '.[0].cause' 2>/dev/null"));
         }
     }
 

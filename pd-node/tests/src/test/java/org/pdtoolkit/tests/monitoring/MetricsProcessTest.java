@@ -52,6 +52,7 @@ class MetricsProcessTest {
     /** Families without series in this cluster. Other tests move them. */
     private static final Set<String> ABSENT =
             Set.of(
+                    "pd_gc_lag_seconds",
                     "pd_internal_errors_total",
                     "pd_tls_certificate_expiry_timestamp_seconds",
                     "resource_manager_resource_unit_active_request_unit_sum");
@@ -141,7 +142,8 @@ class MetricsProcessTest {
                             "--pd=" + url(0),
                             "--stores=4",
                             "--regions=400",
-                            "--heartbeat=1");
+                            "--heartbeat=1",
+                            "--region-heartbeat=1");
             String to = "{To=\"" + Long.toHexString(id) + "\"}";
             long own =
                     etcd.kv()

@@ -34,6 +34,7 @@ final class MonitoringFiles {
                         .map(
                                 query ->
                                         query.replace("$__rate_interval", "1m")
+                                                .replace("$job", "pd")
                                                 .replace("$cluster", "main"))
                         .toList();
     }

@@ -7,12 +7,16 @@ import static org.pdtoolkit.tests.monitoring.MonitoringFiles.promtool;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tools.certs.CertsCommand;
@@ -46,6 +50,66 @@ class MonitoringFilesTest {
                     alert.toString());
         }
         assertTrue(promtool("test", "rules", tests.toString()).contains("SUCCESS"));
+    }
+
+    /**
+     * Repeats the unit tests with the series of three more clusters, which must alert separately.
+     */
+    @Test
+    @Tag("slow")
+    void everyAlertFiresOncePerClusterAlsoUnderTidbOperator() throws Exception {
+        YAMLMapper yaml = new YAMLMapper();
+        JsonNode suite = yaml.readTree(FOLDER.resolve("alerts-test.yml").toFile());
+        List<String> clusters =
+                List.of(
+                        "job=\"pd\",cluster=\"other\"",
+                        "job=\"prod-main-pd\",cluster=\"main\"",
+                        "job=\"my-tests-main-pd\",cluster=\"main\"");
+        String original = "job=\"pd\",cluster=\"main\"";
+        for (JsonNode test : suite.get("tests")) {
+            ArrayNode inputs = (ArrayNode) test.get("input_series");
+            if (!inputs.at("/0/series").asText().contains(original)) {
+                continue;
+            }
+            for (JsonNode input : inputs.deepCopy()) {
+                for (String cluster : clusters) {
+                    String series = input.get("series").asText().replace(original, cluster);
+                    inputs.add(input.<ObjectNode>deepCopy().put("series", series));
+                }
+            }
+            // The expected labels and annotations name one cluster. The counts below cover all.
+            ((ObjectNode) test).remove("alert_rule_test");
+            for (JsonNode sample : test.findParents("value")) {
+                int perCluster = sample.get("value").asInt();
+                ((ObjectNode) sample).put("value", perCluster * (1 + clusters.size()));
+            }
+        }
+        Files.copy(FOLDER.resolve("alerts.yml"), directory.resolve("alerts.yml"));
+        Path file = directory.resolve("alerts-test.yml");
+        yaml.writeValue(file.toFile(), suite);
+        assertTrue(promtool("test", "rules", file.toString()).contains("SUCCESS"));
+    }
+
+    @Test
+    void theDashboardOffersTheJobsOfTheAlertsAndShowsOneCluster() throws Exception {
+        Pattern selector = Pattern.compile("\\{([^}]*)}");
+        JsonNode dashboard = new ObjectMapper().readTree(FOLDER.resolve("dashboard.json").toFile());
+        String alert = MonitoringFiles.alerts().get(0).get("expr").asText();
+        String jobs = selector.matcher(alert).results().findFirst().orElseThrow().group();
+
+        assertEquals(
+                List.of(
+                        "prometheus",
+                        "label_values(up" + jobs + ", job)",
+                        "label_values(up{job=\"$job\"}, cluster)"),
+                dashboard.get("templating").findValuesAsText("query"));
+        for (String query : dashboard.findValuesAsText("expr")) {
+            List<MatchResult> selectors = selector.matcher(query).results().toList();
+            assertTrue(!selectors.isEmpty(), query);
+            for (MatchResult labels : selectors) {
+                assertTrue(labels.group(1).startsWith("job=\"$job\", cluster=\"$cluster\""), query);
+            }
+        }
     }
 
     @Test

@@ -60,7 +60,8 @@ class DryRunProcessTest {
                         "--regions=4",
                         "--region-mib=1",
                         "--write-mib=0",
-                        "--heartbeat=1");
+                        "--heartbeat=1",
+                        "--region-heartbeat=1");
         stores = new NodeProcess("stores", arguments, directory.resolve("stores.log"));
         stores.start();
         LocalCluster.await("the stores", PATIENCE, () -> stores.output().contains("have joined"));
@@ -145,5 +146,17 @@ class DryRunProcessTest {
                                                         rows.get(i),
                                                         List.of(parts).subList(4 * i, 4 * i + 4))));
         assertTrue(Pdctl.run(cluster, "--dry-run", "store", "delete", "999999").startsWith("3 "));
+
+        // Each line is validated as if the earlier ones had been applied.
+        Files.write(
+                file,
+                List.of(
+                        "config set max-replicas 3",
+                        "config set max-replicas 1",
+                        "store delete " + store));
+        String together = Pdctl.run(cluster, "--dry-run", "-f", file.toString());
+        assertTrue(together.startsWith("0 "), together);
+        assertTrue(together.contains("max-replicas: 3 -> 1"), together);
+        assertTrue(together.contains("together with the script's 2 earlier changes"), together);
     }
 }

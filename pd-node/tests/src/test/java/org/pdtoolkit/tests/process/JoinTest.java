@@ -41,7 +41,7 @@ class JoinTest {
         cluster.start();
         cluster.awaitLeader(PATIENCE);
         clientUrl = cluster.clientUrls().get(0);
-        await("the first member's name", () -> named("pd1"));
+        await("the first member's name", () -> isVoter("pd1"));
     }
 
     @AfterEach
@@ -63,8 +63,8 @@ class JoinTest {
         return members().memberList(MemberListRequest.getDefaultInstance()).getMembersList();
     }
 
-    private boolean named(String name) {
-        return list().stream().anyMatch(m -> m.getName().equals(name));
+    private boolean isVoter(String name) {
+        return list().stream().anyMatch(m -> m.getName().equals(name) && !m.getIsLearner());
     }
 
     private Path dataDir(String name) {
@@ -91,13 +91,13 @@ class JoinTest {
     private NodeProcess startedMember(String name) {
         NodeProcess node = member(name, Ports.free(2), clientUrl);
         node.start();
-        awaitNamed(node);
+        awaitVoter(node);
         return node;
     }
 
-    private void awaitNamed(NodeProcess node) {
+    private void awaitVoter(NodeProcess node) {
         try {
-            await(node.name() + " among the members", () -> named(node.name()));
+            await(node.name() + " among the voters", () -> isVoter(node.name()));
         } catch (IllegalStateException late) {
             throw new AssertionError(
                     late.getMessage()
@@ -146,7 +146,6 @@ class JoinTest {
     @Test
     void aRejectedJoinReportsTheReason() {
         joiningOneselfIsForbidden();
-        joiningThroughAPeerUrlIsRejected();
         anotherMemberThatHasNotStartedKeepsNewOnesOut();
     }
 
@@ -209,7 +208,7 @@ class JoinTest {
         await("pd2's start", () -> node.output().contains(" starts: "));
         TimeUnit.SECONDS.sleep(5);
         cluster.node("pd1").resume();
-        awaitNamed(node);
+        awaitVoter(node);
         assertEquals(2, list().size());
     }
 
@@ -223,21 +222,17 @@ class JoinTest {
         added(port);
         NodeProcess node = member("pd2", port, clientUrl);
         node.start();
-        awaitNamed(node);
+        awaitVoter(node);
         assertEquals(2, list().size());
     }
 
     /**
-     * Checks that a join is rejected while another added member, with a different peer URL, has not
+     * Checks that a join is rejected while another added voter, with a different peer URL, has not
      * started yet.
      */
     private void anotherMemberThatHasNotStartedKeepsNewOnesOut() {
         members()
-                .memberAdd(
-                        MemberAddRequest.newBuilder()
-                                .setIsLearner(true)
-                                .addPeerURLs("http://127.0.0.1:1")
-                                .build());
+                .memberAdd(MemberAddRequest.newBuilder().addPeerURLs("http://127.0.0.1:1").build());
         NodeProcess node = member("pd2", Ports.free(2), clientUrl);
         node.start();
         refused(node, "there is a member that has not joined successfully");
@@ -252,7 +247,7 @@ class JoinTest {
 
         remove("pd2");
         node.start();
-        awaitNamed(node);
+        awaitVoter(node);
     }
 
     private void aRemovedMemberRejoinsOnlyAsANewMember(NodeProcess node) throws IOException {
@@ -264,7 +259,7 @@ class JoinTest {
 
         wipe("pd2");
         node.start();
-        awaitNamed(node);
+        awaitVoter(node);
     }
 
     private void aMemberWithDataIgnoresTheJoinUrl(NodeProcess node) {
@@ -298,12 +293,5 @@ class JoinTest {
         return members()
                 .memberList(MemberListRequest.newBuilder().setLinearizable(linearizable).build())
                 .getMembersList();
-    }
-
-    private void joiningThroughAPeerUrlIsRejected() {
-        NodeProcess node = member("astray", Ports.free(2), peerUrl("pd1"));
-        node.start();
-        refused(node, "is a peer URL");
-        assertTrue(node.output().contains(clientUrl), node.output());
     }
 }

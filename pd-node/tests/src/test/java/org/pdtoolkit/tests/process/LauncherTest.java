@@ -5,13 +5,21 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the JVM flags that {@code scripts/pd-node} sets. */
+/** Tests the JVM flags and the environment that {@code scripts/pd-node} sets. */
 class LauncherTest {
+    @TempDir Path etc;
+
     @ParameterizedTest
     @CsvSource({"1g, 512, 512", "16g, 8192, 8192", "256g, 28000, 32768"})
     void theDefaultHeapIsHalfTheMemoryUpToTheLimitOfCompressedReferences(
@@ -30,5 +38,55 @@ class LauncherTest {
         assertTrue(heap.find(), output);
         long mib = Long.parseLong(heap.group(1)) >> 20;
         assertTrue(leastMib <= mib && mib <= mostMib, mib + " MiB");
+    }
+
+    /** Runs a Bash command in which $0 is the launcher, and returns its output. */
+    private String launch(int exitCode, String command) throws IOException, InterruptedException {
+        String launcher = Path.of("../../scripts/pd-node").toAbsolutePath().toString();
+        ProcessBuilder builder =
+                new ProcessBuilder("bash", "-c", command, launcher)
+                        .directory(etc.toFile())
+                        .redirectErrorStream(true);
+        builder.environment().keySet().removeIf(name -> name.startsWith("PD_NODE_"));
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        builder.environment().put("CONFIGURATION_DIRECTORY", etc.toString());
+        Process process = builder.start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(exitCode, process.waitFor(), output);
+        return output;
+    }
+
+    @Test
+    @Tag("slow")
+    void aConfigCheckHasTheUnitsDefaultsAndVariables() throws IOException, InterruptedException {
+        Files.writeString(
+                etc.resolve("test-7.toml"),
+                "lease = 4\ninitial-cluster = 'test-7=http://127.0.0.1:2380'\n");
+        Files.writeString(
+                etc.resolve("test-7.env"),
+                """
+                # PD_NODE_NAME=other
+                PD_NODE_JAVA_OPTS=-Xmx128m \\
+                  -XX:TieredStopAtLevel=1
+                 PD_NODE_LEASE = "5"
+                """);
+
+        String output = launch(0, "$0 --config test-7.toml --config-check");
+        assertTrue(output.contains("PD_NODE_LEASE overrides lease"), output);
+
+        Files.writeString(etc.resolve("test-7.env"), "PD_NODE_JAVA_OPTS='-Xmx1gb'");
+        output = launch(2, "$0 --config-check --config=$PWD/test-7.toml");
+        assertTrue(output.contains("Invalid maximum heap size: -Xmx1gb"), output);
+        output = launch(1, "$0 storage repair data --config test-7.toml");
+        assertTrue(output.contains("Invalid maximum heap size: -Xmx1gb"), output);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-Xmx1gb", "-XX:+NoSuchFlag", "-Xms2g -Xmx1g", "Xmx1g"})
+    void underSystemdInvalidJvmOptionsPreventARestart(String options)
+            throws IOException, InterruptedException {
+        String output =
+                launch(2, "NOTIFY_SOCKET=$PWD/notify PD_NODE_JAVA_OPTS='" + options + "' $0 -V");
+        assertTrue(output.contains("correct PD_NODE_JAVA_OPTS='" + options), output);
     }
 }

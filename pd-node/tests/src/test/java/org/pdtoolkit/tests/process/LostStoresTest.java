@@ -57,6 +57,7 @@ class LostStoresTest {
                         "--region-mib=1",
                         "--write-mib=0",
                         "--heartbeat=" + heartbeatSeconds,
+                        "--region-heartbeat=2",
                         "--dir=" + directory);
         stores = new NodeProcess("stores", arguments, directory.resolve("stores.log"));
         stores.start();

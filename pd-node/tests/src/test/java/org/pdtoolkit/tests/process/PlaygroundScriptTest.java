@@ -117,6 +117,25 @@ class PlaygroundScriptTest {
         assertTrue(twice.text().contains("simulated-store-2 is already running"), twice.text());
     }
 
+    @Test
+    void aStoreIsRestartedByItsAddress() throws Exception {
+        Files.createFile(stopped);
+
+        assertResult(0, "is restarting", playground("--restart-store=simulated-store-2:20160"));
+
+        assertTrue(Files.exists(stopped.resolveSibling("store-2.restart")));
+        assertFalse(Files.exists(stopped));
+        assertResult(2, "there is no store h:1", playground("--restart-store=h:1"));
+    }
+
+    @Test
+    void zonesMustFitTheStores() throws Exception {
+        assertResult(2, "--zones takes 1 to 99", playground("--zones=0"));
+        assertResult(2, "needs at least as many stores", playground("--zones=5"));
+        assertResult(2, "were created with no zones", playground("--zones=2"));
+        assertResult(2, "were created with --workload uniform", playground("--workload=tidb"));
+    }
+
     /**
      * The script must find a process even during an exec, when its command line is briefly empty.
      */

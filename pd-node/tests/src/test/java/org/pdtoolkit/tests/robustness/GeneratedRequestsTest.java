@@ -121,9 +121,7 @@ class GeneratedRequestsTest {
             throws Exception {
         seed = Long.getLong("seed", defaultSeed);
         String repeat =
-                ("repeat with: mvn verify -pl pd-node/tests -am -Dtest.excluded.groups="
-                                + " -Dsurefire.failIfNoSpecifiedTests=false"
-                                + " -Dtest=%s#%s -Dseed=%d (logs: %s)")
+                "repeat with: scripts/test --long process -Dit.test=%s#%s -Dseed=%d (logs: %s)"
                         .formatted(getClass().getSimpleName(), test, seed, directory);
         System.out.println(repeat);
         try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());

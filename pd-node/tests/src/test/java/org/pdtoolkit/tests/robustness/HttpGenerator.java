@@ -21,7 +21,7 @@ final class HttpGenerator {
         this.values = values;
     }
 
-    /** Returns a request generator for each HTTP route in {@code routes.txt}. */
+    /** Returns a request generator for each HTTP route in {@code endpoints.txt}. */
     static List<Target> routes() {
         List<Target> targets = new ArrayList<>();
         for (Map.Entry<?, ?> path : child(API, "paths").entrySet()) {

@@ -21,7 +21,6 @@ import org.pdtoolkit.cluster.access.AuditStore;
 import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.pdapi.grpc.metastorage.GlobalConfigCalls;
 import org.pdtoolkit.pdapi.grpc.metastorage.MetaStorageService;
-import org.pdtoolkit.placement.driver.AllocationMargins;
 import org.pdtoolkit.placement.election.LeaderWriter;
 import org.pdtoolkit.placement.election.OwnerThreadKv;
 
@@ -105,8 +104,8 @@ class StoredStateTest {
                         LeaderWriter.class.getSimpleName(),
                         // Writes election keys, leases, the cluster id and each member's own keys.
                         OwnerThreadKv.class.getSimpleName(),
-                        // Runs after force-new-cluster, before the sole member may become leader.
-                        AllocationMargins.class.getSimpleName(),
+                        // Runs after a restore or force-new-cluster, before any election.
+                        "RecoveryStep",
                         // Any member may append to the audit log.
                         AuditStore.class.getSimpleName(),
                         // These services write client data, which etcd authentication protects.

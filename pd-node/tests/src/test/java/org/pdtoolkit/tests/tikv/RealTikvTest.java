@@ -41,7 +41,6 @@ import org.pdtoolkit.tests.process.NodeProcess;
  * Logs and data stay in {@code target/real-tikv-*}.
  */
 @Tag("long")
-@Tag("tikv-client")
 class RealTikvTest {
     private static final Duration DURATION = Duration.ofMinutes(Long.getLong("tikv.minutes", 5));
     private static final Duration PATIENCE = Duration.ofMinutes(3);

@@ -20,14 +20,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
 
 /** Runs TiKV's unmodified Java client against three members with simulated stores. */
-@Tag("tikv-client")
 class TikvClientTest {
     private static final long PAUSE_NANOS = 2_000_000;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -49,6 +47,7 @@ class TikvClientTest {
                                 "stores",
                                 "--pd=" + String.join(",", cluster.clientUrls()),
                                 "--stores=3",
+                                "--region-heartbeat=1",
                                 "--regions=" + REGIONS,
                                 "--write-mib=0"),
                         directory.resolve("stores.log"));

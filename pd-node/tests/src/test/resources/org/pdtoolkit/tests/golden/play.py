@@ -162,8 +162,10 @@ def play_http(job, shared):
         results, setup_errors = shared.Player(options, shared.Ports(job.port), [scenario]).run()
     for error, _ in setup_errors:
         print("while the cluster was set up or kept alive:", error)
-    if any(part == "servers" for result in results for part, _ in result.differences):
-        raise SystemExit("the cluster did not start")
+    for result in results:
+        for part, cause in result.differences:
+            if part == "servers":
+                raise SystemExit("the cluster did not start: " + cause)
     return {result.case.id: "\n".join(
         [result.case.title] + [text for _, text in result.differences[:10]])
         if result.differences else "" for result in results}

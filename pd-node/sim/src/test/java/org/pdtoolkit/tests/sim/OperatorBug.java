@@ -1,0 +1,110 @@
+package org.pdtoolkit.tests.sim;
+
+import static org.pdtoolkit.tests.sim.PatchedBug.patch;
+
+import java.util.List;
+import org.pdtoolkit.mutation.PatchedClasses.Patch;
+
+/** Bugs in recovery, injected by patching the source, that {@link OperatorSimulation} must find. */
+enum OperatorBug {
+    /** Peers compare only the ids that follow from their flags. */
+    HISTORIES_NOT_COMPARED(
+            3,
+            "members of different histories exchange messages",
+            patch("member", "group/HistoryStamp.java", "if (joining ||", "if (true ||")),
+
+    /** Members that have exited because of their removal start again, and form a quorum. */
+    REMOVAL_NOT_STORED(
+            1,
+            "a member of a replaced history serves",
+            patch("member", "RemovalShutdown.java", "if (reason.isPresent())", "if (false)")),
+
+    /** A recovered cluster serves the GC safe point of its old data. */
+    NO_GC_HOLD(
+            1,
+            "a store sees a lower safe point",
+            patch("cluster", "gc/GcHold.java", "if (recovered == null)", "if (true)")),
+
+    /** A restore adds a constant to the backup's id limit, so a second one starts there too. */
+    SECOND_RESTORE_REPEATS_IDS(
+            1,
+            "an id repeats",
+            patch(
+                    "placement",
+                    "RecoveryPlan.java",
+                    "advance(stored.id(), margins.ids(), limit, millis),",
+                    "stored.id() + 1_000_000_000,")),
+
+    /** The same for timestamps. */
+    SECOND_RESTORE_REPEATS_TIMESTAMPS(
+            3,
+            "a timestamp repeats",
+            patch(
+                    "placement",
+                    "RecoveryPlan.java",
+                    "Math.max(limit, Math.min(millis, MILLIS_MAX));",
+                    "Math.max(now, limit + LEAD_MILLIS);")),
+
+    /** Unsafe recovery takes the stores in the backup for all stores. */
+    UNREGISTERED_STORES_IGNORED(
+            7,
+            "an empty region covers live data",
+            patch("schedule", "recovery/UnregisteredStores.java", "recordsLost = lost;", ""),
+            patch(
+                    "schedule",
+                    "recovery/UnregisteredStores.java",
+                    "return entries;",
+                    "return List.of();")),
+
+    /** A joining member counts for the quorum before it has started. */
+    JOIN_AS_VOTER(
+            1,
+            "a failed join costs the quorum",
+            patch("member", "MemberService.java", "List.of(), true);", "List.of(), false);"),
+            patch(
+                    "member",
+                    "MemberService.java",
+                    "kv.change(ChangeType.ADD_LEARNER_NODE,",
+                    "kv.change(ChangeType.ADD_NODE,")),
+
+    /** {@code recover} sees only the cluster of the first member that responds. */
+    RECOVER_TRUSTS_FIRST_MEMBER(
+            3,
+            "recover overlooks the serving cluster",
+            patch(
+                    "pdctl",
+                    "command/recover/Cluster.java",
+                    "HistoryGroup.of(reports).stream()",
+                    "HistoryGroup.of(reports).stream()"
+                            + ".filter(group -> group.reports().contains(reports.get(0)))")),
+
+    /** {@code storage repair} replaces the last copy by the data of an empty cluster. */
+    REPAIR_TRUSTS_EMPTY_CLUSTER(
+            15,
+            "repair gives up a good copy",
+            patch("tools", "storage/RepairEvidence.java", "if (!data.hasData())", "if (true)"));
+
+    private final long firstSeed;
+    private final String violation;
+    private final List<Patch> patches;
+
+    OperatorBug(long firstSeed, String violation, Patch... patches) {
+        this.firstSeed = firstSeed;
+        this.violation = violation;
+        this.patches = List.of(patches);
+    }
+
+    /** Returns the seed at which the search for a failing seed starts. */
+    long firstSeed() {
+        return firstSeed;
+    }
+
+    /** Returns a part of the message of the invariant that must fail. */
+    String violation() {
+        return violation;
+    }
+
+    List<Patch> patches() {
+        return patches;
+    }
+}

@@ -1,0 +1,112 @@
+package org.pdtoolkit.tests.sim;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.pdtoolkit.kv.group.History;
+import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.member.NodeRuntime;
+import org.pdtoolkit.member.peer.PeerHttpClient.Listing;
+import org.pdtoolkit.member.start.RepairState;
+import org.pdtoolkit.tools.storage.StorageRepair;
+
+/** One run of {@code pd-node storage repair} for a stopped member. */
+final class RepairRun implements StorageRepair.Cluster {
+    private static final int ATTEMPTS = 8;
+
+    private final World world;
+    private final Members members;
+    private final Hosts hosts;
+    private final Node node;
+    private final List<Node> endpoints;
+    private Node endpoint;
+    private int attemptsLeft = ATTEMPTS;
+
+    RepairRun(World world, Members members, Hosts hosts, Node node, List<Node> endpoints) {
+        this.world = world;
+        this.members = members;
+        this.hosts = hosts;
+        this.node = node;
+        this.endpoints = endpoints;
+    }
+
+    void run(boolean force) {
+        try {
+            String output = StorageRepair.run(members.options.nodeOptions(node), force, this);
+            hosts.note("repair.ended", output.lines().findFirst().orElseThrow());
+        } catch (IOException | InterruptedException e) {
+            throw new IllegalStateException("the repair of " + node.name + " failed", e);
+        } finally {
+            if (!node.disk().lostPower()) {
+                checkSetAside();
+            }
+        }
+    }
+
+    private void checkSetAside() {
+        boolean setAside =
+                Files.exists(node.dataDir().resolve(RepairState.FILE))
+                        && read().phase() != RepairState.Phase.REMOVING;
+        if (setAside && endpoint != null) {
+            world.check(
+                    !members.histories.isGoodCopy(node)
+                            || !members.histories.isAccidental(endpoint),
+                    () -> "repair gives up a good copy for an empty cluster: " + node.name);
+            world.count("repair.data set aside");
+            members.histories.onEmptied(node);
+            node.onDataReplaced();
+        }
+    }
+
+    private RepairState read() {
+        try {
+            return RepairState.read(node.dataDir()).orElseThrow();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public Listing list() {
+        for (Node candidate : endpoint == null ? endpoints : List.of(endpoint, endpoint)) {
+            Optional<List<Member>> list = hosts.call(candidate, to -> to.members().list(true));
+            if (list.isPresent()) {
+                endpoint = candidate;
+                return new Listing(candidate.runtime().raftClusterId(), list.get());
+            }
+        }
+        throw new Hosts.Abandoned();
+    }
+
+    @Override
+    public History history() {
+        return endpoint.runtime().history();
+    }
+
+    @Override
+    public void remove(long id) {
+        if (!members.histories.isAccidental(endpoint)) {
+            members.histories.onRemovalRequested(id);
+        }
+        change("repair's removal", to -> to.members().remove(id));
+    }
+
+    @Override
+    public void addLearner(List<String> peerUrls) {
+        change("repair's addition", to -> to.members().add(peerUrls, true));
+    }
+
+    private <T> void change(String step, Function<NodeRuntime, CompletableFuture<T>> request) {
+        hosts.step(step, node);
+        if (attemptsLeft-- == 0) {
+            throw new Hosts.Abandoned();
+        }
+        if (hosts.call(endpoint, request).isEmpty()) {
+            hosts.sleep(2);
+        }
+    }
+}

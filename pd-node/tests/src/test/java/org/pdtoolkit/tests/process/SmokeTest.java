@@ -1,0 +1,115 @@
+package org.pdtoolkit.tests.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.net.support.TransientErrors;
+import org.pdtoolkit.tests.check.TsoHistory;
+
+/**
+ * The one cluster of real processes in the default test run: three members on both backends,
+ * simulated stores, pdctl, and a kill -9 of the leader under load.
+ */
+class SmokeTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(240);
+    private static final int REGIONS = 6;
+
+    @TempDir Path directory;
+
+    @Test
+    void aClusterWithStoresLosesNothingWhenItsLeaderIsKilled() {
+        try (LocalCluster cluster =
+                        new LocalCluster(List.of("file", "h2", "file"), directory, List.of());
+                NodeProcess stores = stores(cluster)) {
+            cluster.start();
+            cluster.awaitLeader(PATIENCE);
+            stores.start();
+            LocalCluster.await(
+                    "the stores", PATIENCE, () -> stores.output().contains("have joined"));
+            pdctl(cluster, "config", "set", "leader-schedule-limit", "7");
+
+            NodeProcess killed = killLeaderUnderLoad(cluster);
+
+            assertNotEquals(
+                    killed.name(), pdctl(cluster, "member", "leader", "show", "--jq", ".name"));
+            assertEquals(
+                    "7",
+                    pdctl(
+                            cluster,
+                            "config",
+                            "show",
+                            "--jq",
+                            ".schedule.\"leader-schedule-limit\""));
+            assertEquals("3", pdctl(cluster, "store", "--jq", ".count"));
+            String withLeader = "[.regions[] | select(.leader.id > 0)] | length >= " + REGIONS;
+            LocalCluster.await(
+                    "heartbeats of all regions at the new leader",
+                    PATIENCE,
+                    () -> pdctl(cluster, "region", "--jq", withLeader).equals("true"));
+
+            killed.start();
+            pdctl(cluster, "wait", "ready", "--members", "3", "--caught-up");
+            cluster.nodes().forEach(node -> assertEquals(0, node.stop(), node::output));
+        }
+    }
+
+    private NodeProcess stores(LocalCluster cluster) {
+        List<String> arguments =
+                List.of(
+                        "stores",
+                        "--pd=" + String.join(",", cluster.clientUrls()),
+                        "--stores=3",
+                        "--regions=" + REGIONS,
+                        "--write-mib=0",
+                        "--heartbeat=1",
+                        "--region-heartbeat=1");
+        return new NodeProcess("stores", arguments, directory.resolve("stores.log"));
+    }
+
+    /** Checks that no acknowledged write is lost and no timestamp goes back. Returns the victim. */
+    private static NodeProcess killLeaderUnderLoad(LocalCluster cluster) {
+        KvWriter writer = new KvWriter(cluster.endpoints());
+        TsoClient client = new TsoClient(cluster.endpoints(), 1);
+        NodeProcess leader;
+        try (writer;
+                client) {
+            writer.start();
+            client.start();
+            awaitProgress(writer, client);
+            leader = cluster.node(cluster.awaitLeader(PATIENCE));
+            leader.kill();
+            awaitProgress(writer, client);
+        }
+        assertEquals(List.of(), writer.lost());
+        assertEquals(List.of(), TsoHistory.violations(List.of(client.history())));
+        return leader;
+    }
+
+    private static void awaitProgress(KvWriter writer, TsoClient client) {
+        int before = writer.acknowledged();
+        TsoClient.awaitMore(List.of(client), 50, PATIENCE);
+        LocalCluster.await("writes", PATIENCE, () -> writer.acknowledged() > before + 20);
+    }
+
+    /** Runs pdctl, which must succeed, and returns the last line of its output without quotes. */
+    private static String pdctl(LocalCluster cluster, String... words) {
+        AtomicReference<String> last = new AtomicReference<>();
+        LocalCluster.await(
+                "response to " + String.join(" ", words),
+                PATIENCE,
+                () -> {
+                    last.set(Pdctl.run(cluster, words));
+                    return last.get().startsWith("0 ") || !TransientErrors.matches(last.get());
+                });
+        String result = last.get();
+        assertTrue(result.startsWith("0 "), () -> String.join(" ", words) + ": " + result);
+        return result.substring(Math.max(2, result.lastIndexOf('\n') + 1)).replace("\"", "");
+    }
+}
