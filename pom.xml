@@ -23,6 +23,7 @@
     <module>storage-file</module>
     <module>storage-h2</module>
     <module>pd-node</module>
+    <module>pdctl/client</module>
     <module>pdctl</module>
   </modules>
 

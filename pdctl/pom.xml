@@ -23,6 +23,11 @@
 
   <dependencies>
     <dependency>
+      <groupId>org.pdtoolkit</groupId>
+      <artifactId>pdctl-client</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
@@ -51,7 +56,6 @@
       <groupId>net.thisptr</groupId>
       <artifactId>jackson-jq</artifactId>
     </dependency>
-    <!-- Evaluates quorums and placement for pd-server, which has no endpoints for that. -->
     <dependency>
       <groupId>org.pdtoolkit</groupId>
       <artifactId>pd-schedule</artifactId>
@@ -61,11 +65,6 @@
       <groupId>org.pdtoolkit</groupId>
       <artifactId>pd-units</artifactId>
       <version>${project.version}</version>
-    </dependency>
-    <!-- Only the HPACK codec is used, for gRPC. Jetty's and Netty's pull in logging and I/O stacks. -->
-    <dependency>
-      <groupId>org.apache.httpcomponents.core5</groupId>
-      <artifactId>httpcore5-h2</artifactId>
     </dependency>
   </dependencies>
 

@@ -65,6 +65,12 @@
     </dependency>
     <dependency>
       <groupId>org.pdtoolkit</groupId>
+      <artifactId>pdctl-client</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.pdtoolkit</groupId>
       <artifactId>storage-file</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

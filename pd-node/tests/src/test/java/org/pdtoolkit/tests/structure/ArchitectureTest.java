@@ -288,7 +288,10 @@ class ArchitectureTest {
             rows = parseRows(new String(table.readAllBytes(), StandardCharsets.UTF_8));
         }
         // pdctl is not on the class path: tests run it as a process.
-        JavaClasses pdctl = new ClassFileImporter().importPath("../../pdctl/target/classes");
+        JavaClasses pdctl =
+                new ClassFileImporter()
+                        .importPaths(
+                                "../../pdctl/target/classes", "../../pdctl/client/target/classes");
         Set<String> mistakes = new TreeSet<>();
         Set<String> seen = new TreeSet<>();
         for (JavaClass user : Stream.concat(CLASSES.stream(), pdctl.stream()).toList()) {
@@ -401,12 +404,12 @@ class ArchitectureTest {
                 "server holds only the wiring and the process");
     }
 
-    /** Returns the Maven modules below {@code parent} that have main code. */
+    /** Returns the Maven modules at and below {@code parent} that have main code. */
     private static List<Path> modules(Path parent) throws IOException {
-        if (Files.isDirectory(parent.resolve("src/main/java"))) {
-            return List.of(parent);
-        }
         List<Path> modules = new ArrayList<>();
+        if (Files.isDirectory(parent.resolve("src/main/java"))) {
+            modules.add(parent);
+        }
         try (Stream<Path> children = Files.list(parent)) {
             for (Path child :
                     children.filter(path -> Files.exists(path.resolve("pom.xml"))).toList()) {
