@@ -360,6 +360,26 @@ class TimelineTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "2021-08-18 2021-09-18, no member has a record",
+        "2021-08-18 2025-03-01T04:00Z, the history begins at"
+    })
+    void hotHistoryMentionsAnUnrecordedPeriodOnlyOnATerminal(String period, String note) {
+        members(pd2.url(), pd1.url());
+        replicatedData(200);
+        pd1.on(HOT, 200, hot("pd1", 10));
+        pd2.on(HOT, 200, hot("pd2", 40));
+        String[] words = ("-u " + pd2.url() + " hot history " + period).split(" ");
+
+        Cli script = Cli.run(words);
+
+        assertEquals(0, script.exit(), script.err());
+        assertEquals("", script.err());
+        String terminal = Cli.onTerminal(200, words).err();
+        assertTrue(terminal.contains(note), terminal);
+    }
+
+    @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             textBlock =

@@ -65,13 +65,13 @@ final class GapFinder {
             add(uncovered, part.within(new TimeRange(start, Instant.MAX)), leader);
         }
         for (Gap gap : merged(uncovered)) {
-            boolean unrecorded = gap.reason().equals(NO_RECORD) || gap.reason().equals(NO_LEADER);
+            boolean unrecorded = gap.cause() == Gap.Cause.NOT_RECORDED;
             boolean first =
                     hasAllElections()
                             && gap.period().since().isBefore(elections.get(0).time())
                             && gap.period().until().isBefore(range.until());
             if (unrecorded && first) {
-                lost.add(new Gap(gap.period(), "", gap.reason(), true));
+                lost.add(new Gap(gap.period(), "", gap.reason(), Gap.Cause.BEFORE_HISTORY));
             } else if (!unrecorded || gap.period().length().compareTo(ELECTION_MAX) > 0) {
                 lost.add(gap);
             }
@@ -150,7 +150,7 @@ final class GapFinder {
     private Gap unknownLeader(TimeRange period, boolean anyMember, String otherwise) {
         List<? extends MemberRead<?>> failed = reads.stream().filter(r -> !r.ok()).toList();
         if (!anyMember || failed.isEmpty()) {
-            return new Gap(period, "", otherwise);
+            return new Gap(period, "", otherwise, Gap.Cause.NOT_RECORDED);
         }
         if (reads.stream().allMatch(MemberRead::unsupported)) {
             return new Gap(period, "", "pd-server and pd-node before 0.4.0 keep no history");
@@ -183,7 +183,8 @@ final class GapFinder {
                 merged.add(gap);
             } else if (gap.period().until().isAfter(last.period().until())) {
                 TimeRange both = new TimeRange(last.period().since(), gap.period().until());
-                merged.set(merged.size() - 1, new Gap(both, gap.member(), gap.reason()));
+                merged.set(
+                        merged.size() - 1, new Gap(both, gap.member(), gap.reason(), gap.cause()));
             }
         }
         merged.sort(Comparator.comparing(gap -> gap.period().since()));

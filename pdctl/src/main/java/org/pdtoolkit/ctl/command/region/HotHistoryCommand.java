@@ -216,7 +216,9 @@ final class HotHistoryCommand {
             throw reads.get(0).failure();
         }
         if (reads.stream().allMatch(r -> !r.ok() || Json.field(r.value(), "periods") != null)) {
-            timeline.gaps(period, reads)
+            boolean terminal = call.session().console().tty().out();
+            timeline.gaps(period, reads).stream()
+                    .filter(gap -> gap.deservesNote(terminal))
                     .forEach(gap -> notes.add(gap.text(ZoneId.systemDefault())));
             return reads;
         }

@@ -123,8 +123,9 @@ final class OperatorHistoryCommand {
             notes.add("this server forgets its operators after ten minutes or a leader change");
             return List.of();
         }
+        boolean terminal = call.session().console().tty().out();
         result.gaps().stream()
-                .filter(gap -> !gap.beforeHistory())
+                .filter(gap -> !gap.beforeHistory() && gap.deservesNote(terminal))
                 .forEach(gap -> notes.add(gap.text(ZoneId.systemDefault())));
         Instant forgotten = call.client().now().minus(KEPT);
         Set<String> listed = new HashSet<>();
