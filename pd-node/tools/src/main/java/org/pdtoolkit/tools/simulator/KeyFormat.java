@@ -101,7 +101,7 @@ enum KeyFormat {
 
     /** Returns a key strictly between two keys, or an empty key if there is none. */
     static ByteString between(ByteString start, ByteString end) {
-        KeyFormat format = of(start.isEmpty() ? end : start);
+        KeyFormat format = of(start) == TIDB ? TIDB : of(end);
         long from = format.number(start, 0);
         long until = format.number(end, format.count);
         return until - from < 2 ? ByteString.EMPTY : format.key(from + (until - from) / 2);

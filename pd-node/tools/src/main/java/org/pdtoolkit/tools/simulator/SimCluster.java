@@ -527,10 +527,10 @@ final class SimCluster {
 
     /** Returns the region at a position from 0 to 1 in the key space, or null if unavailable. */
     private SimRegion availableAt(double position) {
+        // The last region has no key of the workload: PD splits it off for the default keyspace.
+        ByteString last = byStart.floorKey(KeyFormat.TIDB.at(1));
         Map.Entry<ByteString, SimRegion> entry =
-                byStart.isEmpty()
-                        ? null
-                        : byStart.floorEntry(KeyFormat.of(byStart.lastKey()).at(position));
+                last == null ? null : byStart.floorEntry(KeyFormat.of(last).at(position));
         return entry != null && isAvailable(entry.getValue()) ? entry.getValue() : null;
     }
 

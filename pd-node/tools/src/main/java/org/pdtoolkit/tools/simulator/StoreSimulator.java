@@ -236,7 +236,7 @@ public final class StoreSimulator implements AutoCloseable {
         if (allRegistered) {
             applyFiles(now);
         }
-        cluster.applyLoad(hotSpots.at(now - began), now);
+        cluster.applyLoad(hotSpots.at(allRegistered ? now - began : 0), now);
         cluster.tick(now);
         printQuorumLosses();
         if (!allRegistered && cluster.allReported()) {

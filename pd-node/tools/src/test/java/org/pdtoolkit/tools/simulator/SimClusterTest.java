@@ -75,6 +75,23 @@ class SimClusterTest {
     }
 
     @Test
+    void tidbHotSpotsAndSplitsIgnoreTheBoundariesOfKeyspaces() {
+        ByteString table103 = KeyFormat.TIDB.at(0.4);
+        SimRegion first = region(1, "", "r", 10);
+        SimRegion low = region(2, ByteString.copyFromUtf8("r"), table103, 10);
+        SimRegion high = region(3, table103, ByteString.copyFromUtf8("x"), 10);
+        SimRegion last = region(4, "x", "", 10);
+        world.tick(1_000);
+        world.applyLoad(
+                List.of(new HotSpots.Spot(0.1, 1, 0), new HotSpots.Spot(0.75, 8, 0)), 2_000);
+        assertEquals(
+                List.of(0.0, 1.0, 8.0, 0.0),
+                List.of(first.written, low.written, high.written, last.written));
+        world.splitRegionAt(0.1);
+        assertEquals(List.of(List.of(KeyFormat.TIDB.at(0.2))), pd.splits);
+    }
+
+    @Test
     void aFileMovesTheHotSpotAndAnInvalidOneIsReportedOnce(@TempDir Path dir) throws IOException {
         HotSpots spots = new HotSpots(false);
         List<String> warnings = new ArrayList<>();
@@ -102,11 +119,15 @@ class SimClusterTest {
     }
 
     private SimRegion region(long id, String start, String end, double sizeMib) {
+        return region(id, ByteString.copyFromUtf8(start), ByteString.copyFromUtf8(end), sizeMib);
+    }
+
+    private SimRegion region(long id, ByteString start, ByteString end, double sizeMib) {
         Region.Builder meta =
                 Region.newBuilder()
                         .setId(id)
-                        .setStartKey(ByteString.copyFromUtf8(start))
-                        .setEndKey(ByteString.copyFromUtf8(end))
+                        .setStartKey(start)
+                        .setEndKey(end)
                         .setRegionEpoch(RegionEpoch.newBuilder().setVersion(5).setConfVer(3));
         for (long store = 1; store <= 3; store++) {
             meta.addPeers(Peer.newBuilder().setId(id * 10 + store).setStoreId(store));
