@@ -109,6 +109,25 @@ class StorageRepairTest {
         }
     }
 
+    /** With no peer to ask, the start writes the initial entries, so the directory looks intact. */
+    @Test
+    void repairsAWipedMemberThatStartedAlone() throws IOException {
+        try (RepairCluster cluster = new RepairCluster(folder, "http", "")) {
+            cluster.put("key");
+            long oldId = cluster.member("pd3").getID();
+            RepairCluster.NAMES.forEach(cluster::stop);
+            Files.move(cluster.data("pd3"), folder.resolve("lost"));
+            cluster.start("pd3");
+            cluster.stop("pd3");
+            cluster.start("pd1");
+            cluster.start("pd2");
+            cluster.put("quorum");
+
+            assertOutcome(0, "repaired", cluster.repair("pd3"));
+            cluster.assertRejoins("pd3", oldId, false, "key");
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void continuesAfterAnInterruptionAtEachStepAndKeepsTheRole(boolean learner) throws IOException {

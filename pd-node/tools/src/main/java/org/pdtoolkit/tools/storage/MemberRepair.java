@@ -71,7 +71,11 @@ final class MemberRepair {
                             && found.identity()
                                     .map(id -> id.memberId() == old.get().id())
                                     .orElse(false);
-            if (current && found.problem().isEmpty() && !force) {
+            boolean intact = current && found.problem().isEmpty();
+            if (intact && found.isBlank() && !old.get().clientUrls().isEmpty()) {
+                // A start without a peer to ask has written the initial entries after the loss.
+                steps.println("found: the data that this member had in the cluster is missing");
+            } else if (intact && !force) {
                 return data.path()
                         + ": no damage found; nothing was changed. Start the node, or repeat with"
                         + " --force to replace its data anyway";
