@@ -1,10 +1,11 @@
 # Runs one pd-node ("ours") and one PD ("theirs") for a benchmark. Source this file; do not run it.
-# The script sets systems, pd_server, base_port, dir and keep.
+# The script sets systems, pd_server, base_port, dir and keep, and may set theirs_flags.
 # shellcheck shell=bash disable=SC2034,SC2154
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/lib.sh"
 
 ready_seconds=60 stop_seconds=20
+theirs_flags=()
 declare -A pid_of=() port_of=()
 
 # Builds pd-node, starts each system without data, and waits until they serve. They stop with the script.
@@ -28,7 +29,7 @@ start_servers() {
 start_server() {
     local system=$1 port=${port_of[$1]} program
     program=("$node_program")
-    [[ $system == theirs ]] && program=("$pd_server" --log-file "$dir/$system/server.log")
+    [[ $system == theirs ]] && program=("$pd_server" --log-file "$dir/$system/server.log" "${theirs_flags[@]}")
     mkdir -p "$dir/$system"
     "${program[@]}" --name bench --data-dir "$dir/$system/data" \
         --client-urls "http://127.0.0.1:$port" --peer-urls "http://127.0.0.1:$((port + 1))" \

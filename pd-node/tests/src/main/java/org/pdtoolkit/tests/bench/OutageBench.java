@@ -1,6 +1,9 @@
 package org.pdtoolkit.tests.bench;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.pdtoolkit.tests.bench.Timing.millisSince;
+import static org.pdtoolkit.tests.bench.Timing.quantile;
+import static org.pdtoolkit.tests.bench.Timing.sleep;
 
 import io.grpc.Channel;
 import io.grpc.StatusException;
@@ -197,15 +200,6 @@ public final class OutageBench {
         return null;
     }
 
-    private static Void sleep(long millis) throws InterruptedException {
-        TimeUnit.MILLISECONDS.sleep(millis);
-        return null;
-    }
-
-    private static double millisSince(long nanos) {
-        return (System.nanoTime() - nanos) / 1e6;
-    }
-
     private static String latency(List<Double> millis) {
         return String.format(
                 Locale.ROOT,
@@ -213,11 +207,5 @@ public final class OutageBench {
                 quantile(millis, 0.5),
                 quantile(millis, 0.99),
                 quantile(millis, 1));
-    }
-
-    private static double quantile(List<Double> values, double share) {
-        List<Double> sorted = new ArrayList<>(values);
-        Collections.sort(sorted);
-        return sorted.isEmpty() ? 0 : sorted.get((int) Math.round(share * (sorted.size() - 1)));
     }
 }

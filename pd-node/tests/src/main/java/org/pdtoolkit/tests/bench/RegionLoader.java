@@ -149,7 +149,8 @@ final class RegionLoader {
                 .build();
     }
 
-    private static long id(int index) {
+    /** Returns the id of the region at this position. Its peers have the three next ids. */
+    static long id(int index) {
         return FIRST_ID + (REPLICAS + 1L) * index;
     }
 
