@@ -66,7 +66,7 @@ public final class HeatHistory {
         if (mergedUntil >= due) {
             return;
         }
-        Records fine = new Records(Integer.MAX_VALUE);
+        Records fine = new Records(Integer.MAX_VALUE, mergedUntil, due);
         history.scan(HistoryStream.HEAT_FINE, mergedUntil + 1, due, fine);
         mergedUntil = due;
         for (HeatSample sample : fine.downsample(COARSE_MILLIS, KeySpan.ALL)) {
@@ -74,50 +74,72 @@ public final class HeatHistory {
         }
     }
 
-    /** Returns the samples that overlap a period in Unix milliseconds, cut to a key range. */
-    public Result read(long since, long until, KeySpan keys) {
+    /**
+     * Returns the samples that overlap a period in Unix milliseconds, cut to a key range.
+     *
+     * @param stepMillis the samples within each such step are merged; 1 merges none
+     */
+    public Result read(long since, long until, KeySpan keys, long stepMillis) {
         // A record has the time at which its sample ends.
         long last = Math.min(until, Long.MAX_VALUE - 2 * COARSE_MILLIS) + 2 * COARSE_MILLIS;
-        Records fine = new Records(FINE_SAMPLES_MAX);
-        Coverage coverage =
-                history.scan(
-                        HistoryStream.HEAT_FINE,
-                        since,
-                        last,
-                        (time, position, payload) -> {
-                            if (HeatCodec.since(time, payload.duplicate()) < until) {
-                                fine.visit(time, position, payload);
-                            }
-                        });
-        List<HeatSample> newer = fine.downsample(1, keys);
-        long fineSince = newer.isEmpty() ? until : Math.min(until, newer.get(0).since());
-
-        List<HeatSample> samples = new ArrayList<>();
+        Records fine = new Records(FINE_SAMPLES_MAX, since, until);
+        Coverage coverage = history.scan(HistoryStream.HEAT_FINE, since, last, fine);
         List<Coverage.Gap> gaps = new ArrayList<>(coverage.gaps());
+
+        // Coarse samples give the same result with a tenth of the work if they fit the steps.
+        long fineSince = stepMillis % COARSE_MILLIS == 0 ? until : Math.min(until, fine.since());
+        Records all = new Records(Integer.MAX_VALUE, since, fineSince);
         if (fineSince > since) {
-            Records coarse = new Records(Integer.MAX_VALUE);
-            gaps.addAll(history.scan(HistoryStream.HEAT_COARSE, since, last, coarse).gaps());
-            long factor = 1 + coarse.stored.size() / COARSE_SAMPLES_MAX;
-            samples.addAll(coarse.downsample(factor * COARSE_MILLIS, keys));
-            samples.removeIf(sample -> !sample.overlaps(since, fineSince));
+            gaps.addAll(history.scan(HistoryStream.HEAT_COARSE, since, last, all).gaps());
         }
-        long coarseUntil = samples.isEmpty() ? since : samples.get(samples.size() - 1).until();
-        newer.stream().filter(sample -> sample.until() > coarseUntil).forEach(samples::add);
+        long coarseUntil = all.stored.isEmpty() ? since : all.stored.lastKey();
+        List<HeatSample> samples = new ArrayList<>();
+        long factor = 1 + all.stored.size() / COARSE_SAMPLES_MAX;
+        if (factor > 1 && factor * COARSE_MILLIS > stepMillis) {
+            samples.addAll(all.downsample(factor * COARSE_MILLIS, keys));
+        }
+        all.stored.putAll(fine.stored.tailMap(coarseUntil, false));
+        samples.addAll(all.downsample(stepMillis, keys));
         gaps.sort(Comparator.comparingLong(Coverage.Gap::since));
         return new Result(samples, new Coverage(coverage.periods(), gaps));
     }
 
-    /** Collects the newest records of a scan in their compact stored form. */
+    /** Collects the newest samples that overlap a period, in their compact stored form. */
     private static final class Records implements History.Visitor {
         private final int limit;
+        private final long from;
+        private final long to;
         private final NavigableMap<Long, Bytes> stored = new TreeMap<>();
 
-        Records(int limit) {
+        Records(int limit, long from, long to) {
             this.limit = limit;
+            this.from = from;
+            this.to = to;
+        }
+
+        /** Returns the start of the oldest sample, or the maximum if there is none. */
+        long since() {
+            return stored.isEmpty()
+                    ? Long.MAX_VALUE
+                    : HeatCodec.since(
+                            stored.firstKey(), stored.firstEntry().getValue().asByteBuffer());
+        }
+
+        @Override
+        public boolean prefersNewest() {
+            return true;
+        }
+
+        @Override
+        public boolean canSkip(long since, long until) {
+            return stored.size() == limit && until < stored.firstKey();
         }
 
         @Override
         public void visit(long timeMillis, long position, ByteBuffer payload) {
+            if (timeMillis <= from || HeatCodec.since(timeMillis, payload.duplicate()) >= to) {
+                return;
+            }
             byte[] bytes = new byte[payload.remaining()];
             payload.get(bytes);
             stored.put(timeMillis, Bytes.wrap(bytes));

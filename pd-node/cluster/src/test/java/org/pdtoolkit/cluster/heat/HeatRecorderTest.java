@@ -40,7 +40,7 @@ class HeatRecorderTest {
     }
 
     private List<HeatSample> all() {
-        return history.read(0, Long.MAX_VALUE, KeySpan.ALL).samples();
+        return history.read(0, Long.MAX_VALUE, KeySpan.ALL, 1).samples();
     }
 
     private static List<String> periods(List<HeatSample> samples, long unit) {
@@ -100,8 +100,30 @@ class HeatRecorderTest {
 
         KeySpan keys = new KeySpan(Bytes.utf8("ka1"), Bytes.utf8("kb"));
         List<HeatSample> zoomed =
-                history.read(START + 3 * MINUTE, START + 5 * MINUTE, keys).samples();
+                history.read(START + 3 * MINUTE, START + 5 * MINUTE, keys, 1).samples();
         assertEquals(List.of("3-4", "4-5"), periods(zoomed, MINUTE));
         assertEquals(List.of(new HeatRange(keys.start(), 1, 4, 2, true)), zoomed.get(1).ranges());
+    }
+
+    @Test
+    void aStepMergesSamplesOfEitherResolutionButNoneAcrossItsEnd() {
+        int minutes = HeatHistory.FINE_SAMPLES_MAX + 45;
+        for (int minute = 0; minute < minutes; minute++) {
+            history.append(sample(minute));
+        }
+        history.merge(START + minutes * MINUTE);
+        // START is at 20 minutes past the hour.
+        List<HeatSample> hours =
+                history.read(0, Long.MAX_VALUE, KeySpan.ALL, 60 * MINUTE).samples();
+        assertEquals(List.of("0-40", "40-100"), periods(hours.subList(0, 2), MINUTE));
+        assertEquals(sample(99).ranges(), hours.get(1).ranges());
+        assertEquals(
+                List.of("700-760", "760-765"), periods(hours.subList(12, hours.size()), MINUTE));
+
+        List<HeatSample> quarters =
+                history.read(0, Long.MAX_VALUE, KeySpan.ALL, 15 * MINUTE).samples();
+        assertEquals(
+                List.of("0-10", "10-20", "20-30", "30-40", "40-55", "55-70"),
+                periods(quarters.subList(0, 6), MINUTE));
     }
 }

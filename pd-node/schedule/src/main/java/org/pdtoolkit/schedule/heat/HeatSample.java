@@ -16,6 +16,9 @@ public record HeatSample(long since, long until, List<HeatRange> ranges) {
     /** The number of ranges that a recorded or merged sample has at most. */
     public static final int RANGES_MAX = 128;
 
+    /** More samples are merged in halves, because an {@link Overlay} takes quadratic time. */
+    private static final int OVERLAY_SAMPLES_MAX = 32;
+
     public HeatSample {
         ranges = List.copyOf(ranges);
     }
@@ -58,6 +61,9 @@ public record HeatSample(long since, long until, List<HeatRange> ranges) {
      * incomplete and has no regions if this sample does not cover that key.
      */
     public HeatSample slice(KeySpan span) {
+        if (span.equals(KeySpan.ALL) && !ranges.isEmpty() && ranges.get(0).start().isEmpty()) {
+            return this;
+        }
         List<HeatRange> inside = new ArrayList<>();
         HeatRange first = new HeatRange(span.start(), 0, 0, 0, false);
         for (HeatRange range : ranges) {
@@ -86,6 +92,13 @@ public record HeatSample(long since, long until, List<HeatRange> ranges) {
         if (samples.size() == 1) {
             return samples.get(0);
         }
+        if (samples.size() > OVERLAY_SAMPLES_MAX) {
+            int half = samples.size() / 2;
+            return peak(
+                    List.of(
+                            peak(samples.subList(0, half)),
+                            peak(samples.subList(half, samples.size()))));
+        }
         Builder merged = new Builder();
         Overlay.each(
                 samples,
@@ -106,7 +119,7 @@ public record HeatSample(long since, long until, List<HeatRange> ranges) {
     }
 
     /**
-     * Merges the consecutive samples that end in the same step. It never merges across a period
+     * Merges the consecutive samples that lie within the same step. It never merges across a period
      * without samples, or complete with incomplete samples, so those periods keep their limits.
      *
      * @param samples in time order
@@ -125,7 +138,7 @@ public record HeatSample(long since, long until, List<HeatRange> ranges) {
 
     private boolean continues(HeatSample previous, long stepMillis) {
         return since == previous.until
-                && (until - 1) / stepMillis == (previous.until - 1) / stepMillis
+                && (until - 1) / stepMillis == previous.since / stepMillis
                 && complete() == previous.complete();
     }
 }

@@ -24,6 +24,10 @@ public final class RangeMerger {
     public static final class Range {
         private final Bytes start;
         private final long[] values;
+
+        /** The square roots of the values. Costs compare these, because a map draws them. */
+        private final double[] roots;
+
         private final boolean startsTable;
         private double regions;
 
@@ -32,6 +36,10 @@ public final class RangeMerger {
             this.regions = regions;
             this.values = values;
             this.startsTable = startsTable;
+            roots = new double[values.length];
+            for (int i = 0; i < roots.length; i++) {
+                roots[i] = Math.sqrt((double) values[i]);
+            }
         }
 
         public Bytes start() {
@@ -119,7 +127,10 @@ public final class RangeMerger {
         System.arraycopy(costs, index + 1, costs, index, ranges.size() - index);
         kept.regions += removed.regions;
         for (int i = 0; i < kept.values.length; i++) {
-            kept.values[i] = Math.max(kept.values[i], removed.values[i]);
+            if (removed.values[i] > kept.values[i]) {
+                kept.values[i] = removed.values[i];
+                kept.roots[i] = removed.roots[i];
+            }
         }
         updateCost(index - 1);
         updateCost(index);
@@ -134,8 +145,7 @@ public final class RangeMerger {
         // Starts above 0, so that the width decides among ranges with equal values.
         double difference = 1;
         for (int i = 0; i < left.values.length; i++) {
-            // Compare square roots, because a map draws those.
-            double step = Math.sqrt((double) left.values[i]) - Math.sqrt((double) right.values[i]);
+            double step = left.roots[i] - right.roots[i];
             difference += step * step;
         }
         double cost = difference * Math.sqrt(left.regions + right.regions);

@@ -6,20 +6,16 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.MemberRead;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.client.TimeRange;
 import org.pdtoolkit.ctl.timeline.Gap;
 import org.pdtoolkit.ctl.timeline.Timeline;
-import org.pdtoolkit.schedule.heat.HeatRange;
 import org.pdtoolkit.schedule.heat.HeatSample;
 import org.pdtoolkit.schedule.region.KeySpan;
 
@@ -39,7 +35,6 @@ record HeatData(
     static final String INCOMPLETE = "some regions had not reported to the PD leader";
 
     private static final String PATH = "/pd/api/v1/history/heat";
-    private static final int RANGE_FIELDS = 5;
 
     /** The longest time for which the next sample can be outstanding. */
     private static final Duration PENDING_MAX = Duration.ofSeconds(75);
@@ -47,17 +42,51 @@ record HeatData(
     /** A period for which the map lacks data. */
     record Missing(TimeRange period, String reason) {}
 
-    /** A member's samples, and the rest of its response, or null if it has only hot regions. */
-    private record Reply(List<HeatSample> samples, Object coverage) {}
-
     /**
-     * Reads from all members. A member may return more than was requested, as a debug bundle does.
+     * Reads from all members, which merge their samples to the columns of the map. A member may
+     * return more than was requested, as a debug bundle does.
      *
      * @throws CtlException if no member can be read
      */
-    static HeatData read(Connection connection, TimeRange period, KeySpan keys) {
+    static HeatData read(Connection connection, TimeRange period, KeySpan keys, int columnsMax) {
         Timeline timeline = Timeline.open(connection);
-        List<MemberRead<Reply>> reads = timeline.readMembers(client -> read(client, period, keys));
+        long since = period.since().toEpochMilli();
+        long step = HeatMatrix.step(1, since, period.until().toEpochMilli(), columnsMax);
+        HeatData data = read(timeline, connection.now(), period, keys, step);
+        if (data.samples.isEmpty() || connection.isOffline()) {
+            return data;
+        }
+        // The columns are shorter if the samples fill only a part of the period.
+        long shorter = HeatMatrix.step(1, data.start(), data.end(), columnsMax);
+        return shorter < step ? read(timeline, connection.now(), period, keys, shorter) : data;
+    }
+
+    /** Returns the start of the map: that of the first sample, which must exist. */
+    long start() {
+        return Math.max(period.since().toEpochMilli(), samples.get(0).since());
+    }
+
+    /** Returns the end of the last sample or missing period. Only the next sample follows it. */
+    long end() {
+        long last =
+                Stream.concat(
+                                samples.stream().map(HeatSample::until),
+                                missing.stream().map(gap -> gap.period().until().toEpochMilli()))
+                        .max(Comparator.naturalOrder())
+                        .orElseThrow();
+        return Math.min(period.until().toEpochMilli(), last);
+    }
+
+    /** Returns the data of a part of the keys. */
+    HeatData slice(KeySpan part) {
+        List<HeatSample> inside = samples.stream().map(sample -> sample.slice(part)).toList();
+        return new HeatData(period, part, inside, missing, notes);
+    }
+
+    private static HeatData read(
+            Timeline timeline, Instant now, TimeRange period, KeySpan keys, long stepMillis) {
+        List<MemberRead<HeatResponse>> reads =
+                timeline.readMembers(client -> readMember(client, period, keys, stepMillis));
         if (!reads.isEmpty() && reads.stream().noneMatch(MemberRead::ok)) {
             throw reads.get(0).failure();
         }
@@ -65,7 +94,7 @@ record HeatData(
         List<MemberRead<Object>> coverage = new ArrayList<>();
         List<String> notes = new ArrayList<>();
         List<String> older = new ArrayList<>();
-        for (MemberRead<Reply> read : reads) {
+        for (MemberRead<HeatResponse> read : reads) {
             Object json = read.ok() ? read.value().coverage() : null;
             coverage.add(new MemberRead<>(read.member(), json, read.failure()));
             if (!read.ok()) {
@@ -87,76 +116,32 @@ record HeatData(
             notes.add(String.join(", ", older) + ": " + HotRegionSamples.LIMITS);
         }
         String otherwise = older.isEmpty() ? "no sample was taken" : "no hot region is recorded";
-        List<Missing> missing = missing(period, connection.now(), samples, gaps, otherwise);
+        List<Missing> missing = missing(period, now, samples, gaps, otherwise);
         return new HeatData(period, keys, samples, missing, notes);
     }
 
-    private static Reply read(PdClient client, TimeRange period, KeySpan keys) {
+    private static HeatResponse readMember(
+            PdClient client, TimeRange period, KeySpan keys, long stepMillis) {
         String query =
-                "?since=%s&until=%s&start_key=%s&end_key=%s"
+                "?since=%s&until=%s&start_key=%s&end_key=%s&step=%s"
                         .formatted(
                                 period.since().toEpochMilli(),
                                 period.until().toEpochMilli(),
                                 keys.start().toHex(),
-                                keys.end().toHex());
-        Object json;
+                                keys.end().toHex(),
+                                stepMillis);
+        HeatResponse[] response = new HeatResponse[1];
         try {
-            json = Json.parse(client.getLocal("get the load history", PATH + query).body());
+            client.read(
+                    new Request("get the load history", "GET", PATH + query, null).local(),
+                    body -> response[0] = HeatResponse.parse(body));
         } catch (CtlException e) {
             if (!PdClient.isMissingRoute(e)) {
                 throw e;
             }
-            return new Reply(HotRegionSamples.read(client, period), null);
+            return new HeatResponse(HotRegionSamples.read(client, period), null);
         }
-        return new Reply(
-                samples(json),
-                Map.of(
-                        "now", new Json.Num(Long.toString(JsonNumbers.unsigned(json, "now"))),
-                        "periods", Json.list(json, "periods"),
-                        "gaps", Json.list(json, "gaps")));
-    }
-
-    private static List<HeatSample> samples(Object json) {
-        List<HeatSample> samples = new ArrayList<>();
-        try {
-            List<Bytes> keys =
-                    Json.list(json, "keys").stream().map(key -> key(String.valueOf(key))).toList();
-            for (Object sample : Json.list(json, "samples")) {
-                // Sort the ranges, because the keys of a redacted bundle may have another order.
-                Map<Bytes, HeatRange> ranges = new TreeMap<>();
-                for (Object item : Json.list(sample, "ranges")) {
-                    HeatRange range = range(item, keys);
-                    ranges.put(range.start(), range);
-                }
-                samples.add(
-                        new HeatSample(
-                                JsonNumbers.unsigned(sample, "since"),
-                                JsonNumbers.unsigned(sample, "until"),
-                                List.copyOf(ranges.values())));
-            }
-        } catch (IllegalArgumentException e) {
-            throw new CtlException(
-                    ExitCode.FAILED,
-                    "the load history is malformed: " + e.getMessage(),
-                    "check that the address is a PD client URL, or that the bundle is unchanged",
-                    e);
-        }
-        return samples;
-    }
-
-    private static HeatRange range(Object item, List<Bytes> keys) {
-        if (!(item instanceof List<?> fields) || fields.size() < RANGE_FIELDS) {
-            throw new IllegalArgumentException("a range has fewer than five fields");
-        }
-        long[] numbers = new long[RANGE_FIELDS];
-        for (int i = 0; i < RANGE_FIELDS; i++) {
-            numbers[i] = Math.max(0, Long.parseLong(String.valueOf(fields.get(i))));
-        }
-        if (numbers[0] >= keys.size()) {
-            throw new IllegalArgumentException("there is no key " + numbers[0]);
-        }
-        return new HeatRange(
-                keys.get((int) numbers[0]), numbers[1], numbers[2], numbers[3], numbers[4] == 1);
+        return response[0];
     }
 
     static Bytes key(String hex) {

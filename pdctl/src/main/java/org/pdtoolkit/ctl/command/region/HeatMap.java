@@ -15,6 +15,7 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.cli.Sizes;
 import org.pdtoolkit.ctl.client.TimeRange;
 import org.pdtoolkit.ctl.client.Times;
+import org.pdtoolkit.schedule.region.KeySpan;
 
 /**
  * The content of a heat map: its matrix, and the captions that the terminal and SVG forms share.
@@ -27,8 +28,8 @@ record HeatMap(HeatData data, String by, HeatMatrix matrix, ZoneId zone) {
 
     private static final List<Long> TICK_SECONDS =
             List.of(
-                    1L, 5L, 10L, 30L, 60L, 120L, 300L, 600L, 1_800L, 3_600L, 7_200L, 10_800L,
-                    21_600L, 43_200L, 86_400L, 172_800L);
+                    1L, 5L, 10L, 15L, 30L, 60L, 120L, 300L, 600L, 900L, 1_800L, 3_600L, 7_200L,
+                    10_800L, 21_600L, 43_200L, 86_400L, 172_800L);
     private static final int MISSING_LINES_MAX = 4;
     private static final long DAY_MILLIS = 86_400_000;
     private static final long MINUTE_MILLIS = 60_000;
@@ -104,7 +105,21 @@ record HeatMap(HeatData data, String by, HeatMatrix matrix, ZoneId zone) {
         if (more > 0) {
             lines.add("Shorter periods with missing data: " + more + "; -o json lists all.");
         }
-        lines.addAll(data.notes());
+        // The reason of a missing period may already quote the error of a member.
+        String shown = String.join("\n", lines);
+        data.notes().stream()
+                .filter(
+                        note ->
+                                !shown.contains(
+                                        "(" + note.substring(note.indexOf(':') + 1).strip() + ")"))
+                .forEach(lines::add);
+        if (!data.keys().equals(KeySpan.ALL)
+                && !data.samples().isEmpty()
+                && data.samples().stream().allMatch(sample -> sample.ranges().size() == 1)) {
+            lines.add(
+                    "These keys lie within one recorded range. The map shows the load of that"
+                            + " whole range.");
+        }
         return lines;
     }
 
@@ -160,7 +175,7 @@ record HeatMap(HeatData data, String by, HeatMatrix matrix, ZoneId zone) {
         return json;
     }
 
-    private static String hex(Bytes key) {
+    static String hex(Bytes key) {
         return key.toHex().toUpperCase(Locale.ROOT);
     }
 }

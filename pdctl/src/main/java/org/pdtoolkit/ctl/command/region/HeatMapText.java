@@ -4,8 +4,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import org.pdtoolkit.ctl.cli.ShellCommands;
-import org.pdtoolkit.ctl.keys.KeyText;
 import org.pdtoolkit.ctl.render.ColorScale;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.SafeText;
@@ -23,12 +21,14 @@ final class HeatMapText {
     private static final int CELL_COLUMNS_MAX = 10;
 
     private final HeatMap map;
+    private final HeatKeys selected;
     private final int width;
     private final Colors paint;
     private final ColorScale scale;
     private final StringBuilder text = new StringBuilder();
 
-    private HeatMapText(HeatMap map, int width, Colors paint) {
+    private HeatMapText(HeatMap map, HeatKeys selected, int width, Colors paint) {
+        this.selected = selected;
         this.map = map;
         this.width = width;
         this.paint = paint;
@@ -40,8 +40,8 @@ final class HeatMapText {
         return Math.max(2, width - LABEL_COLUMNS - FRAME_COLUMNS);
     }
 
-    static String draw(HeatMap map, int width, Colors paint) {
-        return new HeatMapText(map, width, paint).draw();
+    static String draw(HeatMap map, HeatKeys selected, int width, Colors paint) {
+        return new HeatMapText(map, selected, width, paint).draw();
     }
 
     private String draw() {
@@ -129,15 +129,9 @@ final class HeatMapText {
         if (keys.equals(map.data().keys())) {
             return;
         }
-        String flags = flag("--from", keys.start().toArray()) + flag("--to", keys.end().toArray());
         // Not wrapped, so that it can be copied.
-        text.append(paint.sanitize("To zoom in on the hottest row, add" + flags)).append('\n');
-    }
-
-    private static String flag(String name, byte[] key) {
-        String typed = KeyText.of(key);
-        String separator = typed.startsWith("-") ? "=" : " ";
-        return key.length == 0 ? "" : " " + name + separator + ShellCommands.quoted(typed);
+        text.append(paint.sanitize("To zoom in on the hottest row, " + selected.narrowTo(keys)));
+        text.append('\n');
     }
 
     private void paragraph(String sentence) {

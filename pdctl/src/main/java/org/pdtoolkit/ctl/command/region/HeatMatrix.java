@@ -2,7 +2,6 @@ package org.pdtoolkit.ctl.command.region;
 
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -59,9 +58,12 @@ record HeatMatrix(long since, long stepMillis, int columns, List<Row> rows, long
         if (data.samples().isEmpty()) {
             return new HeatMatrix(data.period().since().toEpochMilli(), 0, 0, List.of(), 0);
         }
-        long from = Math.max(data.period().since().toEpochMilli(), data.samples().get(0).since());
-        long to = Math.min(data.period().until().toEpochMilli(), end(data));
-        long step = step(data.samples(), from, to, columnsMax);
+        long from = data.start();
+        long to = data.end();
+        long[] lengths =
+                data.samples().stream().mapToLong(s -> s.until() - s.since()).sorted().toArray();
+        // No column is shorter than a typical sample.
+        long step = step(Math.min(lengths[lengths.length / 2], to - from), from, to, columnsMax);
         long since = from / step * step;
         List<HeatSample> columns = new ArrayList<>();
         for (long start = since; start < to; start += step) {
@@ -78,19 +80,8 @@ record HeatMatrix(long since, long stepMillis, int columns, List<Row> rows, long
         return new HeatMatrix(since, step, columns.size(), rows, peak);
     }
 
-    /** Returns the end of the last sample or missing period. Only the next sample follows it. */
-    private static long end(HeatData data) {
-        return Stream.concat(
-                        data.samples().stream().map(HeatSample::until),
-                        data.missing().stream().map(gap -> gap.period().until().toEpochMilli()))
-                .max(Comparator.naturalOrder())
-                .orElseThrow();
-    }
-
-    /** Returns the shortest column that fits, but none shorter than a typical sample. */
-    private static long step(List<HeatSample> samples, long from, long to, int columnsMax) {
-        long[] lengths = samples.stream().mapToLong(s -> s.until() - s.since()).sorted().toArray();
-        long shortest = Math.min(lengths[lengths.length / 2], to - from);
+    /** Returns the shortest length of a column with which a period fits, in milliseconds. */
+    static long step(long shortest, long from, long to, int columnsMax) {
         for (long seconds : STEP_SECONDS) {
             long step = seconds * 1_000;
             if (step >= shortest && (to - 1) / step - from / step < columnsMax) {

@@ -9,32 +9,27 @@ import java.time.ZoneId;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.pdtoolkit.bytes.Bytes;
+import java.util.function.IntFunction;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.TimeOptions;
 import org.pdtoolkit.ctl.cli.UserFiles;
+import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.TimeParser;
 import org.pdtoolkit.ctl.client.TimeRange;
 import org.pdtoolkit.ctl.keys.Keys;
-import org.pdtoolkit.ctl.keys.Memcomparable;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.View;
 import org.pdtoolkit.schedule.heat.HeatSample;
-import org.pdtoolkit.schedule.region.EncodedKey;
 import org.pdtoolkit.schedule.region.KeySpan;
 
 /** {@code hot map}: draws the load by key range and time. */
 final class HotMapCommand {
     private static final String BY = "--by";
-    private static final String PREFIX = "--prefix";
-    private static final String FROM = "--from";
-    private static final String TO = "--to";
-    private static final String FORMAT = "--format";
     private static final String ROWS = "--rows";
     private static final String SVG = "--svg";
     private static final List<String> SUBJECTS = List.of("write", "read");
@@ -53,11 +48,11 @@ final class HotMapCommand {
                         "map", "Draws the load by key range and time.", HotMapCommand::run);
         return TimeOptions.addTo(map, "start of the period; default: 1h before its end")
                 .option(BY, "WHAT", "write (default) or read", SUBJECTS)
-                .option(PREFIX, "KEY", "only this table, index, keyspace or key prefix")
-                .option(FROM, "KEY", "only keys from this one on")
-                .option(TO, "KEY", "only keys before this one")
+                .option(HeatKeys.PREFIX, "KEY", "only this table, index, keyspace or key prefix")
+                .option(HeatKeys.FROM, "KEY", "only keys from this one on")
+                .option(HeatKeys.TO, "KEY", "only keys before this one")
                 .option(
-                        FORMAT,
+                        HeatKeys.FORMAT,
                         "FORMAT",
                         "format of the keys: table (default), hex, raw or encode",
                         Keys.FORMATS)
@@ -86,10 +81,24 @@ final class HotMapCommand {
                     "for example: pdctl hot map --by read");
         }
         int rows = rows(call.option(ROWS));
-        KeySpan keys = keys(call);
         TimeRange period = TimeOptions.range(call, Duration.ofHours(1));
-        HeatData data = HeatData.read(call.settings().connection(), period, keys);
-        MapView view = new MapView(call, data, by, rows);
+        Connection connection = call.settings().connection();
+        MapView view;
+        if (connection.isOffline()) {
+            // A bundle returns all samples, whatever the keys and the number of columns.
+            HeatData all = HeatData.read(connection, period, KeySpan.ALL, FILE_COLUMNS);
+            HeatKeys keys = HeatKeys.parse(call, HeatKeys.areRedacted(all.samples()));
+            view = new MapView(call, keys, columns -> all.slice(keys.span()), by, rows);
+        } else {
+            HeatKeys keys = HeatKeys.parse(call, false);
+            view =
+                    new MapView(
+                            call,
+                            keys,
+                            columns -> HeatData.read(connection, period, keys.span(), columns),
+                            by,
+                            rows);
+        }
         call.show(view);
         if (call.option(SVG) != null) {
             save(call, view.forFile(), UserFiles.expandHome(call, call.option(SVG)));
@@ -108,36 +117,6 @@ final class HotMapCommand {
                     "for example: pdctl hot map --rows 40");
         }
         return rows;
-    }
-
-    private static KeySpan keys(Invocation call) {
-        if (call.option(PREFIX) == null) {
-            KeySpan keys = new KeySpan(key(call, FROM), key(call, TO));
-            if (!keys.contains(keys.start())) {
-                throw CtlException.usage(
-                        "the key range is empty: --from must be before --to",
-                        "for example: pdctl hot map --from t45 --to t47");
-            }
-            return keys;
-        }
-        if (call.option(FROM) != null || call.option(TO) != null) {
-            throw CtlException.usage(
-                    "--prefix cannot be combined with --from or --to",
-                    "for example: pdctl hot map --prefix t45");
-        }
-        Bytes prefix = key(call, PREFIX);
-        byte[] decoded = Memcomparable.decode(prefix.toArray());
-        if (decoded == null) {
-            return new KeySpan(prefix, prefix.prefixEnd());
-        }
-        Bytes end = Bytes.wrap(decoded).prefixEnd();
-        return new KeySpan(prefix, end.isEmpty() ? end : EncodedKey.encode(end));
-    }
-
-    private static Bytes key(Invocation call, String flag) {
-        String format = call.option(FORMAT) == null ? "table" : call.option(FORMAT);
-        String text = call.option(flag);
-        return Bytes.wrap(Keys.parse(text == null ? "" : text, format));
     }
 
     private static void save(Invocation call, HeatMap map, String file) {
@@ -159,18 +138,25 @@ final class HotMapCommand {
         call.note("saved the map to " + file);
     }
 
-    /** Reduces the data to the size that the output format needs. */
+    /** Reads the data and reduces it to the size that the output format needs. */
     private static final class MapView implements View {
         private final Invocation call;
-        private final HeatData data;
+        private final HeatKeys keys;
+        private final IntFunction<HeatData> dataForColumns;
         private final String by;
         private final int rows;
         private final ZoneId zone;
         private HeatMap forFile;
 
-        MapView(Invocation call, HeatData data, String by, int rows) {
+        MapView(
+                Invocation call,
+                HeatKeys keys,
+                IntFunction<HeatData> dataForColumns,
+                String by,
+                int rows) {
             this.call = call;
-            this.data = data;
+            this.keys = keys;
+            this.dataForColumns = dataForColumns;
             this.by = by;
             this.rows = rows;
             zone = TimeOptions.parser(call).zone();
@@ -178,6 +164,7 @@ final class HotMapCommand {
 
         HeatMap forFile() {
             if (forFile == null) {
+                HeatData data = dataForColumns.apply(FILE_COLUMNS);
                 forFile = HeatMap.of(data, by, rows == 0 ? FILE_ROWS : rows, FILE_COLUMNS, zone);
             }
             return forFile;
@@ -191,7 +178,7 @@ final class HotMapCommand {
 
         @Override
         public Object tree() {
-            data.notes().forEach(call::note);
+            forFile().data().notes().forEach(call::note);
             return forFile().tree();
         }
 
@@ -215,8 +202,9 @@ final class HotMapCommand {
         public String render(Screen screen, Colors paint) {
             int fitting = Math.max(SCREEN_ROWS_MIN, screen.rows() - HeatMapText.AROUND_LINES);
             int columns = HeatMapText.columnsMax(screen.width());
+            HeatData data = dataForColumns.apply(columns);
             HeatMap map = HeatMap.of(data, by, rows == 0 ? fitting : rows, columns, zone);
-            return HeatMapText.draw(map, screen.width(), paint);
+            return HeatMapText.draw(map, keys, screen.width(), paint);
         }
     }
 }

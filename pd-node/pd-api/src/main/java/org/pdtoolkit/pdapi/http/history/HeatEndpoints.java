@@ -12,6 +12,7 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.heat.HeatHistory;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.GoJson;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Router;
@@ -29,6 +30,7 @@ import org.pdtoolkit.schedule.region.KeySpan;
  * <pre>
  * since, until          Unix milliseconds; samples that overlap this period
  * start_key, end_key    hex; ranges that overlap this range
+ * step                  milliseconds; merges the samples within each step to their peak
  *
  * {"member": "pd1", "now": 1700000069000, "keys": ["", "7480"],
  *  "samples": [{"since": 1700000000000, "until": 1700000060000,
@@ -42,6 +44,7 @@ import org.pdtoolkit.schedule.region.KeySpan;
  */
 public final class HeatEndpoints implements HttpEndpoints {
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
+    private static final long STEP_MILLIS_MAX = 366 * 86_400_000L;
 
     private final String member;
     private final HeatHistory history;
@@ -66,11 +69,22 @@ public final class HeatEndpoints implements HttpEndpoints {
         long since = given.since();
         long until = given.until();
         KeySpan keys = new KeySpan(key(given, "start_key"), key(given, "end_key"));
+        long step =
+                given.value("step", "1 ms to 366 days, in milliseconds", HeatEndpoints::step, 1L);
         return queries.submit(
                 () -> {
-                    HeatHistory.Result result = history.read(since, until, keys);
-                    return HttpResponses.json(json -> write(json, result));
+                    HeatHistory.Result result = history.read(since, until, keys, step);
+                    return HttpReply.of(
+                            200, HttpResponses.JSON, GoJson.compact(json -> write(json, result)));
                 });
+    }
+
+    private static long step(String text) {
+        long millis = Long.parseLong(text);
+        if (millis < 1 || millis > STEP_MILLIS_MAX) {
+            throw new IllegalArgumentException();
+        }
+        return millis;
     }
 
     private static Bytes key(HistoryParameters given, String name) {
