@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -31,7 +32,7 @@ class TimelineTest {
             "03:30:00 pd2 is now the PD leader (pd1 crashed or lost its connection; the election"
                     + " took 420 ms)";
     private static final String CHANGED =
-            "03:20:00 alice changed 4.add-peer: 15 -> 1 (POST store/4/limit, audit 7)";
+            "03:20:00 alice changed store-limit.4.add-peer: 15 -> 1 (POST store/4/limit, audit 7)";
 
     private final PdServer pd1 = PdServer.start();
     private final PdServer pd2 = PdServer.start();
@@ -240,11 +241,81 @@ class TimelineTest {
 
         List<String> lines = lines("events --limit 2" + HOUR);
 
-        assertTrue(lines.get(0).contains("to 04:00:00 UTC: the audited changes ("), "" + lines);
+        assertTrue(
+                lines.get(0).contains("to 04:00:00 UTC: the audited changes (they need the"),
+                "" + lines);
         assertTrue(lines.get(1).contains("to 03:42:00 UTC: only the newest 2 events"), "" + lines);
         assertTrue(lines.get(2).endsWith("pd1 lost 12 records because its disk was full"));
         assertEquals(List.of("03:42:00 b", "03:43:00 c"), lines.subList(3, lines.size()));
-        assertTrue(pd2.requests().stream().anyMatch(request -> request.endsWith("&after=y")));
+        assertTrue(
+                pd2.requests().stream().anyMatch(request -> request.endsWith("&limit=1&after=y")));
+    }
+
+    @Test
+    void aLongHistoryIsCutToTheNewestThousandEvents() {
+        members(pd2.url(), pd1.url());
+        replicatedData(200);
+        pd1.on(EVENTS, 200, page("pd1", "", ""));
+        String[] events = new String[1_001];
+        Arrays.fill(events, event(40, "store", "a", 4));
+        pd2.on(EVENTS, 200, page("pd2", "more", "", events));
+
+        Cli cli = run("events --kind store" + HOUR);
+
+        assertEquals(1_001, cli.out().lines().count(), cli.err());
+        assertTrue(cli.err().contains("only the newest 1000 events are shown"), cli.err());
+        assertEquals(1, pd2.requests().stream().filter(r -> r.contains("history/events")).count());
+    }
+
+    @Test
+    void listsDeniedRequestsExceptThoseOfTheTimelineItself() {
+        members(pd2.url(), pd1.url());
+        pd1.on(EVENTS, 200, page("pd1", "", ""));
+        pd2.on(EVENTS, 200, page("pd2", "", ""));
+        String denial =
+                """
+                {"number":%d,"time":"2025-03-01T03:20:00Z","certificate":"grafana","method":"GET",
+                 "target":"%s","status":403,"result":"permission denied: no","intact":true}""";
+        String audit =
+                List.of(denial.formatted(9, AUDIT.substring(4)), denial.formatted(8, "/metrics"))
+                        .toString();
+        Stream.of(pd1, pd2).forEach(pd -> pd.on(AUDIT, 200, audit));
+
+        assertEquals(
+                List.of("03:20:00 grafana sent GET /metrics (denied, audit 8)"),
+                lines("events --kind change" + HOUR));
+    }
+
+    @Test
+    void aCallerWithoutARoleGetsTheDenial() {
+        members(pd2.url());
+        pd2.on(EVENTS, 403, "permission denied: cert:nobody has no role");
+
+        Cli cli = run("events" + HOUR);
+
+        assertEquals(8, cli.exit(), cli.err());
+        assertTrue(cli.err().contains("cert:nobody has no role"), cli.err());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"table", "csv", "raw"})
+    void controlCharactersAndFormulasStayText(String format) {
+        members(pd2.url(), pd1.url());
+        replicatedData(200);
+        pd1.on(EVENTS, 200, page("pd1", "", ""));
+        String text = "=1+1 \\u001b]0;x\\u0007\\n03:59:00 forged";
+        pd2.on(EVENTS, 200, page("pd2", "", "", event(40, "store", text, 4)));
+        String line = "-u " + pd2.url() + " events --kind store -o " + format + HOUR;
+
+        String out = Cli.onTerminal(200, line.split(" ")).out();
+
+        assertTrue(out.contains("1+1"), out);
+        assertFalse(out.contains("\u001b]") || out.contains("\u0007"), out);
+        if (format.equals("csv")) {
+            assertFalse(out.contains(",=1") || out.contains(",\"=1"), out);
+        } else {
+            assertFalse(out.contains("\n03:59:00"), out);
+        }
     }
 
     @Test
@@ -327,6 +398,23 @@ class TimelineTest {
         assertTrue(rows.get(1).matches("8 +a \\{b} +finished after 30ms +2025-.*"), "" + rows);
         assertTrue(rows.get(2).startsWith("2 "), "" + rows);
         assertTrue(pd1.requests().toString().contains("until=" + Timeline.OPEN_END.toEpochMilli()));
+    }
+
+    @Test
+    void operatorHistoryDoesNotReadEventsThatTheLeaderStillHas() {
+        members(pd2.url(), pd1.url());
+        histories();
+        String record =
+                "e {f} (kind:leader, region:3(1, 1)) finished (finishAt:2025-03-01 03:55:00 +0000"
+                        + " UTC, duration:1s)";
+        pd2.on(API + "operators/records?*", 200, "[\"" + record + "\"]");
+        long earliest = Instant.now().minusSeconds(600).toEpochMilli();
+
+        List<String> rows = lines("operator history 2025-03-01T03:00Z -o table");
+
+        assertEquals(4, rows.size(), "" + rows);
+        long until = Long.parseLong(pd1.requests().toString().replaceAll(".*until=(\\d+).*", "$1"));
+        assertTrue(earliest <= until && until <= Instant.now().minusSeconds(600).toEpochMilli());
     }
 
     private static String hot(String member, int minute) {

@@ -65,6 +65,11 @@ public final class AuditEvents {
         return Map.of("200", "ok", "0", "started").getOrDefault(status, status);
     }
 
+    /** Returns whether this is the denial that a reader causes by reading the timeline. */
+    static boolean isDeniedAuditRead(Object record) {
+        return result(record).equals("denied") && request(record).startsWith("GET audit?");
+    }
+
     /** Describes one changed field with its old and new value. */
     public static String change(Object change) {
         String field = Json.text(change, "field");
@@ -105,8 +110,7 @@ public final class AuditEvents {
         fields.put("changes", Json.list(record, "changes"));
         StringBuilder subject = new StringBuilder(Json.text(record, "target"));
         subject.append('\n').append(Json.text(record, "body"));
-        // The limits of all stores are an object whose names are store ids.
-        String prefix = request(record).matches("POST stores?/.*limit.*") ? "store-limit." : "";
+        String prefix = fieldPrefix(record);
         for (Object change : Json.list(record, "changes")) {
             subject.append('\n').append(prefix).append(Json.text(change, "field"));
         }
@@ -122,13 +126,18 @@ public final class AuditEvents {
                 0);
     }
 
+    /** Returns the setting that contains the changed fields, if their names are store ids. */
+    private static String fieldPrefix(Object record) {
+        return request(record).matches("POST stores?/(\\d+/)?limit(\\?.*)?") ? "store-limit." : "";
+    }
+
     private static String text(Object record) {
         List<?> all = Json.list(record, "changes");
         // A change without a field name, such as a new scheduler, says less than its request.
         List<?> changes = all.stream().filter(c -> !Json.text(c, "field").isEmpty()).toList();
         List<String> shown = new ArrayList<>();
         for (Object change : changes.subList(0, Math.min(changes.size(), CHANGES_SHOWN_MAX))) {
-            shown.add(cut(change(change), CHANGE_CHARS_MAX));
+            shown.add(cut(fieldPrefix(record) + change(change), CHANGE_CHARS_MAX));
         }
         if (changes.size() > shown.size()) {
             shown.add("and " + (changes.size() - shown.size()) + " more");

@@ -164,12 +164,12 @@ public final class Timeline {
     }
 
     private static Pages pages(PdClient client, EventFilter filter, int limit) {
-        // One event more than the limit shows that the result is truncated.
-        int size = Math.min(limit + 1, PAGE_EVENTS_MAX);
-        String query = filter.query() + "&order=desc&limit=" + size;
         List<TimelineEvent> events = new ArrayList<>();
         String after = "";
         while (true) {
+            // One event more than the limit shows that the result is truncated.
+            int size = Math.min(limit + 1 - events.size(), PAGE_EVENTS_MAX);
+            String query = filter.query() + "&order=desc&limit=" + size;
             String cursor = URLEncoder.encode(after, StandardCharsets.UTF_8);
             Object page = page(client, query + (after.isEmpty() ? "" : "&after=" + cursor));
             for (Object json : Json.list(page, "events")) {
@@ -283,7 +283,11 @@ public final class Timeline {
             }
         } catch (CtlException e) {
             Cancellation.check();
-            addUnreadable("audited changes", e, period, gaps);
+            if (e.exit() == ExitCode.PERMISSION) {
+                gaps.add(new Gap(period, "", "the audited changes (they need the operator role)"));
+            } else {
+                addUnreadable("audited changes", e, period, gaps);
+            }
             return;
         }
         List<TimelineEvent> changes = new ArrayList<>();
@@ -300,7 +304,9 @@ public final class Timeline {
                 continue;
             }
             later = time.get();
-            changes.add(AuditEvents.event(record, later));
+            if (!AuditEvents.isDeniedAuditRead(record)) {
+                changes.add(AuditEvents.event(record, later));
+            }
         }
         // A request precedes its effects in the same millisecond.
         Collections.reverse(changes);

@@ -29,7 +29,7 @@ import org.pdtoolkit.ctl.render.View;
  */
 public final class TimelinePrinter {
     private static final String LIMIT = "--limit";
-    private static final int LIMIT_DEFAULT = 10_000;
+    private static final int LIMIT_DEFAULT = 1_000;
     private static final int LIMIT_MAX = 100_000;
     private static final int SPLIT_KEYS_SHOWN_MAX = 3;
     private static final int KIND_WIDTH = "operator".length();
@@ -52,8 +52,8 @@ public final class TimelinePrinter {
         return node.option(
                 LIMIT,
                 "N",
-                "only the newest N events; default 10000, at most 100000",
-                List.of("20", "1000", "100000"));
+                "only the newest N events; default 1000, at most 100000",
+                List.of("20", "10000", "100000"));
     }
 
     /** Returns the value of {@code --limit}. */

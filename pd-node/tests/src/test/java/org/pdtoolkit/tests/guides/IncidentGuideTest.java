@@ -158,8 +158,10 @@ class IncidentGuideTest {
 
         String output =
                 host.run(
-                        "pdctl events --since 2h -r --jq '[.time, .details.until // \"-\", .event]"
-                                + " | join(\" \")'");
+                        """
+                        pdctl events --since 2h --kind store,change -r \
+                        --jq '[.time, .details.until // "-", .event] | join(" ")'
+                        """);
 
         assertInOrder(output, CHANGED);
         assertFalse(output.matches("(?s).*" + DOWN + ".*" + CHANGED + ".*"), output);

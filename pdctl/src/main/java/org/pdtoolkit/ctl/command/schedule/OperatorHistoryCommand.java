@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -105,11 +106,15 @@ final class OperatorHistoryCommand {
         if (since.isAfter(call.client().now())) {
             return List.of();
         }
-        Timeline timeline;
         Timeline.Result result;
         try {
-            timeline = Timeline.open(call.client().connection());
-            TimeRange period = new TimeRange(since, Timeline.OPEN_END);
+            Timeline timeline = Timeline.open(call.client().connection());
+            TimeRange period =
+                    new TimeRange(
+                            since,
+                            records.isEmpty()
+                                    ? Timeline.OPEN_END
+                                    : keptSince(call, timeline, since));
             List<String> kinds = List.of("operator");
             result =
                     timeline.read(
@@ -127,7 +132,6 @@ final class OperatorHistoryCommand {
         result.gaps().stream()
                 .filter(gap -> !gap.beforeHistory() && gap.deservesNote(terminal))
                 .forEach(gap -> notes.add(gap.text(ZoneId.systemDefault())));
-        Instant forgotten = call.client().now().minus(KEPT);
         Set<String> listed = new HashSet<>();
         for (String record : records) {
             long second = OperatorText.endSecond(record);
@@ -135,14 +139,7 @@ final class OperatorHistoryCommand {
                 listed.add(OperatorText.of(record).region() + "@" + near);
             }
         }
-        List<TimelineEvent> events =
-                result.events().stream()
-                        .filter(
-                                event ->
-                                        records.isEmpty()
-                                                || event.time().isBefore(forgotten)
-                                                || event.time().isBefore(timeline.lastElection()))
-                        .toList();
+        List<TimelineEvent> events = result.events();
         if (result.truncated() || events.stream().anyMatch(TimelineEvent::isSummary)) {
             notes.add("too many operators to list them all; see 'pdctl events --kind operator'");
         }
@@ -151,6 +148,12 @@ final class OperatorHistoryCommand {
                 .filter(e -> !listed.contains(e.regions().get(0) + "@" + e.time().getEpochSecond()))
                 .map(OperatorRecords::record)
                 .toList();
+    }
+
+    /** Returns the time from which the leader's records are complete; it is after {@code since}. */
+    private static Instant keptSince(Invocation call, Timeline timeline, Instant since) {
+        Instant expired = call.client().now().minus(KEPT);
+        return Collections.max(List.of(since.plusMillis(1), expired, timeline.lastElection()));
     }
 
     private static Table table(List<String> records, TimeParser parser) {
