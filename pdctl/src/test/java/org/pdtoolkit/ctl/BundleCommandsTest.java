@@ -113,6 +113,7 @@ class BundleCommandsTest {
         assertOutcome(2, "a bundle is read-only", run(bundle, "store limit 1 10 --dry-run"));
         assertOutcome(2, "--follow cannot be combined with --bundle", run(bundle, "events -f"));
         assertOutcome(2, "cannot be combined with --bundle", run(bundle, "member --context a"));
+        assertOutcome(2, "needs a running cluster", run(bundle, "explain region 1"));
         assertOutcome(0, "Example:", run(bundle, "store delete --help"));
         assertOutcome(0, "pd1", run(bundle, "member --timeout 1s --cacert none -u " + url));
         Connection offline =
@@ -196,6 +197,7 @@ class BundleCommandsTest {
                         "audit")) {
             assertOutcome(1, "is not in the bundle", run(bundle, line));
         }
+        assertOutcome(1, "lacks the regions (timed out)", run(bundle, "region"));
         assertOutcome(6, "when the bundle was collected", run(bundle, "label"));
         assertOutcome(0, "1 part is missing", run(bundle, "store 1"));
         assertOutcome(3, "store 9 not found", run(bundle, "store 9"));

@@ -60,7 +60,7 @@ public final class OfflineCommands {
                     "events",
                     "audit *",
                     "doctor",
-                    "explain *",
+                    "explain store",
                     "key",
                     "completion",
                     "exit",

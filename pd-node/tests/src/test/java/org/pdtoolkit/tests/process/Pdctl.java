@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Assumptions;
 
 /** Runs pdctl as a shell would. */
@@ -24,6 +25,13 @@ final class Pdctl {
      * Runs pdctl against the cluster and returns its exit code and output, separated by a space.
      */
     static String run(LocalCluster cluster, String... words) {
+        List<String> all = new ArrayList<>(List.of("-u", String.join(",", cluster.clientUrls())));
+        all.addAll(List.of(words));
+        return run(Map.of(), all);
+    }
+
+    /** Runs pdctl with additional environment variables, and adds no address to the words. */
+    static String run(Map<String, String> environment, List<String> words) {
         List<String> command =
                 new ArrayList<>(
                         List.of(
@@ -32,12 +40,12 @@ final class Pdctl {
                                 "-XX:+UseSerialGC",
                                 "-cp",
                                 LIB.normalize() + File.separator + "*",
-                                "org.pdtoolkit.ctl.Main",
-                                "-u",
-                                String.join(",", cluster.clientUrls())));
-        command.addAll(List.of(words));
+                                "org.pdtoolkit.ctl.Main"));
+        command.addAll(words);
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().putAll(environment);
         try {
-            Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+            Process process = builder.start();
             process.getOutputStream().close();
             byte[] printed = process.getInputStream().readAllBytes();
             return process.waitFor() + " " + new String(printed, StandardCharsets.UTF_8).strip();

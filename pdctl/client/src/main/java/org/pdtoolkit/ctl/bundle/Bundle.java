@@ -231,16 +231,27 @@ public final class Bundle implements Transport {
                             + ": "
                             + Query.of(request.path()).route()
                             + " is not in the bundle",
-                    manifest.missing().isEmpty()
-                            ? "run the command on the cluster, without --bundle"
-                            : "'missing' in the bundle's "
-                                    + Manifest.FILE
-                                    + " says what could not be collected, and why");
+                    missingHint());
         }
         if (recording.failure() != null) {
             throw recording.failure().toException();
         }
         return recording;
+    }
+
+    private String missingHint() {
+        List<Manifest.Missing> missing = manifest.missing();
+        if (missing.isEmpty()) {
+            return "run the command on the cluster, without --bundle";
+        }
+        // The cluster's data is collected after the members', so it ends the list.
+        Manifest.Missing last = missing.get(missing.size() - 1);
+        return "the bundle lacks "
+                + last.what()
+                + " ("
+                + last.why()
+                + ")"
+                + (missing.size() == 1 ? "" : " and more; see 'missing' in its " + Manifest.FILE);
     }
 
     private static CtlException readOnly(Request request) {

@@ -104,6 +104,9 @@ final class ClusterCollector {
                     API + "replication_mode/status",
                     "/resource-manager/api/v1/config/groups");
 
+    private static final List<String> DIAGNOSABLE_SCHEDULERS =
+            List.of("balance-leader-scheduler", "balance-region-scheduler");
+
     private final Session.Runner runner;
     private final Contents contents;
     private final Progress progress;
@@ -220,6 +223,16 @@ final class ClusterCollector {
     private void state() {
         COMMANDS.forEach(this::command);
         OPTIONAL_ROUTES.forEach(this::optional);
+        for (String name : DIAGNOSABLE_SCHEDULERS) {
+            // Fails in normal operation too, for example while diagnostics are off.
+            attempt(
+                    name,
+                    () ->
+                            run(
+                                    leader,
+                                    OutputStream.nullOutputStream(),
+                                    "scheduler describe " + name));
+        }
         PdClient client = new PdClient(leader);
         attempt(
                 "scheduler settings",

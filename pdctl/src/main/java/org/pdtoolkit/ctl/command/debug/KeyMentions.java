@@ -19,12 +19,16 @@ final class KeyMentions {
     private static final String NAME =
             "(?i:(?:(?:start|end|split)[-_ ]?|(?<![\\w-]))key(?:-hex)?)\\\\*\"? ?[:=] ?\\\\*[\"']?";
 
+    /** Precedes the arguments of a scheduler in logged settings, unless it has none. */
+    private static final String ARGUMENTS =
+            "\\bargs(?:-payload)?\\\\*\":(?!null|\\[]|\\\\*\"\\\\*\")";
+
     private static final Pattern MENTION =
             Pattern.compile(
                     String.join(
                             "|",
                             NAME + "(?<named>(?:" + HEX + ")?)(?=\\\\*[\"']|[\\s,\\]})]|$)",
-                            "(?<other>" + NAME + ")(?s:.+)",
+                            "(?<other>" + NAME + "|" + ARGUMENTS + ")(?s:.+)",
                             // Such as: keys [61 62], range {61, 62}, the first from '61' to '62'.
                             "(?:(?<![\\w-])(?:keys?(?![:=] ?\\d)|range|first from)\\b|(?=\\[\\w*+,"
                                     + " \\w*+\\)))(?<list>(?:[ :=,.\\[\\]{}()\"'\\\\]|\\bto\\b|\\b"

@@ -130,6 +130,10 @@ final class Sanitizer {
         if (isSecret(path)) {
             return Secrets.HIDDEN;
         }
+        // The arguments of a scheduler may be keys, at positions that depend on its type.
+        if (redacts() && (path.contains("args") || path.contains("args-payload"))) {
+            return Secrets.HIDDEN;
+        }
         String name = path.isEmpty() ? "" : path.get(path.size() - 1);
         return switch (field(name)) {
             case SECRET -> Secrets.HIDDEN;
