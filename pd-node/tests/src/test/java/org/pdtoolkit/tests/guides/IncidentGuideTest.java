@@ -51,6 +51,8 @@ class IncidentGuideTest {
         try (GuideHost started = new GuideHost(directory)) {
             host = started;
             guide = host.guide("investigate-an-incident.md");
+            // On a busy machine, a slow member must not look unreachable.
+            host.run("PDCTL_TIMEOUT=30s");
             host.startCluster(
                     "election-interval = \"3s\"",
                     "lease = 10",
@@ -164,7 +166,9 @@ class IncidentGuideTest {
                         """);
 
         assertInOrder(output, CHANGED);
-        assertFalse(output.matches("(?s).*" + DOWN + ".*" + CHANGED + ".*"), output);
+        // A later leader reports the store as Down again, at another time.
+        String second = storeDown.toString().replace("Z", "");
+        assertTrue(output.lines().noneMatch(l -> l.startsWith(second) && l.contains(DOWN)), output);
         String gap = "(?m)^(\\S+Z) (\\S+Z) missing from .*: " + leader + " was the PD leader and";
         assertTrue(
                 Pattern.compile(gap)
