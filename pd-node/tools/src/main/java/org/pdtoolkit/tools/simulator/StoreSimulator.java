@@ -76,6 +76,7 @@ public final class StoreSimulator implements AutoCloseable {
 
     private ClusterBootstrap bootstrap;
     private long began;
+    private long previousTick;
     private long nextBeat;
     private long nextProgress;
     private long nextConnect;
@@ -236,7 +237,11 @@ public final class StoreSimulator implements AutoCloseable {
         if (allRegistered) {
             applyFiles(now);
         }
-        cluster.applyLoad(hotSpots.at(allRegistered ? now - began : 0), now);
+        // The tick that registers the stores takes seconds, whose load would look like a burst.
+        if (allRegistered && previousTick > began) {
+            cluster.applyLoad(hotSpots.at(now - began), now);
+        }
+        previousTick = now;
         cluster.tick(now);
         printQuorumLosses();
         if (!allRegistered && cluster.allReported()) {
