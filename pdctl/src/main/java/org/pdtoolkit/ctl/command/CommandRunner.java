@@ -62,7 +62,7 @@ public final class CommandRunner implements Session.Runner {
             return ExitCode.OK;
         } catch (CtlException e) {
             return ErrorReport.print(session, words, e);
-        } catch (RuntimeException | StackOverflowError e) {
+        } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
             return ErrorReport.print(session, words, internalError(e));
         }
     }
@@ -105,7 +105,7 @@ public final class CommandRunner implements Session.Runner {
             return ExitCode.OK;
         } catch (CtlException e) {
             return ErrorReport.print(session, words, e);
-        } catch (RuntimeException | StackOverflowError e) {
+        } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
             return ErrorReport.print(session, words, internalError(e));
         }
     }
@@ -116,6 +116,14 @@ public final class CommandRunner implements Session.Runner {
     }
 
     private static CtlException internalError(Throwable e) {
+        if (e instanceof OutOfMemoryError) {
+            return new CtlException(
+                    ExitCode.FAILED,
+                    "the result does not fit in pdctl's memory",
+                    "'region scan' lists regions page by page; or allow more memory with"
+                            + " _JAVA_OPTIONS=-Xmx2g",
+                    e);
+        }
         return new CtlException(
                 ExitCode.FAILED,
                 "internal error in pdctl: " + e,

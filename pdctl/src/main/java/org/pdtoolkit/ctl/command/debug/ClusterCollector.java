@@ -82,16 +82,20 @@ final class ClusterCollector {
                     "maintenance show",
                     "resource-manager config controller show",
                     "unsafe remove-failed-stores show",
-                    "region range-holes",
-                    "region check miss-peer",
-                    "region check extra-peer",
-                    "region check down-peer",
-                    "region check pending-peer",
-                    "region check offline-peer",
-                    "region check learner-peer",
-                    "region check empty-region",
-                    "region check oversized-region",
-                    "region check undersized-region");
+                    "region range-holes");
+
+    /** Read as streams, because the command 'region check' holds its whole list in memory. */
+    private static final List<String> REGION_CHECKS =
+            List.of(
+                    "miss-peer",
+                    "extra-peer",
+                    "down-peer",
+                    "pending-peer",
+                    "offline-peer",
+                    "learner-peer",
+                    "empty-region",
+                    "oversized-region",
+                    "undersized-region");
 
     /** Routes that a cluster may lack in normal operation, such as rules while they are off. */
     private static final List<String> OPTIONAL_ROUTES =
@@ -234,6 +238,14 @@ final class ClusterCollector {
                                     "scheduler describe " + name));
         }
         PdClient client = new PdClient(leader);
+        for (String check : REGION_CHECKS) {
+            progress.update("region check " + check);
+            attempt(
+                    "region check " + check,
+                    () ->
+                            client.read(
+                                    "get the regions", API + "regions/check/" + check, body -> {}));
+        }
         attempt(
                 "scheduler settings",
                 () -> {

@@ -33,8 +33,8 @@ import org.pdtoolkit.ctl.client.TransportFailure;
 final class Recorder implements Transport {
     private static final int TIMEOUTS_MAX = 2;
 
-    /** Each check can list all regions again, so these lists are cut. */
-    private static final long CHECK_BYTES_MAX = 32 << 20;
+    /** Each check can list all regions again, so these lists are cut to what pdctl can show. */
+    private static final long CHECK_BYTES_MAX = 4 << 20;
 
     private static final long BODY_BYTES_MAX = 256 << 20;
 
@@ -107,7 +107,7 @@ final class Recorder implements Transport {
         if (!check) {
             throw new IOException("the response is larger than 256 MiB");
         }
-        contents.missing("the end of " + request.path(), "a list is cut after 32 MiB");
+        contents.missing("the end of " + request.path(), "a list is cut after 4 MiB");
         return new Stored(head, wholeRegions(body[0]));
     }
 

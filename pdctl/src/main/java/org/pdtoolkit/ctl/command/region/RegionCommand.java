@@ -9,6 +9,7 @@ import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.Response;
 import org.pdtoolkit.ctl.keys.Keys;
 
@@ -224,7 +225,24 @@ public final class RegionCommand {
             List<String> words = call.arguments();
             plain(call, path + "?bound=" + (words.size() > 1 ? limit(words.get(1)) : usual));
         } else {
-            regions(call, path);
+            String body = get(call, path).body();
+            call.show(RegionView.of(body));
+            if (call.client().connection().isOffline()) {
+                noteIfCut(call, Json.parse(body));
+            }
+        }
+    }
+
+    private static void noteIfCut(Invocation call, Object list) {
+        long count = JsonNumbers.unsigned(list, "count");
+        int listed = Json.list(list, "regions").size();
+        if (listed < count) {
+            call.note(
+                    "the bundle has only "
+                            + listed
+                            + " of the "
+                            + count
+                            + " regions of this list; 'region scan' lists all regions");
         }
     }
 

@@ -1,0 +1,94 @@
+package org.pdtoolkit.tests.process;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.net.support.TransientErrors;
+import org.pdtoolkit.wire.JsonTree;
+
+/** Collects a bundle of a cluster whose region list is large for pdctl's heap. */
+@Timeout(600)
+class LargeBundleProcessTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final int REGIONS = 12_000;
+
+    @TempDir private Path directory;
+
+    @Test
+    void aCheckThatListsEveryRegionIsCutAndSaysSo() {
+        Pdctl.assumePackaged();
+        String file = directory.resolve("b.zip").toString();
+        try (LocalCluster cluster =
+                        new LocalCluster(List.of("file"), directory, List.of("--lease=120"));
+                NodeProcess stores =
+                        new NodeProcess(
+                                "stores",
+                                List.of(
+                                        "stores",
+                                        "--pd=" + cluster.clientUrls().get(0),
+                                        "--regions=" + REGIONS,
+                                        "--region-mib=1",
+                                        "--write-mib=0"),
+                                directory.resolve("stores"))) {
+            cluster.start();
+            cluster.awaitLeader(PATIENCE);
+            stores.start();
+            LocalCluster.await("all regions", PATIENCE, () -> regionCount(cluster) >= REGIONS);
+            AtomicReference<String> saved = new AtomicReference<>();
+            LocalCluster.await(
+                    "a bundle",
+                    PATIENCE,
+                    () -> {
+                        saved.set(
+                                run(
+                                        48,
+                                        "-u",
+                                        cluster.clientUrls().get(0),
+                                        "debug",
+                                        "bundle",
+                                        file,
+                                        "--force"));
+                        return !TransientErrors.matches(saved.get());
+                    });
+            assertOutput(0, "the end of /pd/api/v1/regions/check/undersized-region", saved.get());
+        }
+
+        assertOutput(
+                0,
+                "the bundle has only",
+                run(128, "--bundle", file, "region", "check", "undersized-region", "--jq=.count"));
+        assertOutput(0, "(end)", run(48, "--bundle", file, "region", "key", "FF", "-o", "table"));
+        assertOutput(
+                1,
+                "does not fit in pdctl's memory",
+                run(24, "--bundle", file, "region", "--jq=.count"));
+    }
+
+    private static long regionCount(LocalCluster cluster) {
+        URI uri = URI.create(cluster.clientUrls().get(0) + "/pd/api/v1/regions/count");
+        try (InputStream in = uri.toURL().openStream()) {
+            return (Long) ((Map<?, ?>) JsonTree.parse(Bytes.wrap(in.readAllBytes()))).get("count");
+        } catch (IOException notBootstrapped) {
+            return 0;
+        }
+    }
+
+    private static String run(int heapMib, String... words) {
+        return Pdctl.run(Map.of("_JAVA_OPTIONS", "-Xmx" + heapMib + "m"), List.of(words));
+    }
+
+    private static void assertOutput(int exit, String text, String output) {
+        assertTrue(output.startsWith(exit + " ") && output.contains(text), output);
+    }
+}
