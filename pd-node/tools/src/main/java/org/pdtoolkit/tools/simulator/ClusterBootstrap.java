@@ -101,17 +101,19 @@ final class ClusterBootstrap {
         return labels;
     }
 
-    private void join(SimCluster world, long id, int number) {
-        requireAccepted(number, pd.callWithRetry(calls -> register(calls, id, number)));
-        world.add(new SimStore(id, number, plan.capacityMib()));
+    private Store meta(long id, int number) {
+        return SimStore.meta(id, number, labels(number));
     }
 
-    private ResponseHeader register(PDGrpc.PDBlockingStub calls, long id, int number) {
+    private void join(SimCluster world, Store store) {
+        int number = SimStore.number(store);
+        requireAccepted(number, pd.callWithRetry(calls -> register(calls, store)));
+        world.add(new SimStore(store.getId(), number, plan.capacityMib()));
+    }
+
+    private ResponseHeader register(PDGrpc.PDBlockingStub calls, Store store) {
         return calls.putStore(
-                        PutStoreRequest.newBuilder()
-                                .setHeader(pd.header())
-                                .setStore(SimStore.meta(id, number, labels(number)))
-                                .build())
+                        PutStoreRequest.newBuilder().setHeader(pd.header()).setStore(store).build())
                 .getHeader();
     }
 
@@ -129,9 +131,9 @@ final class ClusterBootstrap {
      */
     String restart(SimCluster world, SimStore store) {
         PDGrpc.PDBlockingStub calls = pd.blockingStub(PdSession.CALL_SECONDS);
-        ResponseHeader answer = register(calls, store.id, store.number);
+        ResponseHeader answer = register(calls, meta(store.id, store.number));
         if (answer.getError().getType() == ErrorType.STORE_TOMBSTONE) {
-            join(world, allocateIds(1), store.number);
+            join(world, meta(allocateIds(1), store.number));
             store.removed = true;
             return "is a tombstone; a new, empty store replaces it";
         }
@@ -145,13 +147,15 @@ final class ClusterBootstrap {
         int replicas = Math.min(plan.replicas(), plan.stores() - plan.emptyStores());
         List<SimRegion> regions = layOut(firstStore, replicas);
         Region first = regions.get(0).meta();
+        // Both requests have the same start time, or PD would see a restart.
+        Store store = meta(firstStore, 1);
         BootstrapResponse answer =
                 pd.callWithRetry(
                         calls ->
                                 calls.bootstrap(
                                         BootstrapRequest.newBuilder()
                                                 .setHeader(pd.header())
-                                                .setStore(SimStore.meta(firstStore, 1, labels(1)))
+                                                .setStore(store)
                                                 .setRegion(
                                                         Region.newBuilder()
                                                                 .setId(first.getId())
@@ -162,8 +166,9 @@ final class ClusterBootstrap {
             throw new StoresException(
                     "PD rejected the bootstrap request: " + answer.getHeader().getError());
         }
-        for (int i = 0; i < plan.stores(); i++) {
-            join(world, firstStore + i, i + 1);
+        join(world, store);
+        for (int i = 1; i < plan.stores(); i++) {
+            join(world, meta(firstStore + i, i + 1));
         }
         regions.forEach(world::add);
     }
@@ -245,12 +250,12 @@ final class ClusterBootstrap {
         }
         int highest = 0;
         for (Store store : known) {
-            join(world, store.getId(), SimStore.number(store));
+            join(world, meta(store.getId(), SimStore.number(store)));
             highest = Math.max(highest, SimStore.number(store));
         }
         while (highest < plan.stores()) {
             highest++;
-            join(world, allocateIds(1), highest);
+            join(world, meta(allocateIds(1), highest));
         }
         scan(world);
     }
