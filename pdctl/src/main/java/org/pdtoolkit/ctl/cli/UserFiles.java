@@ -65,6 +65,9 @@ public final class UserFiles {
 
     /** Describes a failed file operation, for an error message. */
     public static String reason(Exception e) {
+        if (e instanceof NoSuchFileException) {
+            return "no such file or directory";
+        }
         return e.getClass().getSimpleName().replace("Exception", "") + ' ' + e.getMessage();
     }
 }
