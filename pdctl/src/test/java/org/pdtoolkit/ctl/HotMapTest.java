@@ -202,6 +202,18 @@ class HotMapTest {
     }
 
     @Test
+    void aLongerTimeBeforeTheHistoryDoesNotHideAMemberThatIsDown() {
+        members(pd2, pd2.url(), PdServer.unusedUrl());
+        secondHalf(pd2);
+        String day = "--since 2025-02-28T04:00Z --until 2025-03-01T04:00Z -r --jq .time.missing[]";
+        assertEquals(
+                List.of("2025-03-01T02:00:00Z", "2025-03-01T03:30:00Z"), lines(day + ".until"));
+        List<String> reasons = lines(day + ".reason");
+        assertEquals("the history begins later", reasons.get(0));
+        assertTrue(reasons.get(1).startsWith("pd1 was the PD leader and"), reasons::toString);
+    }
+
+    @Test
     void membersMergeTheirSamplesToTheColumnsThatTheSamplesNeed() {
         oneMember("t45", "t46", "t46_i2", "t47");
         String week = "--since 2025-02-22T04:00Z --until 2025-03-01T04:00Z -o table";

@@ -152,7 +152,7 @@ record HeatData(
         return TimeRange.ofMillis(sample.since(), sample.until());
     }
 
-    /** Lists the periods that lack data. The gap that overlaps a period most gives its reason. */
+    /** Lists the periods that lack data, each with its reason. */
     private static List<Missing> missing(
             TimeRange period,
             Instant now,
@@ -162,16 +162,10 @@ record HeatData(
         List<Missing> missing = new ArrayList<>();
         List<TimeRange> unsampled = period.minus(samples.stream().map(HeatData::period).toList());
         for (TimeRange part : unsampled) {
-            Gap gap =
-                    gaps.stream()
-                            .filter(other -> !other.period().within(part).isEmpty())
-                            .max(Comparator.comparing(g -> g.period().within(part).length()))
-                            .orElse(null);
-            if (gap != null) {
-                missing.add(
-                        new Missing(
-                                part,
-                                gap.beforeHistory() ? "the history begins later" : gap.reason()));
+            List<Gap> within =
+                    gaps.stream().filter(gap -> !gap.period().within(part).isEmpty()).toList();
+            if (!within.isEmpty()) {
+                missing.addAll(divide(part, within));
             } else if (part.until().isBefore(period.until())
                     || part.since().isBefore(now.minus(PENDING_MAX))) {
                 missing.add(new Missing(part, otherwise));
@@ -182,5 +176,25 @@ record HeatData(
         period.minus(others).forEach(part -> missing.add(new Missing(part, INCOMPLETE)));
         missing.sort(Comparator.comparing(each -> each.period().since()));
         return missing;
+    }
+
+    /** Divides a period among its gaps, which are in time order, wherever the reason changes. */
+    private static List<Missing> divide(TimeRange period, List<Gap> gaps) {
+        List<Missing> parts = new ArrayList<>();
+        Instant since = period.since();
+        String reason = reason(gaps.get(0));
+        for (Gap gap : gaps) {
+            if (gap.period().since().isAfter(since) && !reason(gap).equals(reason)) {
+                parts.add(new Missing(new TimeRange(since, gap.period().since()), reason));
+                since = gap.period().since();
+                reason = reason(gap);
+            }
+        }
+        parts.add(new Missing(new TimeRange(since, period.until()), reason));
+        return parts;
+    }
+
+    private static String reason(Gap gap) {
+        return gap.beforeHistory() ? "the history begins later" : gap.reason();
     }
 }
