@@ -72,6 +72,24 @@ class KvGetTest {
         }
     }
 
+    /** etcd reads a range_end that is present but empty as "all keys from this one". */
+    @Test
+    void aRequestForOneKeyHasNoRangeEnd() throws IOException {
+        List<ProtoMessage> requests = new CopyOnWriteArrayList<>();
+        EtcdServer.Handler empty =
+                call -> {
+                    requests.add(call.request());
+                    call.reply(proto(1, proto(3, 9)));
+                };
+        try (EtcdServer member = new EtcdServer().on("Range", empty)) {
+            assertEquals(3, Cli.run("-u", member.url(), "kv", "get", "k").exit());
+            assertEquals(3, Cli.run("-u", member.url(), "kv", "get", "k", "--prefix").exit());
+
+            assertEquals(List.of(), requests.get(0).texts(2));
+            assertEquals(List.of("l"), requests.get(1).texts(2));
+        }
+    }
+
     @Test
     void keysAndValuesStayText() throws IOException {
         byte[] value = "a\r/forged\n\u202eb".getBytes(StandardCharsets.UTF_8);

@@ -74,12 +74,15 @@ final class KvReader {
         ProtoMessage request =
                 new ProtoMessage()
                         .with(1, from.toArray())
-                        .with(2, query.end().toArray())
                         .with(3, keys)
                         .with(4, revision)
                         .with(7, query.serializable() ? 1 : 0)
                         .with(8, query.content() == Content.KEYS ? 1 : 0)
                         .with(9, query.content() == Content.COUNT ? 1 : 0);
+        // etcd reads a range_end that is present but empty as "all keys from this one".
+        if (!query.end().isEmpty()) {
+            request.with(2, query.end().toArray());
+        }
         try {
             return grpc.askAny("read the keys", "etcdserverpb.KV/Range", request);
         } catch (CtlException e) {
