@@ -80,7 +80,7 @@ final class RepairCluster implements AutoCloseable {
         await(() -> members().stream().noneMatch(member -> member.getClientURLsCount() == 0));
     }
 
-    private static String url(String scheme) {
+    static String url(String scheme) {
         return scheme + "://127.0.0.1:" + Loopback.candidate().getPort();
     }
 

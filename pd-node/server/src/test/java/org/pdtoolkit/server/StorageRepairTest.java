@@ -301,6 +301,33 @@ class StorageRepairTest {
         }
     }
 
+    @Test
+    void aJoinUnderAuthenticationNamesTheWayToAddAMember() throws IOException {
+        try (RepairCluster cluster = new RepairCluster(folder, "http", "")) {
+            enableAuthentication(cluster);
+            Files.writeString(
+                    cluster.file("pd4"),
+                    """
+                    name = "pd4"
+                    data-dir = "%s"
+                    client-urls = "%s"
+                    peer-urls = "%s"
+                    join = "%s"
+                    etcd-only = true
+                    """
+                            .formatted(
+                                    cluster.data("pd4"),
+                                    RepairCluster.url("http"),
+                                    RepairCluster.url("http"),
+                                    cluster.config("pd1").clientUrls().get(0)));
+
+            String refusal =
+                    assertThrows(NodeStartException.class, () -> cluster.start("pd4")).getMessage();
+
+            assertTrue(refusal.contains("'pdctl member add' as root"), refusal);
+        }
+    }
+
     private static void enableAuthentication(RepairCluster cluster) {
         AuthUserAddRequest user =
                 AuthUserAddRequest.newBuilder().setName("root").setPassword("secret").build();

@@ -142,8 +142,13 @@ final class JoinByClientUrl implements ColdStart {
         }
     }
 
-    /** Names the learner that is in the way, if there is one. */
+    /** Names the login or the learner that is in the way, if there is one. */
     private Optional<String> hint(Status status) {
+        if (JoinEndpoints.reason(status).contains("user name is empty")) {
+            return Optional.of(
+                    "etcd's authentication is on, and --join cannot log in; run 'pdctl member add'"
+                            + " as root, and start this node with the flags that it prints");
+        }
         boolean denied = status.getCode() == Status.Code.PERMISSION_DENIED;
         return members.stream()
                 .filter(
