@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Tells set-up mistakes from disk failures, and explains them: a wrong owner or mode, a read-only
- * file system, or a file in place of a directory.
+ * Explains the file errors that are set-up mistakes and not disk failures: a wrong owner or mode, a
+ * read-only file system, or a file in place of a directory.
  *
  * <p>Thread-safe. No method changes a file.
  */
