@@ -114,7 +114,8 @@ class NodeRestartTest {
                 assertEquals("v".repeat(2_000) + i, local(back, "k" + i));
             }
             assertNull(local(back, "gone"));
-            assertEquals(leader.consensus().members(), back.consensus().members());
+            // The member may publish its client URLs only now, if it was stopped before it did.
+            cluster.await(() -> leader.consensus().members().equals(back.consensus().members()));
             cluster.settle();
 
             // The member is fully functional again: it can lead, and can restart from the received
