@@ -59,13 +59,27 @@ record Cluster(HistoryGroup group, List<Node> nodes, Service service) {
                 group.isLearner(listed),
                 running.map(r -> group.statusOf(r).role()).orElse(Role.UNREACHABLE),
                 running.map(MemberReport::identity)
-                        .filter(identity -> identity.hasMovedFrom(listed.peerUrls()))
+                        .filter(identity -> hasMoved(identity, listed, group))
                         .map(MemberIdentity::peerUrls)
                         .orElse(List.of()),
                 report.filter(r -> !r.blank()).map(r -> observed(r, seen).log()).orElse(null),
                 running.isPresent() ? Evidence.RUNNING : silence.evidence(),
                 running.map(r -> r.failure() == null ? "" : r.failure().getMessage())
                         .orElse(silence.message()));
+    }
+
+    /**
+     * Returns whether any running member dials the member elsewhere. One that has missed the update
+     * of its peers' URLs cannot catch up, however current the newest list is.
+     */
+    private static boolean hasMoved(MemberIdentity identity, Listed listed, HistoryGroup group) {
+        Stream<Listed> dialled =
+                group.reports().stream()
+                        .filter(MemberReport::running)
+                        .flatMap(report -> report.members().stream())
+                        .filter(entry -> entry.id().equals(listed.id()));
+        return Stream.concat(Stream.of(listed), dialled)
+                .anyMatch(entry -> identity.hasMovedFrom(entry.peerUrls()));
     }
 
     /** Prefers a peer URL, because a client URL may be a load balancer's. */

@@ -17,7 +17,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.MemberReport;
+import org.pdtoolkit.ctl.client.MemberReport.Listed;
 import org.pdtoolkit.ctl.client.NoResponse.Evidence;
+import org.pdtoolkit.ctl.command.recover.Observations.Observed;
 import org.pdtoolkit.ctl.command.recover.Outage.Data;
 import org.pdtoolkit.ctl.command.recover.Outage.Host;
 import org.pdtoolkit.ctl.command.recover.Outage.State;
@@ -139,6 +142,27 @@ class VerdictTest {
         String text = plan(Outage.parse(hosts).observe(), RecoverOptions.NONE).raw();
         assertTrue(text.replaceAll("\\s+", " ").contains(expected), text);
         assertFalse(text.contains("--all"), text);
+    }
+
+    /** The members run at their stored URLs, but pd1 has missed the update and dials the old. */
+    @ParameterizedTest
+    @CsvSource({"OLD:UP:10 OLD OLD", "OLD:ISOLATED:10 OLD OLD", "OLD:ISOLATED:10 OLD DOWN"})
+    void updatesUrlsForAMemberThatMissedTheUpdate(String hosts) {
+        Observations seen = Outage.parse(hosts).observe();
+        Observed first = seen.members().get(0);
+        MemberReport own = first.report();
+        List<Listed> old = new ArrayList<>();
+        for (Listed member : own.members()) {
+            List<String> peerUrls = List.of("http://old" + member.id() + ":2380");
+            old.add(new Listed(member.id(), member.name(), peerUrls, member.clientUrls(), false));
+        }
+        MemberReport lagging =
+                new MemberReport(
+                        own.source(), own.identity(), own.status(), false, old, null, null);
+        seen.members().set(0, new Observed(lagging, first.log(), first.service(), false));
+
+        Plan plan = plan(seen, RecoverOptions.NONE);
+        assertEquals("UpdateUrls", changes(plan, Plan.State.NEXT), plan.raw());
     }
 
     @Test
