@@ -63,7 +63,10 @@ public final class Handshake {
             handler.onAlreadyPublished(peer);
         }
         Refusal refusal = reply.refusal();
-        if (refusal == Refusal.REMOVED && mine.accepts(theirs)) {
+        // Two restores of one backup have the same member ids, so a removal in the earlier one says
+        // nothing about a restored member whose history has not begun.
+        boolean restoring = mine.isPending() && !mine.isEmpty();
+        if (refusal == Refusal.REMOVED && mine.accepts(theirs) && !restoring) {
             handler.onRemoved(peer);
             return false;
         }
