@@ -55,6 +55,7 @@ import org.pdtoolkit.member.peer.PeerTraffic;
 import org.pdtoolkit.member.start.ClusterIdentity;
 import org.pdtoolkit.member.start.ColdStart;
 import org.pdtoolkit.member.start.ForcedCluster;
+import org.pdtoolkit.member.start.LostDataMarker;
 import org.pdtoolkit.member.start.NodeOptions;
 import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.member.start.RepairState;
@@ -297,16 +298,17 @@ public final class NodeRuntime implements AutoCloseable {
         Storage storage = environment.openStorage(options);
         try {
             StartDecision decision = StartDecision.of(options, storage, coldStart);
-            RemovalShutdown.requireNotRemoved(options, decision.identity().memberId());
-            SplittableRandom random =
-                    new SplittableRandom(environment.seed() ^ decision.identity().memberId());
+            long self = decision.identity().memberId();
+            RemovalShutdown.requireNotRemoved(options, self);
+            LostDataMarker.requireAbsent(options, self);
+            SplittableRandom random = new SplittableRandom(environment.seed() ^ self);
             Timings timings = new Timings();
             NodeContext context =
                     new NodeContext(
                             options.runtime(),
                             environment,
                             random,
-                            onFatal,
+                            LostDataMarker.writing(options.dataDir(), self, onFatal),
                             timings,
                             new RoundTrips(timings.roundTrips()));
             return new NodeRuntime(options, storage, decision, context);

@@ -20,6 +20,7 @@ import org.pdtoolkit.member.group.GroupState;
 import org.pdtoolkit.member.group.MemberChange;
 import org.pdtoolkit.member.group.MembershipRules;
 import org.pdtoolkit.member.peer.PeerNetwork;
+import org.pdtoolkit.member.start.LostDataException;
 import org.pdtoolkit.member.start.RuntimeOptions;
 import org.pdtoolkit.raft.Change;
 import org.pdtoolkit.raft.ChangeType;
@@ -358,7 +359,12 @@ public final class ConsensusLoop implements Worker {
     }
 
     private void onMessage(Message message) {
-        if (!isAcceptable(message)) {
+        if (!MessageChecks.isAcceptable(message, apply)) {
+            return;
+        }
+        if (MessageChecks.showsLostData(message, raft)) {
+            running = false;
+            context.onFatal().accept(new LostDataException(message.commit(), raft.lastIndex()));
             return;
         }
         if (!promise.admits(message, context.now())) {
@@ -384,24 +390,6 @@ public final class ConsensusLoop implements Worker {
         if (VoterPromise.fromLeader(message, raft.leader(), raft.term())) {
             promise.follow(raft.leader(), raft.term(), context.now());
         }
-    }
-
-    /**
-     * Filters out messages that only a faulty or newer member sends. An undecodable entry would
-     * stop every member that applies it. A forwarded leader transfer would let another member be
-     * elected while this one is still serving as leader.
-     */
-    private boolean isAcceptable(Message message) {
-        if (message.type() == MessageType.TRANSFER_LEADER) {
-            return false;
-        }
-        if (message.type() != MessageType.PROP
-                || message.entries().stream().allMatch(ApplyLoop::isReadable)) {
-            return true;
-        }
-        LOG.warn(
-                "dropped a proposal that cannot be decoded: from={}", apply.nameOf(message.from()));
-        return false;
     }
 
     private void stepNow(Message message) {

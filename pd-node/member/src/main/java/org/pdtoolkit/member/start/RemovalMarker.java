@@ -22,13 +22,20 @@ public final class RemovalMarker {
     private RemovalMarker() {}
 
     public static void write(Path dataDir, long memberId, String reason) throws IOException {
+        writeFile(dataDir.resolve(FILE), memberId, reason);
+    }
+
+    static void writeFile(Path file, long memberId, String reason) throws IOException {
         String text = Long.toHexString(memberId) + "\n" + reason + "\n";
-        DurableFiles.replace(dataDir.resolve(FILE), text.getBytes(StandardCharsets.UTF_8));
+        DurableFiles.replace(file, text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Returns the reason, or empty if there is no marker or it is that of an earlier member. */
     public static Optional<String> read(Path dataDir, long memberId) {
-        Path file = dataDir.resolve(FILE);
+        return readFile(dataDir.resolve(FILE), memberId);
+    }
+
+    static Optional<String> readFile(Path file, long memberId) {
         if (!Files.exists(file)) {
             return Optional.empty();
         }

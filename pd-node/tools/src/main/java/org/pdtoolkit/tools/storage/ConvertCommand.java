@@ -11,6 +11,7 @@ import org.pdtoolkit.cluster.region.LegacyHotRegionFiles;
 import org.pdtoolkit.member.content.ContentEncoder;
 import org.pdtoolkit.member.content.ContentSink;
 import org.pdtoolkit.member.start.ForcedCluster;
+import org.pdtoolkit.member.start.LostDataMarker;
 import org.pdtoolkit.member.start.RemovalMarker;
 import org.pdtoolkit.member.start.RepairState;
 import org.pdtoolkit.storage.support.DurableFiles;
@@ -80,6 +81,7 @@ final class ConvertCommand extends ProgressCommand {
                             ForcedCluster.MARKER,
                             RemovalMarker.FILE,
                             RemovalMarker.OUTLIVED_FILE,
+                            LostDataMarker.FILE,
                             RepairState.FILE)) {
                 if (Files.exists(directory.resolve(name))) {
                     DurableFiles.replace(
