@@ -225,6 +225,10 @@ final class Hosts {
         try {
             command.run();
         } catch (RuntimeException | SimulatedDisk.PowerLoss e) {
+            if (!disk.lostPower() && isDiskError(e)) {
+                note("disk error in." + tool, node);
+                throw new Abandoned();
+            }
             if (!disk.lostPower()) {
                 throw e;
             }
@@ -235,5 +239,13 @@ final class Hosts {
             note("power loss in." + tool, node);
             runTool(tool, node, command);
         }
+    }
+
+    /** Returns whether the failure is an I/O error or a full disk, which {@link Faults} injects. */
+    private static boolean isDiskError(Throwable failure) {
+        String text = String.valueOf(failure.getMessage());
+        return text.endsWith("Input/output error")
+                || text.endsWith("No space left on device")
+                || (failure.getCause() != null && isDiskError(failure.getCause()));
     }
 }

@@ -8,6 +8,7 @@ import org.apache.logging.log4j.core.config.Configurator;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.pdtoolkit.storage.tck.disk.SimulatedDisk;
 
 /** Runs the simulation of whole servers and their operator with many seeds. */
 class OperatorSimulationTest {
@@ -122,6 +123,42 @@ class OperatorSimulationTest {
                 hosts.start(node);
                 hosts.sleep(10);
                 hosts.wipe(node);
+            }
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aMemberThatLacksAcknowledgedEntriesExitsAndIsRepaired() {
+        SeedRunner rolledBack = new SeedRunner(OperatorSimulationTest.class, OlderCopy::new);
+        rolledBack.runAll(1, FEW_SEEDS);
+        rolledBack.requireReached(List.of("node.refused to start", "advice.Repair"), 1);
+    }
+
+    /** A follower restarts with an older copy of its directory, which its handshake hides. */
+    private static final class OlderCopy extends OperatorSimulation {
+        OlderCopy(long seed) {
+            super(seed);
+        }
+
+        @Override
+        void meetIncidents() {
+            hosts.stopStepFaults();
+            members.heal();
+            hosts.sleep(10);
+            if (members.nodes.size() > 1) {
+                Node node = hosts.all(any -> !any.runtime().consensus().leading()).get(0);
+                SimulatedDisk older = node.disk().afterKill();
+                hosts.sleep(10);
+                hosts.stop(node);
+                node.setDisk(older);
+                members.histories.onEmptied(node);
+                hosts.start(node);
+                hosts.sleep(5);
+                world.check(node.toString().contains("has lost data"), node::toString);
+                // The next leader would not know what the member has acknowledged.
+                hosts.start(node);
+                world.check(node.toString().contains("If this is the last copy"), node::toString);
             }
         }
     }

@@ -36,6 +36,7 @@ final class Procedures {
     private static final long DOWNTIME_SECONDS = 15;
 
     private static final long RETRY_SECONDS = 12;
+    private static final int FORCE_ATTEMPTS = 10;
 
     final List<Backup> backups = new ArrayList<>();
 
@@ -205,7 +206,14 @@ final class Procedures {
         try {
             hosts.step("forced start", survivor);
             hosts.start(survivor);
-            hosts.await(2, () -> forced[0]);
+            // As in the command that recover prints, a failed start is not recorded as done.
+            for (int attempt = 1; !hosts.await(2, () -> forced[0]); attempt++) {
+                hosts.note("force.start failed", survivor.toString());
+                if (attempt == FORCE_ATTEMPTS) {
+                    throw new Hosts.Abandoned();
+                }
+                hosts.start(survivor);
+            }
             world.runFor(world.logUniform(World.MILLI, World.SECOND));
             hosts.step("first leader after force", survivor);
             hosts.await(RETRY_SECONDS, survivor::serving);

@@ -2,7 +2,6 @@ package org.pdtoolkit.tests.sim;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -48,9 +47,7 @@ final class RepairRun implements StorageRepair.Cluster {
     }
 
     private void checkSetAside() {
-        boolean setAside =
-                Files.exists(node.dataDir().resolve(RepairState.FILE))
-                        && read().phase() != RepairState.Phase.REMOVING;
+        boolean setAside = read().filter(this::replacesData).isPresent();
         if (setAside && endpoint != null) {
             world.check(
                     !members.histories.isGoodCopy(node)
@@ -62,9 +59,15 @@ final class RepairRun implements StorageRepair.Cluster {
         }
     }
 
-    private RepairState read() {
+    /** The file of an earlier repair stays until the member that it added has become a voter. */
+    private boolean replacesData(RepairState state) {
+        return state.phase() != RepairState.Phase.REMOVING
+                && state.joining().filter(added -> added.self().id() == node.memberId()).isEmpty();
+    }
+
+    private Optional<RepairState> read() {
         try {
-            return RepairState.read(node.dataDir()).orElseThrow();
+            return RepairState.read(node.dataDir());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
