@@ -46,6 +46,7 @@ public final class Scheduling {
     private static final int LONG_DIGITS = 18;
 
     private static final String OPERATORS = "operators";
+    private static final String PATROL = "patrol";
     private static final String HOT_STATISTICS = "hot-statistics";
 
     private final Cluster cluster;
@@ -163,9 +164,9 @@ public final class Scheduling {
         if (failures.blocksScheduling()) {
             return;
         }
-        failures.contain("patrol", () -> patrol.tick(diagnosisListener, enough));
+        failures.contain(PATROL, () -> patrol.tick(diagnosisListener, enough));
         if (patrol.prepared()) {
-            schedulers.tick(diagnosisListener);
+            tickSchedulers();
             failures.contain("split-scatter", splitScatter::tick);
         }
     }
@@ -179,8 +180,16 @@ public final class Scheduling {
     public void resumeSchedulers(long now) {
         cluster.now(now);
         if (!failures.blocksScheduling() && patrol.prepared()) {
-            schedulers.tick(diagnosisListener);
+            tickSchedulers();
         }
+    }
+
+    private void tickSchedulers() {
+        cluster.withProvisionalIds(
+                () -> {
+                    schedulers.tick(diagnosisListener);
+                    return null;
+                });
     }
 
     /**
@@ -219,6 +228,13 @@ public final class Scheduling {
         } catch (RuntimeException e) {
             failures.report(OPERATORS, e);
             failures.contain(OPERATORS, () -> operators.cancel(report.id(), CancelReason.UNKNOWN));
+        }
+        if (change.changed()) {
+            try {
+                patrol.onRegionChanged(before, region);
+            } catch (RuntimeException e) {
+                failures.report(PATROL, e);
+            }
         }
         if (region.leader() != null && region.leader().witness()) {
             schedulers.ledByWitness(region);

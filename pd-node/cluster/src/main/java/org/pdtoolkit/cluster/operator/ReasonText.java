@@ -71,6 +71,8 @@ final class ReasonText {
             case STORE_SNAPSHOT_THROTTLED -> setting(Setting.MAX_SNAPSHOT_COUNT) + " exceeded";
             case STORE_PENDING_PEER_THROTTLED ->
                     setting(Setting.MAX_PENDING_PEER_COUNT) + " exceeded";
+            case STORE_COPY_STALLED -> "no new peer has caught up on the store for a minute";
+            case OPERATOR_BACKOFF -> "the operator keeps failing, and is retried within a minute";
             case REGION_HOT -> "the region is hot";
             case REGION_UNHEALTHY -> "the region has a down or pending peer";
             case REGION_EMPTY -> "the region is empty";

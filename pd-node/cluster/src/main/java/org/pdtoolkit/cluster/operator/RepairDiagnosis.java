@@ -14,6 +14,7 @@ import org.pdtoolkit.schedule.checker.RepairHold;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.Failures;
 import org.pdtoolkit.schedule.cluster.Reason;
+import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.option.Setting;
@@ -63,7 +64,10 @@ final class RepairDiagnosis {
             String text = texts.of(Reason.NOT_PREPARED, "", 0);
             found.add(
                     Finding.of("patrol", Cause.NOT_PREPARED, text)
-                            .withStep("wait; scheduling starts within 5 minutes", false));
+                            .withStep(
+                                    "wait; reported regions are repaired already, and other"
+                                            + " scheduling starts within 5 minutes",
+                                    false));
         }
         return found;
     }
@@ -170,6 +174,7 @@ final class RepairDiagnosis {
                     && store.up()
                     && store.silent(cluster.now())
                     && !RepairHold.holds(cluster, region, peer)
+                    && !Replicas.lost(cluster, region, peer)
                     && !StoreFilter.down(cluster, store)) {
                 String name = ReasonText.stores(List.of(store.id()));
                 String text =

@@ -70,6 +70,11 @@ final class AffinityChecker {
      */
     private static final class NoOpRecheckQueue implements RecheckQueue {
         @Override
+        public boolean mayRemove(Region region, Peer peer, String by, DiagnosisListener trail) {
+            return true;
+        }
+
+        @Override
         public void recheckSoon(long regionId) {
             // A dry run of the rule checker must not change the recheck queue.
         }

@@ -17,7 +17,6 @@ import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.RegionFit;
-import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
@@ -41,7 +40,7 @@ public final class CheckerController {
     private final Cluster cluster;
     private final ToIntFunction<OperatorKind> running;
     private final PendingRegions pending;
-    private final PriorityRegions priorities;
+    private final RepairQueue queue;
     private final RuleFitCache fitCache;
     private final JointStateChecker joint;
     private final SplitChecker split;
@@ -68,7 +67,7 @@ public final class CheckerController {
         this.cluster = Objects.requireNonNull(cluster, "cluster");
         this.running = Objects.requireNonNull(running, "running");
         pending = new PendingRegions(cluster);
-        priorities = new PriorityRegions(cluster);
+        queue = new RepairQueue(cluster);
         fitCache = new RuleFitCache(cluster);
         joint = new JointStateChecker(cluster);
         split = new SplitChecker(cluster);
@@ -82,14 +81,14 @@ public final class CheckerController {
     }
 
     /**
-     * Like {@link #check}, but for diagnostics: bypasses the rule fit cache and does not update the
-     * priority queue, so that {@code trail} receives every reason.
+     * Like {@link #check}, but for diagnostics: bypasses the rule fit cache, so that {@code trail}
+     * receives every reason.
      */
     public List<Operator> explain(Region region, DiagnosisListener trail) {
         explaining = true;
         try {
             fitCache.refresh();
-            return check(region, trail);
+            return cluster.withProvisionalIds(() -> check(region, trail));
         } finally {
             explaining = false;
         }
@@ -101,6 +100,16 @@ public final class CheckerController {
      * if {@link RuleFitCache} shows that the region satisfies them.
      */
     public List<Operator> check(Region region, DiagnosisListener trail) {
+        return check(region, trail, true);
+    }
+
+    /**
+     * Like {@link #check(Region, DiagnosisListener)}.
+     *
+     * @param prepared false while the region cache is incomplete, which rules out merges and
+     *     affinity moves
+     */
+    List<Operator> check(Region region, DiagnosisListener trail, boolean prepared) {
         if (region.leader() != null && !cluster.regions().reported(region)) {
             // Skip a region that has sent no heartbeat to this PD leader. Its metadata comes from
             // an earlier leadership or from the region syncer, so its size and down peers are
@@ -119,6 +128,9 @@ public final class CheckerController {
         if (operator != null) {
             return List.of(operator);
         }
+        if (!prepared) {
+            return List.of();
+        }
         if (cluster.labels().denied(region, SCHEDULE)) {
             recordSkip(MergeChecker.NAME, Reason.REGION_LABEL_REJECT, region, trail);
             return List.of();
@@ -132,7 +144,9 @@ public final class CheckerController {
      * for a split operator whose command the store ignores.
      */
     boolean blocksRepair(Operator running, Region region) {
-        return split.isIgnored(running) && repair(region, DiagnosisListener.SILENT) != null;
+        return split.isIgnored(running)
+                && cluster.withProvisionalIds(() -> repair(region, DiagnosisListener.SILENT))
+                        != null;
     }
 
     private Operator repair(Region region, DiagnosisListener trail) {
@@ -148,10 +162,7 @@ public final class CheckerController {
         }
         fitCount++;
         RegionFit fit = Replicas.fit(cluster, region);
-        if (!explaining) {
-            priorities.update(region.id(), missingVoters(fit));
-        }
-        if (atLimit(OperatorKind.REPLICA, Setting.REPLICA_SCHEDULE_LIMIT)) {
+        if (atReplicaLimit()) {
             recordSkip(RuleChecker.NAME, Reason.SCHEDULE_LIMIT_REACHED, region, trail);
             if (needsRepair(region, fit)) {
                 pending.recheckSoon(region.id());
@@ -171,16 +182,6 @@ public final class CheckerController {
             }
         }
         return operator;
-    }
-
-    private static int missingVoters(RegionFit fit) {
-        int missing = 0;
-        for (RegionFit.RuleFit served : fit.rules()) {
-            if (served.rule().role() != Rule.Role.LEARNER) {
-                missing += served.rule().count() - served.peers().size();
-            }
-        }
-        return missing;
     }
 
     private boolean needsRepair(Region region, RegionFit fit) {
@@ -205,7 +206,7 @@ public final class CheckerController {
         }
         operator = replicas.check(region, trail);
         trail.onChecked(ReplicaChecker.NAME, operator != null);
-        if (operator != null && atLimit(OperatorKind.REPLICA, Setting.REPLICA_SCHEDULE_LIMIT)) {
+        if (operator != null && atReplicaLimit()) {
             recordSkip(ReplicaChecker.NAME, Reason.SCHEDULE_LIMIT_REACHED, region, trail);
             pending.recheckSoon(region.id());
             return null;
@@ -326,20 +327,25 @@ public final class CheckerController {
 
     /** Returns the number of regions queued for an early check. */
     public int pendingCount() {
-        return pending.size();
+        return pending.size() + queue.size();
     }
 
-    /** Returns the number of regions that lack voters and are therefore in the priority queue. */
+    /** Returns the number of regions that lack working voters and wait for their repair. */
     public int priorityCount() {
-        return priorities.all().size();
+        return queue.lackingVoters();
     }
 
     PendingRegions pending() {
         return pending;
     }
 
-    PriorityRegions priorities() {
-        return priorities;
+    /** Returns whether as many repairs run as {@code replica-schedule-limit} allows. */
+    boolean atReplicaLimit() {
+        return atLimit(OperatorKind.REPLICA, Setting.REPLICA_SCHEDULE_LIMIT);
+    }
+
+    RepairQueue queue() {
+        return queue;
     }
 
     RuleFitCache fitCache() {

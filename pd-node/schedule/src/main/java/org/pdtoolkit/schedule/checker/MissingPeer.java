@@ -8,7 +8,6 @@ import java.util.TreeMap;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.Replicas;
-import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.RegionFit.RuleFit;
@@ -36,7 +35,7 @@ public record MissingPeer(
             }
             for (Peer peer : served.peers()) {
                 Store store = cluster.stores().get(peer.storeId());
-                boolean down = region.down(peer.id()) != null && StoreFilter.down(cluster, store);
+                boolean down = Replicas.lost(cluster, region, peer);
                 if (!store.up() || (down && !RepairHold.holds(cluster, region, peer))) {
                     missing.add(search(cluster, region, served, store.id()));
                 }

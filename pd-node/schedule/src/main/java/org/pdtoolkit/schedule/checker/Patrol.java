@@ -1,22 +1,27 @@
 package org.pdtoolkit.schedule.checker;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
+import org.pdtoolkit.schedule.operator.AddLearner;
 import org.pdtoolkit.schedule.operator.CancelReason;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.OperatorController;
+import org.pdtoolkit.schedule.operator.OperatorKind;
+import org.pdtoolkit.schedule.operator.Step;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * Scans all regions continuously and passes each to {@link CheckerController}. Regions that lack
- * voters or are affected by a change are checked early. The scan follows the order of the regions
- * in memory; PD scans in key order, which costs several times as much.
+ * Scans all regions continuously and passes each to {@link CheckerController}. Regions that are
+ * affected by a change are checked early, and regions that need a peer take their turn in the
+ * {@link RepairQueue}. The scan follows the order of the regions in memory; PD scans in key order,
+ * which costs several times as much.
  *
  * <p>PD uses a channel and {@code patrol-region-worker-count} threads. Here that setting limits the
  * work per tick instead, because the patrol runs on the thread that processes heartbeats.
@@ -41,14 +46,37 @@ public final class Patrol {
      */
     private static final int FITS_A_TICK = 256;
 
-    private static final int PRIORITIES_A_TICK = 32;
+    private static final int QUEUED_A_TICK = 128;
     private static final int PENDING_A_TICK = 128;
+
+    /** The ranking reads regions in pages of this size, and at most {@link #BATCH_MAX} a tick. */
+    private static final int RANKING_PAGE = 256;
+
+    /** How long a store stays reserved for repairs beyond the next tick, which may be late. */
+    private static final long RESERVED_MILLIS = 1_000;
 
     private final Cluster cluster;
     private final OperatorController operators;
     private final CheckerController check;
     private final ChangedRanges changed;
     private final PrepareChecker readiness;
+    private final RepairQueue queue;
+
+    /** The region of the current check. */
+    private Region checked;
+
+    /** The stores that the current check has skipped for a temporary reason. */
+    private final List<Throttle> throttles = new ArrayList<>();
+
+    /** The {@link RuleFitCache#generation} for which the last ranking was started. */
+    private long rankedGeneration;
+
+    private boolean ranking;
+    private Region ranked;
+
+    /** Whether only critical regions are repaired until the running ranking has found them all. */
+    private boolean criticalOnly;
+
     private Region reached;
     private int batch;
     private long nextAt;
@@ -63,6 +91,7 @@ public final class Patrol {
                         cluster,
                         operators::count,
                         storeId -> operators.influence(storeId).regionMib());
+        queue = check.queue();
         changed = new ChangedRanges(cluster);
         readiness = new PrepareChecker(cluster);
         roundStartedAt = cluster.now();
@@ -79,7 +108,7 @@ public final class Patrol {
 
     /**
      * Returns whether enough regions and stores have sent heartbeats since this PD became leader.
-     * Nothing is scheduled until then.
+     * Until then, only regions that have sent a heartbeat and need a peer are checked.
      */
     public boolean prepared() {
         return readiness.ready();
@@ -94,40 +123,132 @@ public final class Patrol {
      */
     public int tick(DiagnosisListener trail, BooleanSupplier enough) {
         long now = cluster.now();
-        if (now < nextAt || cluster.halted() || !prepared()) {
+        if (now < nextAt || cluster.halted()) {
             return 0;
         }
         nextAt = now + cluster.settings().millis(Setting.PATROL_REGION_INTERVAL);
         check.fitCache().refresh();
         changed.tick(check.pending());
-        int workers = (int) cluster.settings().count(Setting.PATROL_REGION_WORKER_COUNT);
-        return checkPriorities(trail, enough)
-                + checkPending(trail, PENDING_A_TICK * workers, enough)
-                + scan(trail, check.fitCount() + FITS_A_TICK * workers, enough);
+        rank(enough);
+        DiagnosisListener both = trail.and(this::collectThrottle);
+        return cluster.withProvisionalIds(() -> checkRegions(both, enough));
     }
 
-    private int checkPriorities(DiagnosisListener trail, BooleanSupplier enough) {
-        int looked = 0;
-        for (long id : check.priorities().due(PRIORITIES_A_TICK)) {
-            Region region = cluster.regions().get(id);
-            if (region == null) {
-                check.priorities().remove(id);
-                continue;
-            }
-            if (operators.get(id) != null) {
-                continue;
-            }
-            looked++;
-            List<Operator> found = checkCatching(region, trail);
-            boolean merge = !found.isEmpty() && found.get(0).partner() != null;
-            if (!found.isEmpty() && !merge && !operators.exceedsLimits(found)) {
-                operators.offer(found);
-            }
-            if (enough.getAsBoolean()) {
+    private void collectThrottle(String by, Reason reason, long regionId, long storeId) {
+        if (storeId != 0 && reason.temporary()) {
+            throttles.add(Throttle.of(cluster, checked, storeId, reason));
+        }
+    }
+
+    private int checkRegions(DiagnosisListener trail, BooleanSupplier enough) {
+        int workers = (int) cluster.settings().count(Setting.PATROL_REGION_WORKER_COUNT);
+        int looked = checkQueued(trail, QUEUED_A_TICK * workers, enough);
+        looked += checkPending(trail, PENDING_A_TICK * workers, enough);
+        looked += scan(trail, check.fitCount() + FITS_A_TICK * workers, enough);
+        if (cluster.settings().count(Setting.REPLICA_SCHEDULE_LIMIT) > 0) {
+            queue.reserveStores(nextAt + RESERVED_MILLIS);
+        }
+        return looked;
+    }
+
+    /**
+     * Ranks all regions again after a store or a setting has changed. This finds the most urgent
+     * regions long before the full scan, which matches each region against its rules.
+     */
+    private void rank(BooleanSupplier enough) {
+        if (!ranking && rankedGeneration != check.fitCache().generation()) {
+            rankedGeneration = check.fitCache().generation();
+            ranking = true;
+            // If no repair has been waiting, the store limits allow a burst of operators, which
+            // must not go to the regions that happen to be found first.
+            criticalOnly = !queue.throttled();
+            queue.wakeAll();
+        }
+        for (int left = BATCH_MAX; ranking && left > 0; left -= RANKING_PAGE) {
+            List<Region> regions = cluster.regions().page(ranked, RANKING_PAGE);
+            ranking = regions.size() == RANKING_PAGE;
+            ranked = ranking ? regions.get(RANKING_PAGE - 1) : null;
+            criticalOnly &= ranking;
+            regions.forEach(this::queueIfNeeded);
+            if (ranking && enough.getAsBoolean()) {
                 break;
             }
         }
+    }
+
+    private void queueIfNeeded(Region region) {
+        if (cluster.regions().reported(region) && operators.get(region.id()) == null) {
+            Urgency urgency = Urgency.of(cluster, region);
+            if (urgency.repairable()) {
+                queue.add(region.id(), urgency);
+            }
+        }
+    }
+
+    /** Continues the repair queue's pass. */
+    private int checkQueued(DiagnosisListener trail, int limit, BooleanSupplier enough) {
+        int looked = 0;
+        queue.poll();
+        for (Urgency turn = queue.current(); turn != null; turn = queue.current()) {
+            if (check.atReplicaLimit()
+                    || (criticalOnly && !turn.critical())
+                    || looked == limit
+                    || (looked > 0 && enough.getAsBoolean())) {
+                return looked;
+            }
+            looked++;
+            long id = queue.next(turn);
+            Region region = cluster.regions().get(id);
+            if (region == null) {
+                queue.remove(id);
+                queue.missed(turn);
+            } else if (checkRegion(region, trail)) {
+                queue.started();
+            } else {
+                queue.missed(turn);
+            }
+        }
+        if (check.atReplicaLimit()) {
+            // Regions wait for a running repair to end, which no store's throttle shows.
+            queue.wakeAll();
+        } else {
+            queue.endPass();
+        }
         return looked;
+    }
+
+    /**
+     * Checks a region that does not come from the repair queue, unless it needs a peer and more
+     * urgent regions may be ahead of it. Returns whether the region was checked.
+     */
+    private boolean checkOutOfTurn(Region region, DiagnosisListener trail) {
+        if (!prepared() && !repairsEarly(region)) {
+            return false;
+        }
+        Urgency turn = queue.current();
+        // At the limit no repair can overtake another, and the other checkers must still run.
+        if ((turn != null || criticalOnly)
+                && !check.atReplicaLimit()
+                && operators.get(region.id()) == null) {
+            Urgency urgency = Urgency.of(cluster, region);
+            boolean behind = criticalOnly || turn.compareTo(urgency) < 0;
+            if (behind && urgency.need() != Urgency.Need.NONE && !urgency.critical()) {
+                queue.add(region.id(), urgency);
+                check.pending().remove(region.id());
+                return false;
+            }
+        }
+        checkRegion(region, trail);
+        return true;
+    }
+
+    /**
+     * Returns whether the region is checked although the region cache is incomplete. Such a repair
+     * depends only on the region's own heartbeat and on the stores that have sent one.
+     */
+    private boolean repairsEarly(Region region) {
+        return cluster.regions().reported(region)
+                && (region.inJointState() || Urgency.of(cluster, region).repairable());
     }
 
     private int checkPending(DiagnosisListener trail, int limit, BooleanSupplier enough) {
@@ -140,8 +261,7 @@ public final class Patrol {
                 // heartbeat yet.
                 Region region = cluster.regions().get(id);
                 if (region != null) {
-                    looked++;
-                    checkRegion(region, trail);
+                    looked += checkOutOfTurn(region, trail) ? 1 : 0;
                 }
             }
             if (looked > 0 && enough.getAsBoolean()) {
@@ -164,11 +284,10 @@ public final class Patrol {
             if (fits - fitsUntil >= 0) {
                 return looked;
             }
-            looked++;
             // Advance the scan position before the check, so that the next tick continues after
             // this region even if the check throws.
             reached = region;
-            checkRegion(region, trail);
+            looked += !queue.parked(region.id()) && checkOutOfTurn(region, trail) ? 1 : 0;
             // Call {@code enough} only after a region was matched against its placement rules. A
             // cache hit is cheaper than the call itself.
             if (check.fitCount() != fits && enough.getAsBoolean()) {
@@ -184,28 +303,86 @@ public final class Patrol {
         return looked;
     }
 
-    private void checkRegion(Region region, DiagnosisListener trail) {
-        Operator running = operators.get(region.id());
+    /** Checks the region, and returns whether it got an operator. */
+    private boolean checkRegion(Region region, DiagnosisListener trail) {
+        long id = region.id();
+        Operator running = operators.get(id);
         if (running != null && check.blocksRepair(running, region)) {
-            check.recordSplitTimeout(region.id());
-            operators.cancel(region.id(), CancelReason.TIMEOUT);
+            check.recordSplitTimeout(id);
+            operators.cancel(id, CancelReason.TIMEOUT);
         }
+        queue.remove(id);
         // Skip a region that has a running operator. Look it up again, because a waiting operator
         // may have started in place of the one cancelled above.
-        if (operators.get(region.id()) != null) {
-            check.pending().remove(region.id());
-            return;
+        if (operators.get(id) != null) {
+            check.pending().remove(id);
+            return false;
         }
+        if (!prepared() && !repairsEarly(region)) {
+            return false;
+        }
+        int fits = check.fitCount();
+        int requests = check.pending().requests();
         List<Operator> found = checkCatching(region, trail);
         if (found.isEmpty()) {
-            return;
+            if (check.pending().requests() != requests) {
+                park(region, throttles);
+            } else if (check.fitCount() != fits) {
+                blockIfNeeded(region);
+            }
+            return false;
         }
         if (operators.exceedsLimits(found)) {
-            check.pending().recheckSoon(region.id());
-        } else {
-            operators.offer(found);
-            check.pending().remove(region.id());
+            park(region, Throttle.exceededBy(cluster, found.get(0)));
+            return false;
         }
+        return start(region, found, trail);
+    }
+
+    private void park(Region region, List<Throttle> stoppedBy) {
+        check.pending().remove(region.id());
+        queue.park(region.id(), Urgency.of(cluster, region), stoppedBy);
+    }
+
+    /** Keeps the full scan from checking a region that cannot be repaired in every round. */
+    private void blockIfNeeded(Region region) {
+        Urgency urgency = Urgency.of(cluster, region);
+        if (urgency.need() != Urgency.Need.NONE) {
+            queue.block(region.id(), urgency);
+        }
+    }
+
+    private boolean start(Region region, List<Operator> found, DiagnosisListener trail) {
+        Urgency urgency = Urgency.of(cluster, region);
+        long slots = cluster.settings().count(Setting.REPLICA_SCHEDULE_LIMIT);
+        // Without a quorum an operator runs until its timeout, so leave half the limit to others.
+        if (urgency.need() == Urgency.Need.QUORUM
+                && found.get(0).kinds().contains(OperatorKind.REPLICA)
+                && 2L * operators.count(OperatorKind.REPLICA) >= slots) {
+            blockIfNeeded(region);
+            return false;
+        }
+        check.pending().remove(region.id());
+        if (operators.backsOff(found.get(0))) {
+            trail.onSkipped(NAME, Reason.OPERATOR_BACKOFF, region.id(), 0);
+            blockIfNeeded(region);
+            return false;
+        }
+        if (!operators.admits(found)) {
+            return false;
+        }
+        if (operators.offer(found) == 0) {
+            // No peer id is available yet.
+            check.pending().recheckSoon(region.id());
+            return false;
+        }
+        for (Step step : found.get(0).steps()) {
+            if (step instanceof AddLearner add) {
+                long target = add.peer().storeId();
+                queue.watch(new Throttle.State(target, Reason.STORE_ADD_PEER_THROTTLED), urgency);
+            }
+        }
+        return true;
     }
 
     /**
@@ -213,8 +390,10 @@ public final class Patrol {
      * other regions.
      */
     private List<Operator> checkCatching(Region region, DiagnosisListener trail) {
+        throttles.clear();
+        checked = region;
         try {
-            return check.check(region, trail);
+            return check.check(region, trail, prepared());
         } catch (RuntimeException | StackOverflowError e) {
             cluster.failures().report("checkers", e);
             return List.of();
@@ -230,7 +409,7 @@ public final class Patrol {
         Reason reason = null;
         if (cluster.halted() || cluster.failures().blocksScheduling()) {
             reason = Reason.SCHEDULING_HALTED;
-        } else if (!prepared()) {
+        } else if (!prepared() && !repairsEarly(region)) {
             reason = Reason.NOT_PREPARED;
         } else if (operators.get(region.id()) != null) {
             reason = Reason.REGION_HAS_OPERATOR;
@@ -244,7 +423,26 @@ public final class Patrol {
             trail.onSkipped(NAME, Reason.STORE_LIMIT_EXCEEDED, region.id(), 0);
             return List.of();
         }
+        if (!found.isEmpty() && operators.backsOff(found.get(0))) {
+            trail.onSkipped(NAME, Reason.OPERATOR_BACKOFF, region.id(), 0);
+            return List.of();
+        }
         return found;
+    }
+
+    /**
+     * Queues the region if a heartbeat shows that it needs a peer.
+     *
+     * @param before the region's cached state before the heartbeat, or null
+     */
+    public void onRegionChanged(Region before, Region region) {
+        boolean reconfigured = before != null && !before.peers().equals(region.peers());
+        if (reconfigured) {
+            queue.remove(region.id());
+        }
+        if (reconfigured || !prepared() || !region.downPeers().isEmpty()) {
+            queueIfNeeded(region);
+        }
     }
 
     /** Queues the regions of a key range for an early check. */

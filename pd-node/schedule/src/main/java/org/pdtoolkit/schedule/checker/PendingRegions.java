@@ -8,6 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
+import org.pdtoolkit.schedule.cluster.Reason;
+import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.Region;
 
 /**
  * Tracks two sets of regions: those to recheck early, each for up to three minutes, and those for
@@ -25,16 +29,34 @@ final class PendingRegions implements RecheckQueue {
 
     private final Set<Long> waitForStore = new LinkedHashSet<>();
 
+    private int requests;
+
     PendingRegions(Cluster cluster) {
         this.cluster = cluster;
     }
 
     @Override
     public void recheckSoon(long regionId) {
+        requests++;
         waitForStore.remove(regionId);
         if (recheckSoon.size() < REGIONS_MAX || recheckSoon.containsKey(regionId)) {
             recheckSoon.put(regionId, cluster.now() + KEPT_MILLIS);
         }
+    }
+
+    /** Returns a counter of the calls of {@link #recheckSoon}, which may overflow. */
+    int requests() {
+        return requests;
+    }
+
+    @Override
+    public boolean mayRemove(Region region, Peer peer, String checker, DiagnosisListener trail) {
+        if (!Throttle.removal(cluster, region, peer).holds(cluster)) {
+            return true;
+        }
+        trail.onSkipped(checker, Reason.STORE_REMOVE_PEER_THROTTLED, region.id(), peer.storeId());
+        recheckSoon(region.id());
+        return false;
     }
 
     @Override

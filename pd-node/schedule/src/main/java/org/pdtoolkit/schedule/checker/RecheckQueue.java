@@ -1,5 +1,9 @@
 package org.pdtoolkit.schedule.checker;
 
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
+import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.Region;
+
 /** Receives the regions that a checker cannot repair now. */
 interface RecheckQueue {
     /**
@@ -7,6 +11,12 @@ interface RecheckQueue {
      * be available.
      */
     void recheckSoon(long regionId);
+
+    /**
+     * Returns whether the remove-peer limit of the peer's store allows a replacement now. If not,
+     * reports that to {@code trail} and queues the region.
+     */
+    boolean mayRemove(Region region, Peer peer, String checker, DiagnosisListener trail);
 
     /** Records that no suitable store exists, so the region must wait for a cluster change. */
     void waitForStore(long regionId);

@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
+import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.OperatorFactory;
 import org.pdtoolkit.schedule.operator.OperatorKind;
@@ -42,7 +43,7 @@ final class ReplicaChecker {
 
     /** Returns the next operator for the region, or null if none is possible or needed. */
     Operator check(Region region, DiagnosisListener trail) {
-        if (region.leader() == null) {
+        if (!region.hasValidLeader()) {
             trail.onSkipped(NAME, Reason.REGION_NO_LEADER, region.id(), 0);
             return null;
         }
@@ -63,6 +64,9 @@ final class ReplicaChecker {
         private final List<Store> stores = new ArrayList<>();
         private final long voters;
 
+        /** Whether a peer waits for its store's limit. No other change is made before that one. */
+        private boolean removalThrottled;
+
         Repair(Region region, Rule rule, DiagnosisListener trail) {
             this.region = region;
             this.rule = rule;
@@ -79,8 +83,11 @@ final class ReplicaChecker {
 
         Operator repair() {
             Operator operator = replaceDown();
-            if (operator == null) {
+            if (operator == null && !removalThrottled) {
                 operator = replaceOffline();
+            }
+            if (operator == null && removalThrottled) {
+                return null;
             }
             if (operator == null) {
                 operator = makeUp();
@@ -96,17 +103,20 @@ final class ReplicaChecker {
             if (!on(Setting.ENABLE_REMOVE_DOWN_REPLICA)) {
                 return null;
             }
-            long maxDownMillis = cluster.settings().millis(Setting.MAX_STORE_DOWN_TIME);
             for (Region.DownPeer down : region.downPeers()) {
                 Store store = known(down.peer());
                 if (store == null) {
                     return null;
                 }
-                if (store.silentMillis(cluster.now()) >= maxDownMillis) {
-                    if (!RepairHold.holds(cluster, region, down.peer())) {
-                        return replace(store, "down");
+                if (Replicas.lost(cluster, region, down.peer())) {
+                    if (RepairHold.holds(cluster, region, down.peer())) {
+                        recordSkip(Reason.STORE_MAINTENANCE, store.id());
+                        continue;
                     }
-                    recordSkip(Reason.STORE_MAINTENANCE, store.id());
+                    Operator operator = replace(store, "down");
+                    if (operator != null) {
+                        return operator;
+                    }
                 }
             }
             return null;
@@ -142,7 +152,15 @@ final class ReplicaChecker {
                 return remove("remove-extra-" + why + "-replica", store);
             }
             Store target = found(picker.toReplace(stores, store.id()));
-            return target == null ? null : move("replace-" + why + "-replica", store, target);
+            Peer old = region.peerOn(store.id());
+            if (target == null || old == null) {
+                return null;
+            }
+            if (!waiting.mayRemove(region, old, NAME, trail)) {
+                removalThrottled = true;
+                return null;
+            }
+            return move("replace-" + why + "-replica", store, target);
         }
 
         private Operator makeUp() {

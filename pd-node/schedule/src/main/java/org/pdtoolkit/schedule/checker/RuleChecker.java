@@ -10,6 +10,7 @@ import org.pdtoolkit.schedule.operator.Hazards;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
 import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.RegionFit;
 import org.pdtoolkit.schedule.rule.Rule;
@@ -56,7 +57,7 @@ final class RuleChecker {
 
     /** Returns the next operator for the region, or null if none is possible or needed. */
     Operator check(Region region, RegionFit fit, DiagnosisListener trail) {
-        if (region.leader() == null) {
+        if (!region.hasValidLeader()) {
             trail.onSkipped(NAME, Reason.REGION_NO_LEADER, region.id(), 0);
             return null;
         }
@@ -105,6 +106,11 @@ final class RuleChecker {
         } else {
             waiting.waitForStore(region.id());
         }
+    }
+
+    /** Returns whether the peer's store limit allows its removal; if not, queues the region. */
+    boolean mayRemove(Region region, Peer peer, DiagnosisListener trail) {
+        return waiting.mayRemove(region, peer, NAME, trail);
     }
 
     StorePicker picker(Region region, Rule rule, boolean witness, DiagnosisListener trail) {

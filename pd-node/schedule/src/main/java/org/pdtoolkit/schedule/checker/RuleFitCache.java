@@ -91,6 +91,11 @@ final class RuleFitCache {
         }
     }
 
+    /** Returns a number that changes whenever {@link #refresh} finds a change. */
+    long generation() {
+        return generation;
+    }
+
     /**
      * Returns whether the store can accept peers. Ignores temporary states such as busy, because a
      * region that is waiting for such a state to end is never cached.

@@ -1,10 +1,12 @@
 package org.pdtoolkit.schedule.checker;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
+import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.OperatorBuilder;
@@ -35,6 +37,9 @@ final class RuleRepair {
     private final DiagnosisListener trail;
     private final boolean witnesses;
 
+    /** Whether a down peer waits for its store's limit. No working peer is replaced before it. */
+    private boolean removalThrottled;
+
     RuleRepair(
             Cluster cluster,
             Region region,
@@ -63,7 +68,10 @@ final class RuleRepair {
             return add(served);
         }
         OperatorRefused refused = null;
-        for (Peer peer : served.peers()) {
+        for (Peer peer : downFirst(served.peers())) {
+            if (removalThrottled && region.down(peer.id()) == null) {
+                break;
+            }
             try {
                 Operator operator = repairDownOrOffline(served, peer);
                 if (operator != null) {
@@ -83,6 +91,17 @@ final class RuleRepair {
             throw refused;
         }
         return improve(served);
+    }
+
+    /**
+     * Orders the peers so that a down peer is replaced before a working one on an Offline store.
+     */
+    private List<Peer> downFirst(List<Peer> peers) {
+        return region.downPeers().isEmpty()
+                ? peers
+                : peers.stream()
+                        .sorted(Comparator.comparing(peer -> region.down(peer.id()) == null))
+                        .toList();
     }
 
     private Operator add(RuleFit served) {
@@ -123,8 +142,7 @@ final class RuleRepair {
     private Operator repairDownOrOffline(RuleFit served, Peer peer) {
         Store store = cluster.stores().get(peer.storeId());
         if (region.down(peer.id()) != null) {
-            long maxDownMillis = cluster.settings().millis(Setting.MAX_STORE_DOWN_TIME);
-            if (store.silentMillis(cluster.now()) >= maxDownMillis) {
+            if (Replicas.lost(cluster, region, peer)) {
                 if (!RepairHold.holds(cluster, region, peer)) {
                     return replace(served, peer, "down");
                 }
@@ -198,6 +216,10 @@ final class RuleRepair {
                 throw new OperatorRefused("no suitable store was found for the replacement peer");
             }
             return operator;
+        }
+        if (!fast && !checker.mayRemove(region, peer, trail)) {
+            removalThrottled |= why.equals("down");
+            throw new OperatorRefused("the peer's store has reached its remove-peer limit");
         }
         Peer added = newPeer(rule, pick.store(), fast);
         Peer leader = region.leader().id() == peer.id() ? nextLeader(peer) : null;

@@ -3,6 +3,7 @@ package org.pdtoolkit.schedule.checker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Predicate;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
@@ -10,10 +11,12 @@ import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.cluster.StoreScores;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.StoreRegions;
 import org.pdtoolkit.schedule.rule.Isolation;
 import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreLimits;
 
 /**
  * Selects source and target stores for the peers of a region under one placement rule.
@@ -21,6 +24,9 @@ import org.pdtoolkit.schedule.store.Store;
  * <p>Target selection has two stages. The first applies only long-term filters and keeps the stores
  * with the best isolation. The second drops busy and disconnected stores. If no store remains, the
  * region waits, because a peer in a worse location would soon be moved again.
+ *
+ * <p>For the same reason, a peer on a working Offline store waits for a throttled store that is
+ * much emptier than the available ones; see {@link #belongsElsewhere}.
  */
 final class StorePicker {
     /**
@@ -34,6 +40,17 @@ final class StorePicker {
 
     /** Passed to {@link #find} as the minimum isolation score when any store is acceptable. */
     private static final double ANYWHERE = -1;
+
+    /**
+     * A drain waits only for a store that is emptier by this many average regions, and by {@link
+     * #GAP_RATIO_MIN} of the other store's size. Balancing tolerates a smaller difference.
+     */
+    private static final int GAP_REGIONS_MIN = 3;
+
+    private static final double GAP_RATIO_MIN = 0.01;
+
+    /** A drain does not wait for a store whose add-peer limit is lower by more than this factor. */
+    private static final double SLOWER_MAX = 4;
 
     private final Cluster cluster;
     private final Region region;
@@ -73,7 +90,7 @@ final class StorePicker {
      * @param others the stores of the peers from which the new peer should be isolated
      */
     Pick toAdd(List<Store> others) {
-        return find(others, others, ANYWHERE);
+        return find(others, others, ANYWHERE, false);
     }
 
     /** Selects a store to replace {@code old}, even if the isolation gets worse. */
@@ -81,7 +98,20 @@ final class StorePicker {
         List<Store> others = without(all, old);
         // If the region has no other peer, prefer a store in a different location from the old
         // store, but do not require one.
-        return find(others.isEmpty() ? all : others, others, ANYWHERE);
+        return find(others.isEmpty() ? all : others, others, ANYWHERE, canWait(old));
+    }
+
+    /**
+     * Returns whether the peer is on an Offline store, and neither it nor the region is at risk.
+     */
+    private boolean canWait(long storeId) {
+        Store store = cluster.stores().get(storeId);
+        return !witness
+                && store != null
+                && store.removing()
+                && !store.slow()
+                && !StoreFilter.lowSpace(cluster, store)
+                && Urgency.of(cluster, region).need() == Urgency.Need.DRAIN;
     }
 
     /** Selects a store with better isolation than {@code old}. */
@@ -94,7 +124,7 @@ final class StorePicker {
         // Search all stores only if the old store shares its top-level location with another peer.
         // Otherwise the isolation is already the best possible, as it is for most regions.
         return shares
-                ? find(others, others, Isolation.towards(old, others, rule.locationLabels()))
+                ? find(others, others, Isolation.towards(old, others, rule.locationLabels()), false)
                 : Pick.NONE;
     }
 
@@ -102,7 +132,7 @@ final class StorePicker {
         return stores.stream().filter(store -> store.id() != id).toList();
     }
 
-    private Pick find(List<Store> ranked, List<Store> isolated, double above) {
+    private Pick find(List<Store> ranked, List<Store> isolated, double above, boolean canWait) {
         List<Store> furthest = new ArrayList<>();
         double best = 0;
         for (Store store : cluster.stores().all()) {
@@ -129,24 +159,115 @@ final class StorePicker {
         if (furthest.isEmpty()) {
             return Pick.NONE;
         }
-        Store emptiest = emptiestAvailable(furthest);
-        return emptiest == null ? Pick.LATER : new Pick(emptiest, false);
+        Store emptiest = emptiestAvailable(withoutStalled(furthest));
+        if (emptiest == null) {
+            return Pick.LATER;
+        }
+        if (canWait && belongsElsewhere(emptiest, furthest, ranked, isolated)) {
+            recordSkip(emptiest, Reason.STORE_SCORE_DISALLOWED);
+            return Pick.LATER;
+        }
+        return new Pick(emptiest, false);
+    }
+
+    /**
+     * Returns whether balancing would have to undo a move to {@code available}. That is the case if
+     * the emptier stores in equally good locations have room for all data of the Offline stores
+     * there, before they are as full as {@code available}. One of them must be among the {@code
+     * candidates}, and is then worth waiting for.
+     */
+    private boolean belongsElsewhere(
+            Store available, List<Store> candidates, List<Store> ranked, List<Store> isolated) {
+        StoreRegions held = cluster.regions().onStore(available.id());
+        double mib = Math.max(1, region.flow().sizeMib());
+        double gap =
+                Math.max(
+                        GAP_REGIONS_MIN * (double) held.sizeMib() / Math.max(1, held.count()),
+                        GAP_RATIO_MIN * (double) held.sizeMib());
+        double level = score(available, mib);
+        Predicate<Store> emptier =
+                store -> score(store, mib + gap) < level && worthWaiting(store, available);
+        if (candidates.stream().noneMatch(emptier)) {
+            return false;
+        }
+        double best = Isolation.towards(available, ranked, rule.locationLabels());
+        double leaving = 0;
+        List<Store> receivers = new ArrayList<>();
+        for (Store store : cluster.stores().all()) {
+            boolean alike =
+                    placementReason(store, isolated) == null
+                            && Isolation.towards(store, ranked, rule.locationLabels()) >= best;
+            // An Offline store in the location of another peer is drained into that location.
+            if (alike && store.removing()) {
+                long size = cluster.regions().onStore(store.id()).sizeMib();
+                leaving += (double) (size + pendingMib.applyAsLong(store.id()));
+            } else if (alike && stateReason(store) == null && emptier.test(store)) {
+                receivers.add(store);
+            }
+        }
+        // Estimate the share of the leaving data that brings each store's score up to the level.
+        double amount = Math.max(mib + gap, leaving);
+        double room = 0;
+        for (Store store : receivers) {
+            double now = score(store, 0);
+            room += amount * (level - now) / (score(store, amount) - now);
+        }
+        return room >= leaving;
+    }
+
+    /** Returns whether the store takes peers at a useful rate, although perhaps not right now. */
+    private boolean worthWaiting(Store store, Store available) {
+        Reason reason =
+                StoreFilter.check(cluster, store, StoreFilter.Role.REGION_TARGET, priority());
+        boolean copying =
+                pendingMib.applyAsLong(store.id()) > 0
+                        && (reason == Reason.STORE_SNAPSHOT_THROTTLED
+                                || reason == Reason.STORE_PENDING_PEER_THROTTLED);
+        return (reason == null || reason == Reason.STORE_ADD_PEER_THROTTLED || copying)
+                && !store.copyStalled(cluster.now())
+                && !store.slow()
+                && SLOWER_MAX * addRate(store) >= addRate(available);
+    }
+
+    private double addRate(Store store) {
+        double rate = cluster.limits().rate(store.id(), StoreLimits.Change.ADD_PEER);
+        return rate == 0 ? Double.POSITIVE_INFINITY : rate;
+    }
+
+    /**
+     * Drops the stores whose running copies do not finish, if another store works. Otherwise their
+     * operators would use up {@code replica-schedule-limit} until they time out.
+     */
+    private List<Store> withoutStalled(List<Store> stores) {
+        Predicate<Store> stalled =
+                store -> store.copyStalled(cluster.now()) && pendingMib.applyAsLong(store.id()) > 0;
+        Store stuck = stores.stream().filter(stalled).findFirst().orElse(null);
+        if (stuck == null || stores.stream().noneMatch(other -> worthWaiting(other, stuck))) {
+            return stores;
+        }
+        stores.stream().filter(stalled).forEach(s -> recordSkip(s, Reason.STORE_COPY_STALLED));
+        return stores.stream().filter(stalled.negate()).toList();
     }
 
     private Reason rejectReason(Store store, List<Store> isolated) {
         if (region.peerOn(store.id()) != null) {
             return Reason.STORE_ALREADY_HAS_PEER;
         }
+        Reason reason = stateReason(store);
+        return reason == null ? placementReason(store, isolated) : reason;
+    }
+
+    private Reason stateReason(Store store) {
         if (StoreFilter.lowSpace(cluster, store)) {
             return Reason.STORE_LOW_SPACE;
         }
         Reason reason = StoreFilter.specialTarget(store);
-        if (reason == null) {
-            reason = StoreFilter.checkPermanent(cluster, store, StoreFilter.Role.REGION_TARGET);
-        }
-        if (reason != null) {
-            return reason;
-        }
+        return reason == null
+                ? StoreFilter.checkPermanent(cluster, store, StoreFilter.Role.REGION_TARGET)
+                : reason;
+    }
+
+    private Reason placementReason(Store store, List<Store> isolated) {
         if (!rule.locationLabels().isEmpty()
                 && !rule.isolationLevel().isEmpty()
                 && Isolation.shared(
@@ -232,7 +353,13 @@ final class StorePicker {
     }
 
     private double score(Store store) {
-        return StoreScores.region(cluster, store, pendingMib.applyAsLong(store.id()));
+        return score(store, 0);
+    }
+
+    /** Returns the store's score after the running operators, and with more data. */
+    private double score(Store store, double moreMib) {
+        double pending = (double) pendingMib.applyAsLong(store.id());
+        return StoreScores.region(cluster, store, pending + moreMib);
     }
 
     private Priority priority() {

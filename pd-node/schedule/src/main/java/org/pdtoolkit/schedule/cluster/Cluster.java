@@ -2,6 +2,7 @@ package org.pdtoolkit.schedule.cluster;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.pdtoolkit.schedule.hot.HotPeers;
 import org.pdtoolkit.schedule.option.RegionSizes;
@@ -35,6 +36,11 @@ public final class Cluster {
     private RegionSizes regionSizes = RegionSizes.DEFAULT;
     private List<KeySpan> reserved = List.of();
     private boolean recovering;
+    private boolean provisional;
+
+    /** Provisional ids count down from 2^64, far above the highest id that a store may report. */
+    private long lastProvisionalId;
+
     private long unixAhead;
     private long now;
 
@@ -161,6 +167,30 @@ public final class Cluster {
 
     public PeerIds ids() {
         return ids;
+    }
+
+    /**
+     * Runs a search for operators without allocating ids. New peers get provisional ids, which the
+     * operator controller replaces when it accepts an operator.
+     */
+    public <T> T withProvisionalIds(Supplier<T> search) {
+        boolean before = provisional;
+        provisional = true;
+        try {
+            return search.get();
+        } finally {
+            provisional = before;
+        }
+    }
+
+    /** Returns an id for a new peer of an operator, or {@link PeerIds#NONE}. */
+    public long nextPeerId() {
+        return provisional ? --lastProvisionalId : ids.next();
+    }
+
+    /** Returns whether the id was handed out within {@link #withProvisionalIds}. */
+    public boolean isProvisional(long peerId) {
+        return peerId < 0 && peerId >= lastProvisionalId;
     }
 
     public RandomGenerator random() {

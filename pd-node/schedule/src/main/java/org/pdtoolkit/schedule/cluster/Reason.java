@@ -22,6 +22,8 @@ public enum Reason {
     STORE_REMOVE_PEER_THROTTLED("StoreRemovePeerThrottled"),
     STORE_SNAPSHOT_THROTTLED("StoreSnapshotThrottled"),
     STORE_PENDING_PEER_THROTTLED("StorePendingPeerThrottled"),
+    /** No peer that was sent to the store has caught up for a minute. */
+    STORE_COPY_STALLED("StoreCopyStalled"),
 
     REGION_HOT("RegionHot"),
     REGION_UNHEALTHY("RegionUnhealthy"),
@@ -63,6 +65,8 @@ public enum Reason {
     NOT_PREPARED("NotPrepared"),
     SCHEDULE_LIMIT_REACHED("ScheduleLimitReached"),
     STORE_LIMIT_EXCEEDED("StoreLimitExceeded"),
+    /** The region's next operator has just failed repeatedly, and is retried after a delay. */
+    OPERATOR_BACKOFF("OperatorBackoff"),
     CREATE_OPERATOR_FAILED("CreateOperatorFailed");
 
     private final String text;
@@ -87,7 +91,8 @@ public enum Reason {
                     STORE_ADD_PEER_THROTTLED,
                     STORE_REMOVE_PEER_THROTTLED,
                     STORE_SNAPSHOT_THROTTLED,
-                    STORE_PENDING_PEER_THROTTLED ->
+                    STORE_PENDING_PEER_THROTTLED,
+                    STORE_COPY_STALLED ->
                     true;
             default -> false;
         };

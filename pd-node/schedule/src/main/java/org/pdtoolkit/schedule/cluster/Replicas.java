@@ -8,6 +8,7 @@ import org.pdtoolkit.schedule.region.StoreRegions;
 import org.pdtoolkit.schedule.rule.RegionFit;
 import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.rule.RuleSet;
+import org.pdtoolkit.schedule.store.Store;
 
 /** Checks whether a region has the required replicas. */
 public final class Replicas {
@@ -26,14 +27,38 @@ public final class Replicas {
     }
 
     /**
-     * Matches the region's peers to its rules. If placement rules are disabled, a single rule is
-     * derived from the replication settings.
+     * Returns whether the peer has been down for {@code max-store-down-time}, so that it must be
+     * replaced. The region's leader must report it as down, and its store must have been silent for
+     * that long.
+     *
+     * <p>A new PD leader has not observed the silence itself. It accepts the store's last persisted
+     * heartbeat only if the region's leader has not heard from the peer for that long either.
      */
+    public static boolean lost(Cluster cluster, Region region, Peer peer) {
+        Region.DownPeer down = region.down(peer.id());
+        Store store = down == null ? null : cluster.stores().get(peer.storeId());
+        if (store == null) {
+            return false;
+        }
+        long millis = cluster.settings().millis(Setting.MAX_STORE_DOWN_TIME);
+        return store.silentMillis(cluster.now()) >= millis
+                || (store.heartbeatAgeMillis(cluster.now()) >= millis
+                        && down.seconds() > millis / 1_000);
+    }
+
+    /**
+     * Returns the region's placement rules. If they are disabled, a single rule is derived from the
+     * replication settings.
+     */
+    public static List<Rule> rules(Cluster cluster, Region region) {
+        return cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES)
+                ? cluster.rules().of(region)
+                : List.of(RuleSet.defaultRule(cluster.settings()));
+    }
+
+    /** Matches the region's peers to its {@link #rules}. */
     public static RegionFit fit(Cluster cluster, Region region) {
-        List<Rule> rules =
-                cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES)
-                        ? cluster.rules().of(region)
-                        : List.of(RuleSet.defaultRule(cluster.settings()));
+        List<Rule> rules = rules(cluster, region);
         if (!cluster.settings().enabled(Setting.ENABLE_WITNESS)) {
             return RegionFit.of(cluster.stores(), rules, region);
         }

@@ -28,6 +28,8 @@ public final class StoreFilter {
 
     private static final long NEW_STORE_AVAILABLE_BYTES = 8L << 30;
 
+    private static final List<State> STATES = List.of(State.values());
+
     @FunctionalInterface
     private interface Test {
         boolean rejects(Cluster cluster, Store store, Priority priority);
@@ -45,12 +47,17 @@ public final class StoreFilter {
         LEADER_IN_PAUSED(Reason.STORE_REJECT_LEADER, (c, s, p) -> s.leaderInPaused()),
         EVICTED(Reason.STORE_REJECT_LEADER, (c, s, p) -> s.evicted()),
         DISCONNECTED(Reason.STORE_DISCONNECTED, (c, s, p) -> s.disconnected(c.now())),
+        /** The store's free space is unknown until its first heartbeat to this PD leader. */
+        UNHEARD(Reason.STORE_DISCONNECTED, (c, s, p) -> s.inherited() && !s.hasHeartbeatInTerm()),
         BUSY(Reason.STORE_BUSY, (c, s, p) -> s.stats().busy()),
         REMOVE_LIMIT(
                 Reason.STORE_REMOVE_PEER_THROTTLED,
                 (c, s, p) -> overLimit(c, s, Change.REMOVE_PEER, p)),
         ADD_LIMIT(
                 Reason.STORE_ADD_PEER_THROTTLED, (c, s, p) -> overLimit(c, s, Change.ADD_PEER, p)),
+        RESERVED(
+                Reason.STORE_ADD_PEER_THROTTLED,
+                (c, s, p) -> p.compareTo(Priority.HIGH) < 0 && s.reservedForRepair(c.now())),
         SNAPSHOTS(Reason.STORE_SNAPSHOT_THROTTLED, (c, s, p) -> tooManySnapshots(c, s)),
         PENDING_PEERS(Reason.STORE_PENDING_PEER_THROTTLED, (c, s, p) -> tooManyPending(c, s)),
         REJECTS_LEADERS(Reason.STORE_REJECT_LEADER, (c, s, p) -> rejectsLeaders(c, s));
@@ -87,8 +94,10 @@ public final class StoreFilter {
                 State.MAINTENANCE,
                 State.DOWN,
                 State.DISCONNECTED,
+                State.UNHEARD,
                 State.BUSY,
                 State.ADD_LIMIT,
+                State.RESERVED,
                 State.SNAPSHOTS,
                 State.PENDING_PEERS),
         /**
@@ -147,6 +156,16 @@ public final class StoreFilter {
             }
         }
         return null;
+    }
+
+    /** Returns whether the store is still in a state for which a repair skipped it. */
+    public static boolean applies(Cluster cluster, Store store, Reason reason) {
+        for (State state : STATES) {
+            if (state.reason == reason && state.test.rejects(cluster, store, Priority.HIGH)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**

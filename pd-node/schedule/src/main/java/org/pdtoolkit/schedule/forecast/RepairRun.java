@@ -33,10 +33,10 @@ final class RepairRun {
     /** Ends the repair of a region whose operators undo each other. */
     private static final int OPERATORS_PER_REGION_MAX = 64;
 
-    /** An add-peer limit that never admits a second peer, because the model's clock stands. */
-    private static final double CLOSED = 1;
+    /** Stands for a store without an add-peer limit, because such a limit cannot be exhausted. */
+    private static final double UNLIMITED = 1e9;
 
-    private static final double UNLIMITED = 0;
+    private static final double SECONDS_PER_MINUTE = 60;
 
     /** A region in the model. */
     static final class Tracked {
@@ -114,7 +114,8 @@ final class RepairRun {
     /**
      * Returns the region's next operator, or null. In a running cluster, a peer goes to the first
      * suitable store whose limit admits it. So the checkers first run with all limits exhausted,
-     * which makes them name the suitable stores, and then with the earliest of those opened.
+     * which makes them name the suitable stores, and then with the earliest of those opened. If
+     * they prefer to wait for an emptier store, the next ones are opened.
      */
     private Operator next(Region region) {
         Set<Long> suitable = new TreeSet<>();
@@ -128,7 +129,7 @@ final class RepairRun {
                         });
         while (!suitable.isEmpty()) {
             List<Long> open = timeline.firstAvailable(suitable);
-            open.forEach(id -> cluster.limits().rate(id, StoreLimits.Change.ADD_PEER, UNLIMITED));
+            open.forEach(this::open);
             found = checkers.explain(region, DiagnosisListener.SILENT);
             open.forEach(this::close);
             if (!found.isEmpty()) {
@@ -142,10 +143,23 @@ final class RepairRun {
                 : found.get(0);
     }
 
+    /** Refills the store's add-peer limit, as any change of its rate does. */
+    private void open(long storeId) {
+        cluster.limits().rate(storeId, StoreLimits.Change.ADD_PEER, Math.nextUp(addRate(storeId)));
+    }
+
+    /** Exhausts the store's add-peer limit, which stays so because the model's clock stands. */
     private void close(long storeId) {
-        StoreLimits limits = cluster.limits();
-        limits.rate(storeId, StoreLimits.Change.ADD_PEER, CLOSED);
-        limits.take(storeId, StoreLimits.Change.ADD_PEER, StoreLimits.REGION_COST, Priority.HIGH);
+        double rate = addRate(storeId);
+        long burst = (long) (StoreLimits.REGION_COST * Math.max(1, rate / SECONDS_PER_MINUTE));
+        cluster.limits().rate(storeId, StoreLimits.Change.ADD_PEER, rate);
+        cluster.limits().take(storeId, StoreLimits.Change.ADD_PEER, burst, Priority.HIGH);
+    }
+
+    /** Returns the store's real add-peer limit, which the checkers compare between stores. */
+    private double addRate(long storeId) {
+        double rate = change.after.limits().rate(storeId, StoreLimits.Change.ADD_PEER);
+        return rate == 0 ? UNLIMITED : Math.min(rate, UNLIMITED);
     }
 
     private void apply(Tracked tracked, Operator operator, Copies copies) {

@@ -21,7 +21,9 @@ public enum CancelReason {
     /**
      * The operator's next command would make the region lose its quorum, a replica or its leader.
      */
-    UNSAFE("unsafe");
+    UNSAFE("unsafe"),
+    /** The same operator has just failed on the region, or no peer id is available yet. */
+    RETRY_LATER("retry later");
 
     private final String text;
 

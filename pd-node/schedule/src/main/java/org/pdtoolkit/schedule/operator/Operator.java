@@ -51,11 +51,11 @@ public final class Operator {
     private final Epoch epoch;
     private final long sizeMib;
     private final String brief;
-    private final List<Step> steps;
     private final long timeoutMillis;
     private final long createdAt;
     private final Set<OperatorKind> kinds = EnumSet.noneOf(OperatorKind.class);
     private final Map<String, String> info = new TreeMap<>();
+    private List<Step> steps;
     private String description;
     private Priority priority;
     private Status status = Status.CREATED;
@@ -188,6 +188,11 @@ public final class Operator {
 
     public List<Step> steps() {
         return steps;
+    }
+
+    /** Replaces the steps with equal ones whose new peers have their final ids. */
+    void steps(List<Step> changed) {
+        steps = changed;
     }
 
     <T extends Step> List<T> stepsOf(Class<T> type) {

@@ -79,7 +79,7 @@ public final class OperatorBuilder {
 
     private static OperatorBuilder withRules(
             Cluster cluster, Region region, String description, List<Rule> rules) {
-        if (region.leader() == null || region.peerOn(region.leader().storeId()) == null) {
+        if (!region.hasValidLeader()) {
             throw new OperatorRefused("cannot build operator for region with no leader");
         }
         return new OperatorBuilder(cluster, region, description, rules);

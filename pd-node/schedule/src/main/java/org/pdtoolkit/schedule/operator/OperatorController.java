@@ -13,6 +13,7 @@ import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.option.Feature;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.store.Store;
 
 /**
  * Runs operators, at most one per region. An operator starts immediately ({@link #add}) or enters
@@ -37,6 +38,7 @@ public final class OperatorController {
     private final StaleOperatorCheck staleCheck;
     private final StoreCosts costs;
     private final ResendQueue resends = new ResendQueue();
+    private final OperatorBackoff backoff = new OperatorBackoff();
     private OperatorListener watch = OperatorListener.NONE;
     private List<Command> commands = new ArrayList<>();
 
@@ -72,6 +74,10 @@ public final class OperatorController {
             operators.forEach(operator -> cancelUnstarted(operator, against));
             return false;
         }
+        if (!ProvisionalIds.allocate(cluster, operators)) {
+            operators.forEach(operator -> cancelUnstarted(operator, CancelReason.RETRY_LATER));
+            return false;
+        }
         operators.forEach(this::start);
         return true;
     }
@@ -80,6 +86,11 @@ public final class OperatorController {
     public boolean admits(List<Operator> operators) {
         return !exceedsLimits(operators)
                 && admission.rejectReason(operators, false, OperatorListener.NONE) == null;
+    }
+
+    /** Returns whether {@link #offer} drops the operator because it keeps failing on its region. */
+    public boolean backsOff(Operator operator) {
+        return backoff.delays(operator, cluster.now());
     }
 
     /** Adds operators to the waiting queue; see {@link #offer(List)}. */
@@ -91,7 +102,8 @@ public final class OperatorController {
      * Adds operators to the waiting queue. For each one added, starts one operator from the queue,
      * which may be a different one. The two operators of a merge must be adjacent in the list. An
      * operator may be substituted by one that resumes an interrupted peer replacement ({@link
-     * ResumableReplacements}).
+     * ResumableReplacements}). An operator that keeps failing is dropped without an event or a
+     * record ({@link OperatorBackoff}).
      *
      * @return the number of operators added to the queue
      */
@@ -110,9 +122,7 @@ public final class OperatorController {
                 entry = List.of(operators.get(i), partner);
                 i++;
             }
-            CancelReason against = admission.rejectReason(entry, false, watch);
-            if (against != null) {
-                entry.forEach(operator -> cancelUnstarted(operator, against));
+            if (!accept(entry)) {
                 continue;
             }
             waiting.put(entry);
@@ -125,6 +135,22 @@ public final class OperatorController {
             startWaiting();
         }
         return taken;
+    }
+
+    /** Returns whether the entry may enter the waiting queue, and cancels it otherwise. */
+    private boolean accept(List<Operator> entry) {
+        if (!backsOff(entry.get(0))) {
+            CancelReason against = admission.rejectReason(entry, false, watch);
+            if (against != null) {
+                entry.forEach(operator -> cancelUnstarted(operator, against));
+                return false;
+            }
+            if (ProvisionalIds.allocate(cluster, entry)) {
+                return true;
+            }
+        }
+        entry.forEach(operator -> operator.cancel(CancelReason.RETRY_LATER, cluster.now()));
+        return false;
     }
 
     /**
@@ -228,6 +254,7 @@ public final class OperatorController {
         }
         records.removeExpired(now);
         replacements.removeExpired(now);
+        backoff.removeExpired(now);
     }
 
     private static boolean isOlder(Operator operator, Region region) {
@@ -246,8 +273,17 @@ public final class OperatorController {
         for (int i = done; i < operator.currentStep(); i++) {
             long millis = i == done ? cluster.now() - since : 0;
             watch.onStepFinished(operator, operator.steps().get(i), millis);
+            if (operator.steps().get(i) instanceof AddLearner add) {
+                target(add).ifPresent(Store::onPeerCaughtUp);
+            }
         }
         if (operator.status() == Operator.Status.SUCCESS) {
+            // Without a heartbeat, the operator has finished at its start and changed nothing.
+            if (reported) {
+                backoff.succeeded(operator);
+            } else {
+                backoff.failed(operator, cluster.now());
+            }
             influence.done(operator, region, cluster.now());
             watch.onEvent(operator, OperatorEvent.PROMOTE_SUCCESS);
             end(operator);
@@ -284,14 +320,17 @@ public final class OperatorController {
         if (hazard == null) {
             commands.add(new Command(region, action));
             if (step instanceof AddLearner add) {
-                Optional.ofNullable(cluster.stores().get(add.peer().storeId()))
-                        .ifPresent(target -> target.onPeerSent(cluster.now()));
+                target(add).ifPresent(target -> target.onPeerSent(cluster.now()));
             }
         } else {
             operator.info("hazard", hazard.text());
             watch.onEvent(operator, OperatorEvent.UNSAFE);
             cancel(operator, CancelReason.UNSAFE);
         }
+    }
+
+    private Optional<Store> target(AddLearner add) {
+        return Optional.ofNullable(cluster.stores().get(add.peer().storeId()));
     }
 
     /**
@@ -318,6 +357,10 @@ public final class OperatorController {
     }
 
     private void cancel(Operator operator, CancelReason reason) {
+        // A timeout takes at least a minute, so it cannot repeat quickly.
+        if (reason != CancelReason.ADMIN_STOP && reason != CancelReason.TIMEOUT) {
+            backoff.failed(operator, cluster.now());
+        }
         operator.cancel(reason, cluster.now());
         end(operator);
     }

@@ -30,6 +30,7 @@ final class OperatorDraft {
     private static final double LEAST_WEIGHT = 1e-6;
 
     final Cluster cluster;
+    private final Region region;
 
     /** The region's placement rules. If empty, any store may hold the leader. */
     private final List<Rule> rules;
@@ -72,6 +73,7 @@ final class OperatorDraft {
 
     OperatorDraft(Cluster cluster, Region region, List<Rule> rules) {
         this.cluster = cluster;
+        this.region = region;
         this.rules = rules;
         for (Peer peer : region.peers()) {
             origin.put(peer.storeId(), peer);
@@ -154,7 +156,7 @@ final class OperatorDraft {
     }
 
     private Peer withFreshId(Peer peer) {
-        long id = cluster.ids().next();
+        long id = cluster.nextPeerId();
         if (id == PeerIds.NONE) {
             throw new OperatorRefused("no peer id is available at the moment; retry", true);
         }
@@ -274,9 +276,7 @@ final class OperatorDraft {
     }
 
     void remove(Peer peer) {
-        Store store = cluster.stores().get(peer.storeId());
-        boolean down = store != null && StoreFilter.down(cluster, store);
-        steps.add(new RemovePeer(peer, lightRemovals, down));
+        steps.add(RemovePeer.of(cluster, region, peer, lightRemovals));
         kinds.add(OperatorKind.REGION);
         current.remove(peer.storeId());
         toRemove.remove(peer.storeId());

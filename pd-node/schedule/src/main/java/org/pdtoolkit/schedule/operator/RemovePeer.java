@@ -2,8 +2,11 @@ package org.pdtoolkit.schedule.operator;
 
 import java.util.List;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.Replicas;
+import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreLimits;
 
 /**
@@ -14,6 +17,19 @@ import org.pdtoolkit.schedule.store.StoreLimits;
  *     limit charges only the cost of a small region
  */
 public record RemovePeer(Peer peer, boolean light, boolean fromDownStore) implements Step {
+    static RemovePeer of(Cluster cluster, Region region, Peer peer, boolean light) {
+        Store store = cluster.stores().get(peer.storeId());
+        boolean down = store != null && StoreFilter.down(cluster, store);
+        return new RemovePeer(peer, light, down || Replicas.lost(cluster, region, peer));
+    }
+
+    /** Returns what removing the peer costs under its store's remove-peer limit. */
+    public static long cost(Cluster cluster, Region region, Peer peer) {
+        Influence sum = new Influence();
+        of(cluster, region, peer, false).influence(region, sum);
+        return sum.on(peer.storeId()).removeCost();
+    }
+
     @Override
     public boolean finished(Region region) {
         return region.peerOn(peer.storeId()) == null;

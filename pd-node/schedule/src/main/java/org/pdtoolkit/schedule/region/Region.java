@@ -130,6 +130,12 @@ public final class Region {
         return leader;
     }
 
+    /** Returns whether the leader is known and is one of the region's voters. */
+    public boolean hasValidLeader() {
+        Peer own = leader == null ? null : peer(leader.id());
+        return own != null && own.storeId() == leader.storeId() && !own.isLearner();
+    }
+
     /** Returns the Raft term from the heartbeat, or 0 if it is unknown. */
     public long term() {
         return term;
@@ -194,8 +200,10 @@ public final class Region {
     }
 
     boolean sameLeader(Region other) {
-        long mine = leader == null ? 0 : leader.id();
-        return mine == (other.leader == null ? 0 : other.leader.id());
+        if (leader == null || other.leader == null) {
+            return leader == null && other.leader == null;
+        }
+        return leader.id() == other.leader.id() && leader.storeId() == other.leader.storeId();
     }
 
     /**

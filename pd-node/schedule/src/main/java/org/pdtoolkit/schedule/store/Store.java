@@ -24,6 +24,8 @@ public final class Store {
     /** The time that a store is given to create a peer after PD has sent the command. */
     private static final long PEER_CREATION_MILLIS = 2_000;
 
+    private static final long COPY_STALLED_MILLIS = 60_000;
+
     /** Returned by {@link #lastHeartbeat()} if there has been no heartbeat. */
     public static final long NEVER = Long.MIN_VALUE;
 
@@ -43,6 +45,10 @@ public final class Store {
     /** When PD last sent a command that adds a peer to this store, or {@link #NEVER}. */
     private long peerSentAt = NEVER;
 
+    /** When PD sent the first new peer since a peer last caught up here, or {@link #NEVER}. */
+    private long copyAwaitedSince = NEVER;
+
+    private long reservedUntil = NEVER;
     private boolean drained;
     private final HullAverage availableBytes = new HullAverage(AVERAGED_HEARTBEATS);
     private double leaderWeight = 1;
@@ -154,6 +160,15 @@ public final class Store {
         return millisSince(Math.max(lastHeartbeat, inheritedAt), now);
     }
 
+    /**
+     * Returns the age of the last heartbeat that any PD leader is known to have received. Before
+     * the first heartbeat of a term, this comes from the store's record and can be minutes too
+     * high.
+     */
+    public long heartbeatAgeMillis(long now) {
+        return millisSince(lastHeartbeat, now);
+    }
+
     private static long millisSince(long time, long now) {
         return time == NEVER ? Long.MAX_VALUE : now - time;
     }
@@ -161,6 +176,30 @@ public final class Store {
     /** Records that PD has sent a command that adds a peer to this store. */
     public void onPeerSent(long now) {
         peerSentAt = now;
+        if (copyAwaitedSince == NEVER) {
+            copyAwaitedSince = now;
+        }
+    }
+
+    /** Records that a new peer on this store has received its data. */
+    public void onPeerCaughtUp() {
+        copyAwaitedSince = NEVER;
+    }
+
+    /**
+     * Returns whether the store was sent a peer over a minute ago, and none has caught up since.
+     */
+    public boolean copyStalled(long now) {
+        return copyAwaitedSince != NEVER && now - copyAwaitedSince > COPY_STALLED_MILLIS;
+    }
+
+    /** Keeps balancing from using the store's add-peer limit, because repairs wait for it. */
+    public void reserveForRepair(long until) {
+        reservedUntil = until;
+    }
+
+    public boolean reservedForRepair(long now) {
+        return now < reservedUntil;
     }
 
     /** Returns whether the store may have a peer that its last heartbeat does not count yet. */

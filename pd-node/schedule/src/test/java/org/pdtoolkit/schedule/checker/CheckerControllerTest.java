@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,27 +81,26 @@ class CheckerControllerTest {
         return operator.description() + " " + ((SplitRegion) operator.steps().get(0)).keys();
     }
 
-    /**
-     * The priority queue orders regions by the number of missing voters, and backs off between
-     * checks (case R17).
-     */
+    /** Regions are repaired in the order of their risk, and without a quorum last (case R17). */
     @Test
-    void regionsThatLackMostVotersComeFirst() {
-        Scenario scenario = new Scenario("1 2 3");
-        scenario.nextOperator(Fixture.region(2, "1*,2"));
-        scenario.nextOperator(Fixture.region(1, "1*"));
-        scenario.nextOperator(Fixture.region(3, "1*,2,3"));
-        PriorityRegions priorities = scenario.check().priorities();
-        assertEquals(List.of(1L, 2L), priorities.all());
-        assertEquals(List.of(), priorities.due(9));
-        scenario.cluster.now(scenario.cluster.now() + 101);
-        assertEquals(List.of(1L, 2L), priorities.due(9));
-        scenario.nextOperator(Fixture.region(1, "1*"));
-        scenario.nextOperator(Fixture.region(2, "1*,2,3"));
-        scenario.cluster.now(scenario.cluster.now() + 101);
-        assertEquals(List.of(), priorities.due(9), "the second wait is twice as long");
-        scenario.cluster.now(scenario.cluster.now() + 100);
-        assertEquals(List.of(1L), priorities.due(9));
+    void regionsNearestToAnOutageComeFirst() {
+        Scenario scenario = new Scenario("1 2 3 4 5 6/down 7/down 8/removing 9/away");
+        scenario.with(Setting.MAX_REPLICAS, 5L);
+        List<String> order =
+                List.of(
+                        "1*",
+                        "1*,2,6d",
+                        "1*,2,3,6d,9",
+                        "1*,2,3",
+                        "1*,2,3,4,6d",
+                        "1*,2,3,4,5,6Ld",
+                        "1*,2,3,4,8",
+                        "1*,2,3,4,9",
+                        "1*,2,6d,7d,9");
+        List<String> sorted = new ArrayList<>(order);
+        Collections.reverse(sorted);
+        sorted.sort(Comparator.comparing(p -> Urgency.of(scenario.cluster, Fixture.region(1, p))));
+        assertEquals(order, sorted);
     }
 
     @Test

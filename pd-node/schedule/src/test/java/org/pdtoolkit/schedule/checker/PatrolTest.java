@@ -208,7 +208,7 @@ class PatrolTest {
         for (int i = 0; i < 50; i++) {
             int before = patrol.check().fitCount();
             ticks(patrol, 1);
-            assertTrue(patrol.check().fitCount() - before <= 256 + 128 + 32);
+            assertTrue(patrol.check().fitCount() - before <= 256 + 128 + 128);
         }
         assertTrue(patrol.lastRoundMillis() > 0, "the walk goes on while others wait");
     }
@@ -236,11 +236,11 @@ class PatrolTest {
         put(2, 2_000, "1*,2,3");
         ticks(patrol, 20);
         assertNull(operators.get(1));
-        assertTrue(patrol.check().pending().isQueued(1));
+        assertEquals(1, patrol.check().priorityCount());
         scenario.store("3");
         ticks(patrol, 1);
         assertNotNull(operators.get(1));
-        assertFalse(patrol.check().pending().isQueued(1));
+        assertEquals(0, patrol.check().pendingCount());
     }
 
     @Test
