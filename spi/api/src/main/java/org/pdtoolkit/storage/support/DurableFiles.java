@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
@@ -41,7 +42,14 @@ public final class DurableFiles {
         if (parent != null) {
             createDirectories(parent);
         }
-        Files.createDirectory(directory, attributes(directory, "rwx------"));
+        try {
+            Files.createDirectory(directory, attributes(directory, "rwx------"));
+        } catch (FileAlreadyExistsException e) {
+            // Members that start together may create a common parent at the same time.
+            if (!Files.isDirectory(directory)) {
+                throw e;
+            }
+        }
         if (parent != null) {
             syncDirectory(parent);
         }
