@@ -23,11 +23,12 @@ final class FaultHarness {
 
     private final KitSubject subject;
 
-    /** Creates an instance, or skips the test if the backend is not durable. */
+    /** Creates an instance, or skips the test if the backend cannot run on a simulated disk. */
     FaultHarness(KitSubject subject) {
         assumeTrue(
                 subject.provider().capabilities().contains(Capability.DURABLE),
                 "the backend lacks the capability " + Capability.DURABLE);
+        assumeTrue(subject.runsOnSimulatedDisk(), KitCounts.NOT_SIMULATED);
         this.subject = subject;
     }
 
@@ -73,12 +74,7 @@ final class FaultHarness {
      * if this step reopened the storage.
      */
     Storage perform(History.Step step, Storage storage, SimulatedDisk disk) {
-        if (History.reopens(step)) {
-            storage.close();
-            return open(disk);
-        }
-        step.call().run(storage);
-        return storage;
+        return step.perform(storage, () -> open(disk));
     }
 
     /** Closes a storage whose disk has lost power, to release its threads and memory. */
@@ -118,7 +114,10 @@ final class FaultHarness {
                 writeAfterRecovery(storage);
             }
             try (Storage storage = open(disk.afterPowerLoss(Survivors.NONE, 0))) {
-                assertNewWritesSurvived(recovered, Picture.of(storage), where);
+                assertNewWritesSurvived(
+                        recovered,
+                        Picture.of(storage),
+                        where + ", then new writes, then power loss");
             }
             return recovered;
         } catch (RuntimeException e) {
@@ -139,7 +138,7 @@ final class FaultHarness {
         }
     }
 
-    private static void writeAfterRecovery(Storage storage) {
+    static void writeAfterRecovery(Storage storage) {
         if (storage.log().metadata().isEmpty()) {
             storage.log().initialize(KitData.METADATA);
         }
@@ -150,8 +149,7 @@ final class FaultHarness {
         storage.ordered().sync();
     }
 
-    private static void assertNewWritesSurvived(Picture recovered, Picture now, String where) {
-        String after = where + ", then new writes, then power loss";
+    static void assertNewWritesSurvived(Picture recovered, Picture now, String after) {
         List<?> entries = now.log().entries();
         int before = recovered.log().entries().size();
         assertEquals(before + 1, entries.size(), after);
@@ -167,26 +165,7 @@ final class FaultHarness {
      * storage calls of {@code history}.
      */
     void check(History history, int completed, SimulatedDisk disk, String where) {
-        int done = Math.max(completed, 0);
-        int next = Math.min(done + 1, history.length());
-        Picture recovered = recover(disk, where);
-        Picture before = history.after(done);
-        Picture after = history.after(next);
-        if (!recovered.log().equals(before.log())) {
-            assertEquals(after.log(), recovered.log(), where);
-        }
-        if (!recovered.snapshots().equals(before.snapshots())) {
-            assertEquals(after.snapshots(), recovered.snapshots(), where);
-        }
-        for (int i = history.durableStateAfter(done); i <= next; i++) {
-            if (history.after(i).state().equals(recovered.state())) {
-                return;
-            }
-        }
-        fail(
-                where
-                        + ": the ordered store matches no allowed prefix of the commits: "
-                        + recovered.state());
+        history.assertRecoverable(Math.max(completed, 0), recover(disk, where), where);
     }
 
     /** Closes a storage that has failed, ignoring a repeated report of the failure. */

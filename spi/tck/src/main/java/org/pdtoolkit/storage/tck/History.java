@@ -1,5 +1,8 @@
 package org.pdtoolkit.storage.tck;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.fail;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -7,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.Supplier;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.storage.AppliedState;
 import org.pdtoolkit.storage.Batch;
@@ -23,7 +27,17 @@ import org.pdtoolkit.storage.Storage;
  */
 public final class History {
     /** One storage call, or a reopen of the storage. */
-    record Step(String name, boolean makesStateDurable, Call call) {}
+    record Step(String name, boolean makesStateDurable, Call call) {
+        /** Makes the call. Returns the storage for the next call, which is new after a reopen. */
+        Storage perform(Storage storage, Supplier<Storage> opener) {
+            if (reopens(this)) {
+                storage.close();
+                return opener.get();
+            }
+            call.run(storage);
+            return storage;
+        }
+    }
 
     interface Call {
         void run(Storage storage);
@@ -72,13 +86,33 @@ public final class History {
      * Returns how many of the first {@code count} storage calls must survive a crash in the ordered
      * store. These are the calls up to the last one that synced that store.
      */
-    int durableStateAfter(int count) {
+    private int durableStateAfter(int count) {
         for (int done = count; done > 0; done--) {
             if (steps.get(done - 1).makesStateDurable()) {
                 return done;
             }
         }
         return 0;
+    }
+
+    /** Asserts that {@code recovered} is valid for a crash after the first {@code done} calls. */
+    void assertRecoverable(int done, Picture recovered, String where) {
+        int next = Math.min(done + 1, length());
+        if (!recovered.log().equals(after(next).log())) {
+            assertEquals(after(done).log(), recovered.log(), where);
+        }
+        if (!recovered.snapshots().equals(after(next).snapshots())) {
+            assertEquals(after(done).snapshots(), recovered.snapshots(), where);
+        }
+        for (int i = durableStateAfter(done); i <= next; i++) {
+            if (after(i).state().equals(recovered.state())) {
+                return;
+            }
+        }
+        fail(
+                where
+                        + ": the ordered store matches no allowed prefix of the commits: "
+                        + recovered.state());
     }
 
     /** Returns an empty call sequence. Running it only opens and closes the storage. */

@@ -7,12 +7,7 @@ import org.pdtoolkit.storage.StorageProvider;
 
 /** Describes the backend under test to the compatibility kit. */
 public interface KitSubject {
-    /**
-     * Returns the provider under test, which must be the same instance throughout a test. A {@link
-     * org.pdtoolkit.storage.Capability#DURABLE} provider is also opened on a {@link
-     * org.pdtoolkit.storage.tck.disk.SimulatedDisk}, so it must do all file operations through
-     * {@code java.nio} and the file system of the given path.
-     */
+    /** Returns the provider under test, which must be the same instance throughout a test. */
     StorageProvider provider();
 
     /** Returns a data directory that does not exist yet and differs for each test. */
@@ -31,6 +26,19 @@ public interface KitSubject {
      */
     default int opensOfADamageRule() {
         return 20_000;
+    }
+
+    /**
+     * Returns whether the backend does all file operations through {@code java.nio} and the file
+     * system of the given path, so that it can run on a {@link
+     * org.pdtoolkit.storage.tck.disk.SimulatedDisk}.
+     *
+     * <p>Return {@code false} if it uses native code, JDBC, {@code java.io.File} or memory mapping.
+     * The kit then kills real processes instead, and its summary lists the guarantees that it could
+     * not check.
+     */
+    default boolean runsOnSimulatedDisk() {
+        return true;
     }
 
     /** Opens the storage in {@link #directory} with {@link #smallOptions}. */

@@ -7,9 +7,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.storage.Capability;
 import org.pdtoolkit.storage.Storage;
@@ -26,17 +23,8 @@ interface ProcessRules extends KitSubject {
                 "the backend lacks the capability " + Capability.DURABLE);
     }
 
-    /** Starts {@link KitProcess} on the directory, in a JVM with the same class path. */
     private Process start() throws IOException {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp"));
-        command.add(System.getProperty("java.class.path"));
-        command.add(KitProcess.class.getName());
-        command.add(provider().getClass().getName());
-        command.add(directory().toString());
-        smallOptions().forEach((name, value) -> command.add(name + "=" + value));
-        return new ProcessBuilder(command).redirectErrorStream(true).start();
+        return KitProcess.start(KitProcess.class, this, directory(), "hold");
     }
 
     /**

@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.storage.RegionStore;
 import org.pdtoolkit.storage.RegionStore.Write;
@@ -123,25 +125,60 @@ final class RegionHistory {
         return found;
     }
 
+    /** Returns the kind of a call, counted from 0. */
+    String name(int call) {
+        return steps.get(call).kind().name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Makes a call. Returns the storage for the next call, which is new after a reopen. */
+    Storage perform(int call, Storage storage, Supplier<Storage> opener) {
+        Step step = steps.get(call);
+        if (step.kind() == Kind.REOPEN) {
+            storage.close();
+            return opener.get();
+        }
+        if (step.kind() == Kind.SYNC) {
+            storage.regions().sync();
+        } else {
+            storage.regions().write(step.writes());
+        }
+        return storage;
+    }
+
+    /** Returns the progress after {@code done} calls have returned and the next may have begun. */
+    Progress progressAfter(int done) {
+        Progress progress = new Progress();
+        for (int call = 0; call <= done && call < steps.size(); call++) {
+            progress.begun += steps.get(call).writes().size();
+            if (call < done && steps.get(call).kind() != Kind.WRITE) {
+                progress.durable = progress.begun;
+            }
+        }
+        return progress;
+    }
+
+    /** Asserts that {@code found} is the result of a prefix of the writes with all synced ones. */
+    void assertRecoverable(Progress progress, TreeMap<Long, Bytes> found, String where) {
+        if (!states.subList(progress.durable, progress.begun + 1).contains(found)) {
+            fail(
+                    where
+                            + ": the recovered regions match no allowed prefix of the writes: "
+                            + found.keySet());
+        }
+    }
+
     /** Makes the region store calls until they end or the disk loses power. */
     Progress run(FaultHarness trial, SimulatedDisk disk) {
         Progress progress = new Progress();
         Storage storage = null;
         try {
             storage = trial.open(disk);
-            for (Step step : steps) {
-                progress.begun += step.writes().size();
-                if (step.kind() == Kind.WRITE) {
-                    storage.regions().write(step.writes());
-                    continue;
+            for (int call = 0; call < steps.size(); call++) {
+                progress.begun += steps.get(call).writes().size();
+                storage = perform(call, storage, () -> trial.open(disk));
+                if (steps.get(call).kind() != Kind.WRITE) {
+                    progress.durable = progress.begun;
                 }
-                if (step.kind() == Kind.SYNC) {
-                    storage.regions().sync();
-                } else {
-                    storage.close();
-                    storage = trial.open(disk);
-                }
-                progress.durable = progress.begun;
             }
             storage.close();
             progress.durable = progress.begun;
@@ -185,12 +222,7 @@ final class RegionHistory {
         TreeMap<Long, Bytes> found;
         try (Storage storage = trial.open(disk)) {
             found = load(storage.regions());
-            if (!states.subList(progress.durable, progress.begun + 1).contains(found)) {
-                fail(
-                        where
-                                + ": the recovered regions match no allowed prefix of the writes: "
-                                + found.keySet());
-            }
+            assertRecoverable(progress, found, where);
             Write more = new Write(IDS, Bytes.wrap(new byte[USUAL_BYTES]));
             storage.regions().write(List.of(more));
             apply(more, found);

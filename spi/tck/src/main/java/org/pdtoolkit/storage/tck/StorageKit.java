@@ -2,16 +2,16 @@ package org.pdtoolkit.storage.tck;
 
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The complete compatibility kit. A backend's test class extends this class and implements {@link
- * KitSubject}. Each test name starts with the IDs of the rules that it checks. A summary line is
- * printed after the last test.
+ * KitSubject}. Each test name starts with the IDs of the rules that it checks. A summary is printed
+ * after the last test. It lists the guarantees that could not be checked.
  */
+@ExtendWith(KitCounts.Recorder.class)
 public abstract class StorageKit
         implements ProviderRules,
                 FormatRules,
@@ -22,6 +22,7 @@ public abstract class StorageKit
                 SnapshotRules,
                 RegionCrashRules,
                 CrashRules,
+                KillRules,
                 FaultRules,
                 DamageRules {
     @TempDir Path temporary;
@@ -36,13 +37,8 @@ public abstract class StorageKit
         KitCounts.reset();
     }
 
-    @AfterEach
-    void countTest() {
-        KitCounts.TESTS.incrementAndGet();
-    }
-
     @AfterAll
-    static void printSummary(TestInfo info) {
-        System.out.println(KitCounts.summary(info.getDisplayName()));
+    static void printSummary() {
+        System.out.println(KitCounts.summary());
     }
 }

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.opentest4j.TestAbortedException;
 import org.pdtoolkit.storage.StorageProvider;
 import org.pdtoolkit.storage.tck.plain.Flaw;
 import org.pdtoolkit.storage.tck.plain.PlainStorageProvider;
@@ -76,7 +77,9 @@ class PlantedFlawsTest {
                     try {
                         test.invoke(kit(flaw, home), passed);
                     } catch (InvocationTargetException e) {
-                        failed.add(test.getName() + ": " + e.getCause());
+                        if (!(e.getCause() instanceof TestAbortedException)) {
+                            failed.add(test.getName() + ": " + e.getCause());
+                        }
                     }
                 }
             }
