@@ -401,8 +401,8 @@ public final class ConfigSchema {
             key("storage", ConfigType.backendName(), Group.STORAGE)
                     .defaults("file")
                     .doc(
-                            "Storage backend: file, h2, or a backend on the class path"
-                                    + " (PD_NODE_CLASS_PATH). A data directory can be opened only"
+                            "Storage backend: file, h2, or a plugin that 'pd-node storage"
+                                    + " backends' lists. A data directory can be opened only"
                                     + " by the backend that created it.")
                     .register(LIST::add);
 

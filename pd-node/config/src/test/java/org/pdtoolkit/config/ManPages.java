@@ -85,19 +85,7 @@ final class ManPages {
                         + " variables above override the file, with a warning; these do not."
                         + " For the file /etc/pd-node/NAME.toml, \\fB\\-\\-config\\-check\\fR"
                         + " uses the unit's values and /etc/pd-node/NAME.env.");
-        item(
-                "\\fBPD_NODE_JAVA_OPTS",
-                "Replaces the JVM's heap and collector flags of \\fBscripts/pd-node\\fR."
-                        + " By default the heap may grow to half the memory of the machine or"
-                        + " container, up to about 30 GiB; set it where several members or other"
-                        + " services share a machine.");
-        item(
-                "\\fBPD_NODE_CLASS_PATH",
-                "Further jars, such as a storage backend, separated by colons.");
-        item(
-                "\\fBJAVA_HOME",
-                "The JDK to use, 17 or later. Default: the packaged runtime if there is one,"
-                        + " otherwise the java on the PATH.");
+        launcherVariables();
         item("\\fBJOURNAL_STREAM", "Set by systemd. Log lines then start with a syslog priority.");
         item(
                 "\\fBNOTIFY_SOCKET\\fR, \\fBWATCHDOG_USEC",
@@ -136,6 +124,27 @@ final class ManPages {
                 11,
                 "This member was removed from its cluster. Its data cannot be reused;"
                         + " \\fBpd-node storage repair\\fR adds it again as a new member.");
+    }
+
+    private void launcherVariables() {
+        item(
+                "\\fBPD_NODE_JAVA_OPTS",
+                "Replaces the JVM's heap and collector flags of \\fBscripts/pd-node\\fR."
+                        + " By default the heap may grow to half the memory of the machine or"
+                        + " container, up to about 30 GiB; set it where several members or other"
+                        + " services share a machine.");
+        item(
+                "\\fBPD_NODE_PLUGIN_DIR",
+                "The directory with the jars of further storage backends and their libraries."
+                        + " Default: lib/pd-toolkit/plugins under the installation prefix.");
+        item(
+                "\\fBPD_NODE_CLASS_PATH",
+                "Further jars for the class path, separated by colons. They may have storage"
+                        + " backends.");
+        item(
+                "\\fBJAVA_HOME",
+                "The JDK to use, 17 or later. Default: the packaged runtime if there is one,"
+                        + " otherwise the java on the PATH.");
     }
 
     private void commandExamples() {

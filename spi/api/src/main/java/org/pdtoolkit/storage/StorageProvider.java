@@ -6,7 +6,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A storage backend, discovered through {@link java.util.ServiceLoader}.
+ * A storage backend. Its jar names the class in {@code
+ * META-INF/services/org.pdtoolkit.storage.StorageProvider}, as for {@link java.util.ServiceLoader}.
  *
  * <p>PRV-01: {@link #name()} is unique and in lower-case ASCII.
  *

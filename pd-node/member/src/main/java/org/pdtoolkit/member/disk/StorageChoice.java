@@ -5,11 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Map;
-import java.util.ServiceConfigurationError;
-import java.util.ServiceLoader;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.pdtoolkit.storage.Capability;
 import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.StorageProvider;
@@ -30,21 +27,11 @@ public record StorageChoice(String backend, Map<String, String> options) {
         return new StorageChoice(backend, Map.of());
     }
 
-    /**
-     * Returns every backend on the class path, by name.
-     *
-     * @throws StorageException.Incompatible if a backend cannot be loaded
-     */
+    /** Returns every usable backend of the class path and the plugin directory, by name. */
     public static Map<String, StorageProvider> available() {
         Map<String, StorageProvider> found = new TreeMap<>();
-        try {
-            ServiceLoader.load(StorageProvider.class).forEach(p -> found.put(p.name(), p));
-        } catch (ServiceConfigurationError | LinkageError e) {
-            throw new StorageException.Incompatible(
-                    "cannot load a storage backend: "
-                            + e
-                            + (e.getCause() == null ? "" : " (" + e.getCause() + ")")
-                            + ". Correct or remove its jar in PD_NODE_CLASS_PATH");
+        for (BackendCatalog.Entry entry : BackendCatalog.installed()) {
+            entry.provider().ifPresent(provider -> found.put(entry.name(), provider));
         }
         return found;
     }
@@ -64,9 +51,15 @@ public record StorageChoice(String backend, Map<String, String> options) {
      * Only the backend can validate its options. Throws what {@link #open} throws.
      */
     public void tryIn(Path parent) throws IOException {
+        tryIn(parent, provider(), options);
+    }
+
+    /** Like {@link #tryIn(Path)}, for a provider that need not be installed. */
+    public static void tryIn(Path parent, StorageProvider provider, Map<String, String> options)
+            throws IOException {
         Path trial = Files.createTempDirectory(parent, ".pd-node-check");
         try {
-            open(trial).close();
+            provider.open(trial, options).close();
         } finally {
             try (Stream<Path> paths = Files.walk(trial)) {
                 for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
@@ -82,34 +75,27 @@ public record StorageChoice(String backend, Map<String, String> options) {
      * @throws StorageException.Incompatible if the backend is missing or unsuitable
      */
     public StorageProvider provider() {
-        Map<String, StorageProvider> found = available();
-        StorageProvider provider = found.get(backend);
-        if (provider == null) {
-            throw new StorageException.Incompatible(
-                    "storage \""
-                            + backend
-                            + "\" is not on the class path; available backends: "
-                            + found.keySet()
-                            + ". To use another backend, add its jar to PD_NODE_CLASS_PATH");
+        return BackendCatalog.find(backend)
+                .orElseThrow(() -> new StorageException.Incompatible(whyUnavailable()));
+    }
+
+    /** Returns an error message with the problems of the jars that may have this backend. */
+    private String whyUnavailable() {
+        StringBuilder message =
+                new StringBuilder("unknown storage backend '" + backend + "'; available backends: ")
+                        .append(available().keySet());
+        for (BackendCatalog.Entry entry : BackendCatalog.installed()) {
+            if (entry.problem().isPresent()
+                    && (entry.name().isEmpty() || entry.name().equals(backend))) {
+                message.append(". ").append(entry.source()).append(" was not loaded: ");
+                message.append(entry.problem().get());
+            }
         }
-        if (provider.apiVersion() != StorageProvider.API_VERSION) {
-            throw new StorageException.Incompatible(
-                    "storage \""
-                            + backend
-                            + "\" was built for storage API "
-                            + provider.apiVersion()
-                            + ", but this node requires "
-                            + StorageProvider.API_VERSION
-                            + ": use a build of the backend for this version");
-        }
-        if (!provider.capabilities().contains(Capability.DURABLE)) {
-            throw new StorageException.Incompatible(
-                    "storage \""
-                            + backend
-                            + "\" is not durable and would lose acknowledged writes on power"
-                            + " failure: choose one of "
-                            + found.keySet());
-        }
-        return provider;
+        return message
+                + ". 'pd-node storage backends' lists the jars of "
+                + BackendCatalog.pluginDirectory()
+                        .map(Path::toString)
+                        .orElse("the plugin directory")
+                + " and PD_NODE_CLASS_PATH";
     }
 }

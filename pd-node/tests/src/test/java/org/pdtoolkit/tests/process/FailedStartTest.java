@@ -100,7 +100,7 @@ class FailedStartTest {
             delimiter = '|',
             textBlock =
                     """
-                    NODE --data-dir=DIR/d                            | x.Missing | x.Missing
+                    NODE --data-dir=DIR/d --storage=mine             | x.Missing | x.Missing
                     NODE --data-dir=DIR/d --storage=broken                     | | x/Gone
                     NODE --data-dir=DIR/d --storage=broken --storage-options=a=b | | Error: bug
                     storage import DIR/file --data-dir=DIR/d --to=broken       | | x/Gone
@@ -114,6 +114,16 @@ class FailedStartTest {
             assertEquals(1, node.await(END_SECONDS), node.output());
             List<String> lines = node.output().lines().toList();
             assertTrue(lines.get(lines.size() - 1).contains(cause), node.output());
+        }
+    }
+
+    @Test
+    void aBrokenBackendDoesNotStopAMemberThatDoesNotUseIt() throws IOException {
+        try (NotifyListener systemd = new NotifyListener(directory + "/notify");
+                NodeProcess node = process("NODE --data-dir=DIR/d", "x.Missing")) {
+            node.with(Map.of("NOTIFY_SOCKET", systemd.address())).start();
+            systemd.await("READY=1", Duration.ofSeconds(END_SECONDS));
+            assertEquals(0, node.stop());
         }
     }
 

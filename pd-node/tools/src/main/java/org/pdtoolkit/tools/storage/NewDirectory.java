@@ -74,14 +74,10 @@ public final class NewDirectory implements AutoCloseable {
      *     import is running
      */
     public static NewDirectory begin(Path path, StorageChoice choice) throws IOException {
-        Set<String> found = StorageChoice.available().keySet();
-        if (!found.contains(choice.backend())) {
-            throw new OfflineException(
-                    ExitCode.USAGE,
-                    "unknown storage backend '"
-                            + choice.backend()
-                            + "'; available backends: "
-                            + found);
+        try {
+            choice.provider();
+        } catch (StorageException.Incompatible e) {
+            throw new OfflineException(ExitCode.USAGE, e.getMessage());
         }
         Path target = Files.exists(path) ? path.toRealPath() : path.toAbsolutePath().normalize();
         Path staging = target;

@@ -10,14 +10,16 @@ import picocli.CommandLine.Command;
         name = "pd-node storage",
         description =
                 "Inspects, verifies, exports, imports, converts and repairs the data directory of"
-                        + " a stopped node.",
+                        + " a stopped node. Lists and tests storage backends.",
         subcommands = {
             InspectCommand.class,
             VerifyCommand.class,
             ExportCommand.class,
             ImportCommand.class,
             ConvertCommand.class,
-            RepairCommand.class
+            RepairCommand.class,
+            BackendsCommand.class,
+            TestCommand.class
         },
         footer = "Example: pd-node storage inspect /var/lib/pd-node/pd1")
 public final class StorageCommand extends ToolCommand {

@@ -18,11 +18,13 @@ final class StorageManPage extends CommandManPage {
         List<CommandSpec> commands =
                 begin(
                         "PD-NODE-STORAGE",
-                        "inspect, verify, copy, convert and repair the data directory of a node",
+                        "inspect, verify, copy, convert and repair the data directory of a node;"
+                                + " list and test backends",
                         StorageCommand.of(STREAMS));
         line(".SH DESCRIPTION");
         text(
-                "The node must be stopped. If it is running, the command fails and"
+                "For a command on a data directory, the node must be stopped. If it is"
+                        + " running, the command fails and"
                         + " prints its process id. The backend is detected from the data"
                         + " directory; pd\\-node/docs/STORAGE.md describes the backends.",
                 "Like a node start, opening a data directory may run crash recovery and"
@@ -43,6 +45,11 @@ final class StorageManPage extends CommandManPage {
                         + " on; instead, run repair with \\-\\-force. In a one\\-member cluster"
                         + " you can start an older copy, but"
                         + " later writes are lost and timestamps may repeat.");
+        line(".SH PLUGINS");
+        text(
+                "Every command also finds the backends in the plugin directory and on"
+                        + " PD_NODE_CLASS_PATH; see \\fBpd-node\\fR(8). The guide"
+                        + " storage\\-backend.md describes how to write one.");
         line(".SH EXPORT FORMAT");
         text(
                 "All integers are big\\-endian. The stream begins with PDEXPORT and a"
