@@ -51,6 +51,25 @@
       <fileMode>0644</fileMode>
     </fileSet>
     <fileSet>
+      <directory>${dist.root}/spi/tck/target/dist/lib</directory>
+      <outputDirectory>lib/pd-toolkit/kit/lib</outputDirectory>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <fileSet>
+      <directory>plugins</directory>
+      <outputDirectory>lib/pd-toolkit/plugins</outputDirectory>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <fileSet>
+      <directory>${dist.root}/spi/example</directory>
+      <outputDirectory>share/pd-toolkit/sdk/example</outputDirectory>
+      <includes>
+        <include>pom.xml</include>
+        <include>src/**</include>
+      </includes>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <fileSet>
       <directory>${dist.generated}/runtime</directory>
       <outputDirectory>lib/pd-toolkit/runtime</outputDirectory>
       <excludes>

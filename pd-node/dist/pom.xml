@@ -35,6 +35,17 @@
       <artifactId>pdctl</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <dependency>
+      <groupId>org.pdtoolkit</groupId>
+      <artifactId>storage-tck</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <!-- The kit needs JUnit. The inherited test scope would keep it out of the SBOM and the notices. -->
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>runtime</scope>
+    </dependency>
   </dependencies>
 
   <profiles>

@@ -93,6 +93,10 @@ class ArchiveTest {
         Packages.assertPassesLintian(shell, deb);
 
         shell.run("dpkg-deb --extract pd-toolkit.deb deb");
+        for (String path :
+                List.of("share/pd-toolkit/sdk", "lib/pd-toolkit/kit", "lib/pd-toolkit/plugins")) {
+            shell.run("diff -r unpacked/" + path + " deb/usr/" + path);
+        }
         InstalledManualTest.assertLinksResolve(home.resolve("deb/usr/share/doc/pd-toolkit"));
     }
 
