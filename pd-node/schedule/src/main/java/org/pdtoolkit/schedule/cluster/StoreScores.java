@@ -60,7 +60,7 @@ public final class StoreScores {
 
     private static double regionV1(Cluster cluster, Store store, double size, double delta) {
         double capacity = store.stats().capacityBytes() / MIB;
-        double available = store.stats().availableBytes() / MIB;
+        double available = availableBytes(store, store.stats().availableBytes(), delta) / MIB;
         double used = store.stats().usedBytes() / MIB;
         double highSpace = (1 - cluster.settings().ratio(Setting.HIGH_SPACE_RATIO)) * capacity;
         double lowSpace = (1 - cluster.settings().ratio(Setting.LOW_SPACE_RATIO)) * capacity;
@@ -82,23 +82,24 @@ public final class StoreScores {
     }
 
     /**
-     * Returns the store's free space for scoring a move: either the moving average or the last
-     * reported value, whichever makes the move less attractive. The average lags by minutes, so
-     * using it alone would make a store that is being drained appear full and lose too many
-     * regions.
+     * Returns the store's free space for scoring a move, at the end of its recent range that makes
+     * the move less attractive. Near {@code low-space-ratio} the score is so steep that the noise
+     * in any single value, including an average, would justify moves between equally full stores.
+     *
+     * @param usual the value to use if no move is scored
      */
-    private static double availableBytes(Store store, double delta) {
-        double smooth = store.smoothAvailableBytes();
-        double last = store.stats().availableBytes();
+    private static double availableBytes(Store store, double usual, double delta) {
         if (delta == 0) {
-            return smooth;
+            return usual;
         }
-        return delta < 0 ? Math.max(smooth, last) : Math.min(smooth, last);
+        return delta < 0
+                ? Math.max(usual, store.mostAvailableBytes())
+                : Math.min(usual, store.leastAvailableBytes());
     }
 
     private static double regionV2(Cluster cluster, Store store, double size, double delta) {
         double capacity = store.stats().capacityBytes() / GIB;
-        double available = availableBytes(store, delta) / GIB;
+        double available = availableBytes(store, store.smoothAvailableBytes(), delta) / GIB;
         double used = store.stats().usedBytes() / GIB;
         double sizeThen = size + delta < 0 ? size : size + delta;
         if (size != 0) {

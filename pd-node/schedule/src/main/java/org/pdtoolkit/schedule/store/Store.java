@@ -19,6 +19,9 @@ public final class Store {
      */
     private static final int AVERAGED_HEARTBEATS = 60;
 
+    /** The largest change in free space, as a fraction of the capacity, that can be noise. */
+    private static final double SPACE_NOISE_MAX = 0.05;
+
     private static final long SLOW_SCORE = 80;
 
     /** The time that a store is given to create a peer after PD has sent the command. */
@@ -51,6 +54,7 @@ public final class Store {
     private long reservedUntil = NEVER;
     private boolean drained;
     private final HullAverage availableBytes = new HullAverage(AVERAGED_HEARTBEATS);
+    private final RecentRange availableRange = new RecentRange(AVERAGED_HEARTBEATS);
     private double leaderWeight = 1;
     private double regionWeight = 1;
     private int leaderInPauses;
@@ -100,6 +104,7 @@ public final class Store {
         lastHeartbeat = now;
         hasHeartbeatInTerm = true;
         availableBytes.add(reported.availableBytes());
+        availableRange.add(reported.availableBytes());
     }
 
     /**
@@ -149,6 +154,21 @@ public final class Store {
      */
     public double smoothAvailableBytes() {
         return Math.max(0, availableBytes.get());
+    }
+
+    /**
+     * Returns the most free space that the store may really have: the highest recent report, unless
+     * the free space has dropped by more than noise explains.
+     */
+    public double mostAvailableBytes() {
+        double limit = stats.availableBytes() + SPACE_NOISE_MAX * stats.capacityBytes();
+        return Math.min(availableRange.highest(), limit);
+    }
+
+    /** Returns the least free space that the store may really have, by the same reasoning. */
+    public double leastAvailableBytes() {
+        double limit = stats.availableBytes() - SPACE_NOISE_MAX * stats.capacityBytes();
+        return Math.max(0, Math.max(availableRange.lowest(), limit));
     }
 
     /**

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Map;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -103,6 +104,43 @@ class StoreScoresTest {
         Store b = store(allB * gib, freeB * gib, usedB * gib, (long) (usedB * factorB * 1024));
         assertTrue(
                 StoreScores.region(cluster, a, -delta) > StoreScores.region(cluster, b, delta), id);
+    }
+
+    /** Reports that a disk of 1,000 GiB has so much free space. */
+    private void report(Store store, double freeGib) {
+        long free = (long) (freeGib * (1L << 30));
+        long capacity = 1_000L << 30;
+        store.heartbeat(StoreStats.ofSpace(capacity, free, capacity - free), cluster.now());
+    }
+
+    private boolean justifiesMove(Store source, Store target) {
+        return StoreScores.region(cluster, source, -96) > StoreScores.region(cluster, target, 96);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"v2, 210", "v2, 170", "v1, 210", "v1, 170"})
+    void noiseInTheFreeSpaceJustifiesNoMoveButAFullerDiskDoes(String version, double freeGib) {
+        cluster.settings(cluster.settings().with(Setting.REGION_SCORE_FORMULA_VERSION, version));
+        double gib = 1L << 30;
+        Store one = store(1_000 * gib, freeGib * gib, (1_000 - freeGib) * gib, 800_000);
+        Store other = store(1_000 * gib, freeGib * gib, (1_000 - freeGib) * gib, 800_000);
+        SplittableRandom random = new SplittableRandom(1);
+        for (int i = 0; i < 500; i++) {
+            report(one, freeGib + random.nextDouble(-16, 16));
+            report(other, freeGib + random.nextDouble(-16, 16));
+            assertFalse(justifiesMove(one, other) || justifiesMove(other, one), "heartbeat " + i);
+        }
+        // A drop that is as small as the noise counts after ten minutes.
+        for (int i = 0; i < 60; i++) {
+            report(one, freeGib - 10);
+            report(other, freeGib);
+        }
+        assertTrue(justifiesMove(one, other));
+        // A large drop does not wait that long.
+        for (int i = 0; i < 12; i++) {
+            report(other, freeGib - 100);
+        }
+        assertTrue(justifiesMove(other, one));
     }
 
     @Test
