@@ -1,5 +1,6 @@
 package org.pdtoolkit.schedule.scheduler;
 
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -10,6 +11,7 @@ import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.hot.Dimension;
 import org.pdtoolkit.schedule.hot.HotPeer;
+import org.pdtoolkit.schedule.hot.Loads;
 import org.pdtoolkit.schedule.hot.StoreLoad;
 import org.pdtoolkit.schedule.hot.Traffic;
 import org.pdtoolkit.schedule.operator.Operator;
@@ -78,7 +80,7 @@ final class BalanceHotRegion implements Scheduler {
     BalanceHotRegion(Cluster cluster, OperatorController operators, Map<String, Object> config) {
         this.cluster = cluster;
         this.operators = operators;
-        plans = new HotPendingInfluence(cluster.hot());
+        plans = new HotPendingInfluence(cluster);
         history = new HotHistory(0, 0);
         applyConfig(config);
     }
@@ -107,14 +109,14 @@ final class BalanceHotRegion implements Scheduler {
 
     List<Operator> schedule(HotKind kind, DiagnosisListener trail) {
         long now = cluster.now();
-        queries = Feature.QUERY_STATISTICS.supported(cluster.settings());
-        cpu = Feature.READ_CPU_STATISTICS.supported(cluster.settings());
-        plans.removeExpired(now);
-        if (now != comparedAt) {
+        if (now != comparedAt || compared.isEmpty()) {
+            queries = Feature.QUERY_STATISTICS.supported(cluster.settings());
+            cpu = Feature.READ_CPU_STATISTICS.supported(cluster.settings());
+            plans.removeExpired(history);
             comparedAt = now;
             compared.clear();
         }
-        history.sample(now, this::stores);
+        history.sample(now, sampled -> computeStoreLoads(sampled, false));
         if (config.forbids(kind.traffic())) {
             return List.of();
         }
@@ -179,31 +181,40 @@ final class BalanceHotRegion implements Scheduler {
     }
 
     private List<HotStore> stores(HotKind kind) {
-        return compared.computeIfAbsent(kind, this::computeStoreLoads);
+        return compared.computeIfAbsent(kind, key -> computeStoreLoads(key, true));
     }
 
-    private List<HotStore> computeStoreLoads(HotKind kind) {
-        List<StoreLoad> loads =
-                kind.loads(cluster.hot()).stream()
-                        .filter(
-                                load ->
-                                        load.store().silentMillis(cluster.now())
-                                                <= Store.UNHEALTHY_MILLIS)
-                        .toList();
-        Map<Long, Pending> changes =
-                plans.changes(config.number(HotSetting.PENDING_WEIGHT), cluster.now());
+    private List<HotStore> computeStoreLoads(HotKind kind, boolean smooth) {
+        Map<Long, Pending> changes = plans.changes(kind, config.number(HotSetting.PENDING_WEIGHT));
+        List<StoreLoad> loads = new ArrayList<>();
+        for (StoreLoad load : kind.loads(cluster.hot())) {
+            Store store = load.store();
+            if (store.silentMillis(cluster.now()) <= Store.UNHEALTHY_MILLIS) {
+                boolean pending = changes.containsKey(store.id());
+                Loads rates =
+                        smooth
+                                ? history.smooth(kind, store.id(), load.rates(), pending)
+                                : load.rates();
+                loads.add(new StoreLoad(store, rates, load.peers()));
+            }
+        }
         HotStores.Parameters question =
                 new HotStores.Parameters(
                         kind,
                         dimensions(kind),
-                        this::movable,
+                        peer -> !plans.contains(peer.regionId()) && !inCooldown(peer),
+                        peer -> plans.movesSibling(peer) && !inCooldown(peer),
+                        // Peers move one after the other anyway, which needs fewer copies.
+                        (id, dimension) -> kind.leaders() && history.isSteady(kind, id, dimension),
                         config.count(HotSetting.MAX_PEER_NUMBER));
         return HotStores.of(question, loads, changes);
     }
 
-    private boolean movable(HotPeer peer) {
+    /** A follower's writes do not depend on where the leader is, so they need no cooldown. */
+    private boolean inCooldown(HotPeer peer) {
         long rest = cluster.settings().count(Setting.HOT_REGION_CACHE_HITS_THRESHOLD);
-        return !plans.contains(peer.regionId()) && !peer.inTransferCooldown(cluster.now(), rest);
+        return (peer.leads() || peer.traffic() == Traffic.READ)
+                && peer.inTransferCooldown(cluster.now(), rest);
     }
 
     private void plan(Solution found) {

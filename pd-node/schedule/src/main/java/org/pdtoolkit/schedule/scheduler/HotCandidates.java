@@ -40,6 +40,14 @@ final class HotCandidates {
         return movable;
     }
 
+    /** Returns the peers that may be moved once another move of their region has finished. */
+    List<Candidate> movableSoon() {
+        return peers.stream()
+                .filter(question.movableSoon())
+                .map(peer -> new Candidate(peer, peer.loads()))
+                .toList();
+    }
+
     /**
      * Returns the tenth highest peer load in each dimension, or {@code Double.MAX_VALUE} if there
      * are fewer than ten peers.

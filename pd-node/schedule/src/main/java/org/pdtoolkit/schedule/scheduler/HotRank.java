@@ -82,6 +82,19 @@ abstract class HotRank {
     abstract boolean wantsMoveBack(Verdict verdict, HotMove best);
 
     /**
+     * Compares two moves of equal rank from equally hot stores, before their targets are compared.
+     * Returns a positive number if {@code some} is better.
+     */
+    int compareProgress(HotMove some, HotMove other) {
+        return 0;
+    }
+
+    /** Returns whether it is worth waiting for {@code later} instead of making {@code now}. */
+    boolean muchBetter(HotMove later, HotMove now) {
+        return false;
+    }
+
+    /**
      * Compares two moves of equal rank by the loads of the peers that they move. Returns a positive
      * number if {@code some} is better.
      */
@@ -98,11 +111,17 @@ abstract class HotRank {
         if (!config.comparesWithAverage()) {
             return false;
         }
-        boolean firstEven = from.deviation().of(first) < DEVIATION_FIRST;
-        boolean secondEven = from.deviation().of(second) < DEVIATION_SECOND;
+        boolean firstEven = isEven(from, first, DEVIATION_FIRST);
+        boolean secondEven = isEven(from, second, DEVIATION_SECOND);
         return (firstEven && secondEven)
                 || (firstEven && onlyFor(first, rank))
                 || (secondEven && onlyFor(second, rank));
+    }
+
+    /** Checks the source too, because one hot store among many hardly raises the deviation. */
+    private static boolean isEven(HotStore from, Dimension dimension, double deviation) {
+        return from.deviation().of(dimension) < deviation
+                && from.least().of(dimension) <= (1 + deviation) * from.average().of(dimension);
     }
 
     /** Returns the stores sorted with the best source first. */
@@ -123,6 +142,7 @@ abstract class HotRank {
             return some.back() == null;
         }
         int comparison = order.bySource(some.from(), other.from());
+        comparison = comparison == 0 ? compareProgress(some, other) : comparison;
         comparison = comparison == 0 ? order.byTarget(some.to(), other.to()) : comparison;
         if (comparison == 0 && some.peer().peer() != other.peer().peer()) {
             comparison = comparePeers(some, other);
@@ -140,8 +160,10 @@ abstract class HotRank {
         if (source <= target) {
             return false;
         }
-        double weight = 1 + PENDING_FACTOR * source / (source - target);
-        return source - weight * from.pending(dimension) > target + weight * to.pending(dimension);
+        double pending = from.pending(dimension) + to.pending(dimension);
+        double uncertain = from.uncertain(dimension) + to.uncertain(dimension);
+        double gap = source - target;
+        return gap > pending + uncertain * PENDING_FACTOR * source / gap;
     }
 
     /**

@@ -3,6 +3,7 @@ package org.pdtoolkit.schedule.scheduler;
 import java.util.List;
 import java.util.function.Predicate;
 import org.pdtoolkit.schedule.hot.Dimension;
+import org.pdtoolkit.schedule.hot.HotPeer;
 import org.pdtoolkit.schedule.scheduler.HotMove.Verdict;
 
 /** Ranks a move by its {@link HotMoveScorer} scores in both dimensions. */
@@ -12,6 +13,21 @@ final class HotRankV2 extends HotRank {
      * per second.
      */
     private static final double NOTHING = 1;
+
+    /** How far a target may end up above the average without a penalty, as a fraction of it. */
+    private static final double OVERSHOOT_FREE = 0.02;
+
+    /** The penalty per unit of load that overloads the target, and so has to move again. */
+    private static final double OVERSHOOT_PENALTY = 2;
+
+    /** A move that copies data must make this many times the progress of a leader transfer. */
+    private static final double COPY_COST = 3;
+
+    /** The same factor for moving a leader instead of a follower, which upsets the leader loads. */
+    private static final double LEADER_COST = 1.25;
+
+    /** The same factor for a move that is not possible yet. */
+    private static final double WAITING_COST = 1.5;
 
     private final HotMoveScorer firstZones;
     private final HotMoveScorer secondZones;
@@ -62,7 +78,7 @@ final class HotRankV2 extends HotRank {
             return score;
         }
         // Move load between nearly balanced stores only after their earlier moves have finished.
-        boolean arrived = from.pending(dimension) + to.pending(dimension) < NOTHING;
+        boolean arrived = from.uncertain(dimension) + to.uncertain(dimension) < NOTHING;
         boolean sure =
                 down >= least
                         && gapRemains(higher, lower, dimension)
@@ -85,6 +101,40 @@ final class HotRankV2 extends HotRank {
     boolean wantsMoveBack(Verdict verdict, HotMove best) {
         return (verdict.rank() == 2 || verdict.rank() == 0)
                 && (best == null || best.verdict().rank() <= 2 || best.back() != null);
+    }
+
+    @Override
+    int compareProgress(HotMove some, HotMove other) {
+        return Long.compare(progress(some), progress(other));
+    }
+
+    @Override
+    boolean muchBetter(HotMove later, HotMove now) {
+        return progress(later) > WAITING_COST * Math.max(0, progress(now));
+    }
+
+    /**
+     * Returns how much closer a move brings the cluster to the average load, in percent of that
+     * average. Evening out only the two stores would often leave both above it.
+     */
+    private long progress(HotMove move) {
+        boolean bySecond = move.verdict().rank() == 1;
+        Dimension dimension = bySecond ? second : first;
+        double average = move.from().average().of(dimension);
+        double moved = (bySecond ? move.second() : move.first()) / average;
+        double excess = move.from().future().of(dimension) / average - 1;
+        double target = move.to().future().of(dimension) / average + moved;
+        double progress =
+                Math.min(moved, excess)
+                        - OVERSHOOT_PENALTY * Math.max(0, target - 1 - OVERSHOOT_FREE);
+        if (target < 1 && target * config.number(HotSetting.DST_TOLERANCE_RATIO) >= 1) {
+            // The store is no target afterwards, so its remaining capacity is lost.
+            progress -= 1 - target;
+        }
+        HotPeer peer = move.peer().peer();
+        double cost = peer.stores().contains(move.to().id()) ? 1 : COPY_COST;
+        cost *= kind == HotKind.WRITE_PEER && peer.leads() ? LEADER_COST : 1;
+        return Math.round(100 * (progress > 0 ? progress / cost : progress));
     }
 
     @Override

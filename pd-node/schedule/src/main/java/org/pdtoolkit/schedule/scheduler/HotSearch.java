@@ -101,6 +101,7 @@ final class HotSearch {
                         ? List.of()
                         : rank.targets(stores).stream().filter(this::isTarget).toList();
         for (HotStore from : sources) {
+            Solution before = best;
             for (HotStore to : targets) {
                 if (evaluations++ > EVALUATIONS_MAX) {
                     return best;
@@ -111,8 +112,35 @@ final class HotSearch {
                             .forEach(peer -> evaluatePeer(from, to, peer, movesBack));
                 }
             }
+            if (best != before && shouldWait(best.move(), targets)) {
+                best = before;
+            }
         }
         return best;
+    }
+
+    /**
+     * Returns whether the source will have a much better move once a pending move has finished.
+     * Otherwise many small peers would move in place of a large one.
+     */
+    private boolean shouldWait(HotMove move, List<HotStore> targets) {
+        HotStore from = move.from();
+        for (Candidate peer : from.candidates().movableSoon()) {
+            List<Long> holders = peer.peer().stores();
+            double first = moved(rank.first, peer, null);
+            double second = moved(rank.second, peer, null);
+            for (HotStore to : targets) {
+                evaluations++;
+                if (sameEngine(from, to) && holders.contains(to.id()) == kind.leaders()) {
+                    HotMove later =
+                            new HotMove(from, to, peer, null, move.verdict(), first, second);
+                    if (rank.muchBetter(later, move)) {
+                        return true;
+                    }
+                }
+            }
+        }
+        return false;
     }
 
     private static boolean sameEngine(HotStore some, HotStore other) {

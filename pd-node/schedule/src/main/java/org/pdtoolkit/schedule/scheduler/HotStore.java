@@ -1,5 +1,6 @@
 package org.pdtoolkit.schedule.scheduler;
 
+import java.util.function.Predicate;
 import org.pdtoolkit.schedule.hot.Dimension;
 import org.pdtoolkit.schedule.hot.HotPeer;
 import org.pdtoolkit.schedule.hot.Loads;
@@ -12,6 +13,7 @@ import org.pdtoolkit.schedule.store.Store;
  * @param future the current load plus pending moves that heartbeats do not reflect yet
  * @param least the minimum of current and future, used when the store is a source
  * @param most the maximum of current and future, used when the store is a target
+ * @param steady tests whether to rely on {@code current} being the mean of a steady load
  * @param hotPeers the current number of hot peers
  * @param pendingPeers the net number of hot peers moving in or out
  * @param average the average load of the stores with the same engine
@@ -23,6 +25,7 @@ record HotStore(
         Loads future,
         Loads least,
         Loads most,
+        Predicate<Dimension> steady,
         int hotPeers,
         double pendingPeers,
         HotCandidates candidates,
@@ -39,5 +42,13 @@ record HotStore(
     /** Returns the absolute pending load change in the dimension. */
     double pending(Dimension dimension) {
         return most.of(dimension) - least.of(dimension);
+    }
+
+    /**
+     * Returns the pending load that {@code current} may or may not include. The mean of a steady
+     * load includes none, so its {@code future} is exact.
+     */
+    double uncertain(Dimension dimension) {
+        return steady.test(dimension) ? 0 : pending(dimension);
     }
 }

@@ -3,6 +3,7 @@ package org.pdtoolkit.schedule.scheduler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.pdtoolkit.schedule.hot.Dimension;
 import org.pdtoolkit.schedule.hot.HotPeer;
@@ -17,10 +18,17 @@ final class HotStores {
      *
      * @param dimensions the two dimensions to balance
      * @param movable tests whether a peer may be moved now
+     * @param movableSoon tests whether a peer waits only for another move of its region
+     * @param steady tests whether a store's load is steady in a dimension
      * @param most the maximum number of peers to consider per store
      */
     record Parameters(
-            HotKind kind, List<Dimension> dimensions, Predicate<HotPeer> movable, int most) {}
+            HotKind kind,
+            List<Dimension> dimensions,
+            Predicate<HotPeer> movable,
+            Predicate<HotPeer> movableSoon,
+            BiPredicate<Long, Dimension> steady,
+            int most) {}
 
     private HotStores() {}
 
@@ -65,13 +73,14 @@ final class HotStores {
     private static HotStore store(
             Parameters question, StoreLoad load, Pending change, Loads average, Loads deviation) {
         Loads current = load.rates();
-        Loads future = current.plus(change.of(question.kind().traffic()));
+        Loads future = current.plus(change.loads());
         return new HotStore(
                 load.store(),
                 current,
                 future,
                 current.min(future),
                 current.max(future),
+                dimension -> question.steady().test(load.store().id(), dimension),
                 load.peers().size(),
                 Math.abs(change.peers()),
                 new HotCandidates(question, load.peers()),

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.schedule.FakeStores;
 import org.pdtoolkit.schedule.Fixture;
 import org.pdtoolkit.schedule.StepNotation;
 import org.pdtoolkit.schedule.cluster.DiagnosisListener;
@@ -189,6 +190,92 @@ class BalanceHotRegionTest {
     }
 
     @Test
+    void oneHotStoreAmongManyIsRelieved() {
+        stores(false, "13 9" + " 10".repeat(98));
+        region(1, "{1*,2,3}", false, "1");
+        run(WARM_UP_SECONDS);
+        assertEquals("r1 TL1>2", round(scheduler(), HotKind.READ_LEADER));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            useHeadersInDisplayName = true,
+            delimiter = '|',
+            textBlock =
+                    """
+            STORES   | FIRST    | RATE | SECOND   | RATE | EXPECTED
+            # the first region would even out stores 1 and 4, but leave both above the average
+            24 6 6 4 | {1*,2,4} | 10   | {1*,2,4} | 6    | r2 TL1>4
+            # store 4 is cooler than store 2, but has no peer yet
+            24 6 6 4 | {1*,2,3} | 4    | {1*,2,3} | 1    | r1 TL1>2
+            """)
+    void prefersMovesThatNeedNoSecondMoveAndNoCopy(
+            String rates,
+            String first,
+            String firstRate,
+            String second,
+            String secondRate,
+            String expected) {
+        stores(false, rates);
+        region(1, first, false, firstRate);
+        region(2, second, false, secondRate);
+        run(WARM_UP_SECONDS);
+        assertEquals(expected, round(scheduler(), HotKind.READ_LEADER));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "src-tolerance-ratio, 1.25, r1 TL1>4",
+        "src-tolerance-ratio, 1.35, none",
+        "dst-tolerance-ratio, 1.40, r1 TL1>4",
+        "dst-tolerance-ratio, 1.45, none"
+    })
+    void toleranceRatiosApplyToSteadyLoads(String setting, double ratio, String expected) {
+        config.remove("history-sample-duration");
+        config.put(setting, ratio);
+        stores(false, "13 10 10 7");
+        region(1, "{1*,2,4}", false, "3");
+        run(WARM_UP_SECONDS);
+        assertEquals(expected, firstMove(scheduler(), 400));
+    }
+
+    /** Runs the scheduler once a second, and returns its first move of a read leader. */
+    private String firstMove(BalanceHotRegion scheduler, int seconds) {
+        String found = "none";
+        for (int i = 0; i < seconds && found.equals("none"); i++) {
+            run(1);
+            found = round(scheduler, HotKind.READ_LEADER);
+        }
+        return found;
+    }
+
+    @Test
+    void aStoreThatAMoveHasOverloadedDoesNotWaitAgain() {
+        config.remove("history-sample-duration");
+        stores(false, "0 0 0 0");
+        load.fixedReads.clear();
+        region(1, "{1*,2,3}", false, "9");
+        region(2, "{1*,2,3}", false, "9");
+        region(3, "{2*,3,4}", false, "3");
+        region(4, "{3*,2,4}", false, "9");
+        region(5, "{4*,2,3}", false, "6");
+        run(WARM_UP_SECONDS);
+        BalanceHotRegion scheduler = scheduler();
+        FakeStores stores = new FakeStores(crowd.cluster, crowd.operators);
+        load.run(
+                400,
+                () -> {
+                    crowd.operators.offer(
+                            scheduler.schedule(HotKind.READ_LEADER, DiagnosisListener.SILENT));
+                    stores.executeCommands();
+                });
+        assertEquals(2, stores.leadersMoved());
+        for (long id = 1; id <= 4; id++) {
+            assertEquals(9 * MIB, load.on(id, false).bytes(), "store " + id);
+        }
+    }
+
+    @Test
     void spreadsHotWriteLeaders() {
         stores(true, "10/10 10/10 10/10");
         for (long id = 1; id <= 4; id++) {
@@ -212,12 +299,7 @@ class BalanceHotRegionTest {
         load.run(400, round);
         load.fixedReads.put(1L, loads("20/20"));
         load.run(300, round);
-        String found = "none";
-        for (int i = 0; i < 60 && found.equals("none"); i++) {
-            run(1);
-            found = round(scheduler, HotKind.READ_LEADER);
-        }
-        assertEquals("r1 TL1>4", found);
+        assertEquals("r1 TL1>4", firstMove(scheduler, 60));
     }
 
     @ParameterizedTest
