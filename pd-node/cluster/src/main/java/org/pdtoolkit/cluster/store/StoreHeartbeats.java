@@ -243,7 +243,8 @@ public final class StoreHeartbeats {
         return new Change.Writes().put(KeyPath.storePath(id), record).returning(null);
     }
 
-    static StoreStats load(org.pdtoolkit.wire.pdpb.StoreStats stats) {
+    /** Converts the statistics of a store heartbeat. */
+    public static StoreStats load(org.pdtoolkit.wire.pdpb.StoreStats stats) {
         return new StoreStats(
                 stats.getCapacity(),
                 stats.getAvailable(),

@@ -15,7 +15,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.pdtoolkit.net.grpc.MemberChannels;
-import org.pdtoolkit.wire.metapb.Peer;
 import org.pdtoolkit.wire.metapb.Region;
 import org.pdtoolkit.wire.pdpb.AskBatchSplitRequest;
 import org.pdtoolkit.wire.pdpb.AskBatchSplitResponse;
@@ -24,7 +23,6 @@ import org.pdtoolkit.wire.pdpb.GetGCSafePointResponse;
 import org.pdtoolkit.wire.pdpb.GetMembersRequest;
 import org.pdtoolkit.wire.pdpb.GetMembersResponse;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
-import org.pdtoolkit.wire.pdpb.PeerStats;
 import org.pdtoolkit.wire.pdpb.RegionHeartbeatRequest;
 import org.pdtoolkit.wire.pdpb.RegionHeartbeatResponse;
 import org.pdtoolkit.wire.pdpb.ReportBatchSplitRequest;
@@ -35,7 +33,6 @@ import org.pdtoolkit.wire.pdpb.StoreHeartbeatRequest;
 import org.pdtoolkit.wire.pdpb.StoreHeartbeatResponse;
 import org.pdtoolkit.wire.pdpb.StoreReport;
 import org.pdtoolkit.wire.pdpb.StoreStats;
-import org.pdtoolkit.wire.pdpb.TimeInterval;
 
 /**
  * The simulated stores' connection to the PD leader, with one region heartbeat stream per store.
@@ -49,11 +46,6 @@ final class PdSession implements SimCluster.Pd, AutoCloseable {
     private static final int BOOTSTRAP_SECONDS = 30;
 
     private static final long RETRY_MILLIS = 100;
-
-    private static final long BYTES_PER_MIB = 1 << 20;
-
-    /** About 10,000 keys per MiB, which assumes 100-byte rows. */
-    private static final long KEYS_PER_MIB = 10_000;
 
     private final List<String> urls;
     private final MemberChannels channels;
@@ -168,7 +160,7 @@ final class PdSession implements SimCluster.Pd, AutoCloseable {
         }
     }
 
-    private static void pause() {
+    static void pause() {
         try {
             TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
         } catch (InterruptedException e) {
@@ -264,45 +256,13 @@ final class PdSession implements SimCluster.Pd, AutoCloseable {
         if (!stream.isReady()) {
             return false;
         }
-        stream.onNext(heartbeat(region));
+        stream.onNext(
+                world.heartbeats.region(region, millis(), unixSeconds()).setHeader(header).build());
         return true;
     }
 
-    private RegionHeartbeatRequest heartbeat(SimRegion region) {
-        long seconds = System.currentTimeMillis() / 1_000;
-        long now = millis();
-        long since =
-                region.lastHeartbeatSeconds == 0
-                        ? seconds - world.heartbeatSeconds()
-                        : region.lastHeartbeatSeconds;
-        region.lastHeartbeatSeconds = seconds;
-        RegionHeartbeatRequest.Builder message =
-                RegionHeartbeatRequest.newBuilder()
-                        .setHeader(header)
-                        .setRegion(region.meta())
-                        .setLeader(region.leader())
-                        .setTerm(region.term)
-                        .addAllPendingPeers(region.pending())
-                        .setApproximateSize((long) (region.sizeMib * BYTES_PER_MIB))
-                        .setApproximateKeys((long) (region.sizeMib * KEYS_PER_MIB))
-                        .setBytesWritten((long) (region.written * BYTES_PER_MIB))
-                        .setKeysWritten((long) (region.written * KEYS_PER_MIB))
-                        .setBytesRead((long) (region.read * BYTES_PER_MIB))
-                        .setKeysRead((long) (region.read * KEYS_PER_MIB))
-                        .setInterval(
-                                TimeInterval.newBuilder()
-                                        .setStartTimestamp(since)
-                                        .setEndTimestamp(seconds));
-        for (Peer peer : region.peers()) {
-            SimStore store = world.store(peer.getStoreId());
-            if (world.isDown(store, now)) {
-                message.addDownPeers(
-                        PeerStats.newBuilder()
-                                .setPeer(peer)
-                                .setDownSeconds((now - store.stoppedAt) / 1_000));
-            }
-        }
-        return message.build();
+    private static long unixSeconds() {
+        return System.currentTimeMillis() / 1_000;
     }
 
     /** Sends a store heartbeat and polls the GC safe point for every running store. */
@@ -310,47 +270,12 @@ final class PdSession implements SimCluster.Pd, AutoCloseable {
         if (leader == null) {
             return;
         }
-        Map<Long, double[]> held = new HashMap<>();
-        for (SimRegion region : world.regions()) {
-            for (Peer peer : region.peers()) {
-                double[] sums = held.computeIfAbsent(peer.getStoreId(), id -> new double[2]);
-                sums[0]++;
-                sums[1] += region.sizeMib;
-            }
-        }
-        long seconds = System.currentTimeMillis() / 1_000;
-        for (SimStore store : world.stores()) {
-            if (!store.alive()) {
-                continue;
-            }
-            double[] sums = held.getOrDefault(store.id, new double[2]);
-            long used = Math.min((long) sums[1], store.capacityMib);
-            StoreStats stats =
-                    StoreStats.newBuilder()
-                            .setStoreId(store.id)
-                            .setStartTime((int) store.startSeconds)
-                            .setCapacity(store.capacityMib * BYTES_PER_MIB)
-                            .setAvailable(
-                                    store.full ? 0 : (store.capacityMib - used) * BYTES_PER_MIB)
-                            .setUsedSize(used * BYTES_PER_MIB)
-                            .setRegionCount((int) sums[0])
-                            .setIsBusy(millis() < store.busyUntil)
-                            .setSlowScore(store.slow || store.slowByFile ? 100 : 1)
-                            .setBytesWritten((long) (store.written * BYTES_PER_MIB))
-                            .setKeysWritten((long) (store.written * KEYS_PER_MIB))
-                            .setInterval(
-                                    TimeInterval.newBuilder()
-                                            .setStartTimestamp(
-                                                    store.lastHeartbeatSeconds == 0
-                                                            ? seconds - 1
-                                                            : store.lastHeartbeatSeconds)
-                                            .setEndTimestamp(seconds))
-                            .build();
-            store.written = 0;
-            store.lastHeartbeatSeconds = seconds;
-            send(store, StoreHeartbeatRequest.newBuilder().setStats(stats));
-            pollSafePoint(store);
-        }
+        Map<SimStore, StoreStats> running = world.heartbeats.stores(millis(), unixSeconds());
+        running.forEach(
+                (store, stats) -> {
+                    send(store, StoreHeartbeatRequest.newBuilder().setStats(stats));
+                    pollSafePoint(store);
+                });
     }
 
     /** Requests the GC safe point. Like TiKV, a store has at most one request in flight. */

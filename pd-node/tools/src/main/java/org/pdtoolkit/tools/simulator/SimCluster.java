@@ -54,9 +54,6 @@ final class SimCluster {
      */
     private static final long FORCED_MILLIS = 60_000;
 
-    /** The rate at which a store receives snapshots and missed entries. */
-    private static final double SNAPSHOT_MIB_PER_MILLI = 0.1;
-
     /** A tick visits at least this many regions, so every region of a small cluster. */
     private static final int VISITS_MIN = 2_000;
 
@@ -94,6 +91,10 @@ final class SimCluster {
     }
 
     final SimulationStats stats = new SimulationStats();
+    final Heartbeats heartbeats = new Heartbeats(this);
+
+    /** The rate at which a store receives snapshots and missed entries. */
+    double snapshotMibPerMilli = 0.1;
 
     private final Load load;
     private final Pd pd;
@@ -233,7 +234,7 @@ final class SimCluster {
         for (SimRegion region : regions.values()) {
             Peer peer = region.peerOnStore(store.id);
             if (peer != null) {
-                caughtUpAt += region.missedMib(peer) / SNAPSHOT_MIB_PER_MILLI;
+                caughtUpAt += region.missedMib(peer) / snapshotMibPerMilli;
                 region.resume(peer, (long) caughtUpAt);
                 due.add(region);
                 if (down || region.withoutQuorum) {
@@ -323,9 +324,9 @@ final class SimCluster {
     }
 
     private void grow(SimRegion region, double mib, long now) {
-        region.write(mib);
-        for (Peer peer : region.peers()) {
-            stores.get(peer.getStoreId()).written += mib;
+        if (mib > 0) {
+            region.write(mib);
+            region.peers().forEach(peer -> stores.get(peer.getStoreId()).written += mib);
         }
         if (region.sizeMib > load.splitMib() && !region.splitting && now >= region.splitAfter) {
             split(region, List.of());
@@ -388,6 +389,7 @@ final class SimCluster {
         if (pd.report(region)) {
             region.reportedAt = now;
             region.written = 0;
+            region.updated = 0;
             region.read = 0;
         } else {
             reportSoon(region);
@@ -490,7 +492,7 @@ final class SimCluster {
         if (store == null || !store.alive()) {
             return Long.MAX_VALUE;
         }
-        long millis = (long) (region.sizeMib / SNAPSHOT_MIB_PER_MILLI);
+        long millis = (long) (region.sizeMib / snapshotMibPerMilli);
         store.snapshotsUntil = Math.max(store.snapshotsUntil, now) + millis;
         return store.snapshotsUntil;
     }
@@ -548,11 +550,23 @@ final class SimCluster {
         for (HotSpots.Spot spot : spots) {
             SimRegion region = availableAt(spot.position());
             if (region != null) {
-                double mib = spot.writeMib() * seconds;
-                region.update(mib);
-                region.peers().forEach(peer -> stores.get(peer.getStoreId()).written += mib);
-                region.read += spot.readMib() * seconds;
+                serve(region, spot.writeMib() * seconds, spot.readMib() * seconds);
             }
+        }
+    }
+
+    /** Serves queries that update and read existing rows of the region. */
+    void serve(SimRegion region, double writeMib, double readMib) {
+        SimStore leader = stores.get(region.leader().getStoreId());
+        if (writeMib > 0) {
+            region.update(writeMib);
+            region.peers().forEach(peer -> stores.get(peer.getStoreId()).written += writeMib);
+            region.updated += writeMib;
+            leader.updated += writeMib;
+        }
+        if (readMib > 0) {
+            region.read += readMib;
+            leader.reads.merge(region.id, readMib, Double::sum);
         }
     }
 

@@ -47,6 +47,9 @@ final class SimRegion {
     /** MiB written since the last heartbeat. */
     double written;
 
+    /** The part of {@link #written} that is reported as queries. */
+    double updated;
+
     /** MiB read since the last heartbeat. */
     double read;
 

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.TreeMap;
 import org.pdtoolkit.wire.metapb.Store;
 import org.pdtoolkit.wire.metapb.StoreLabel;
 
@@ -52,6 +53,12 @@ final class SimStore {
 
     /** MiB written by the store's peers since the last store heartbeat. */
     double written;
+
+    /** MiB that the store's leaders have written for queries since the last store heartbeat. */
+    double updated;
+
+    /** MiB read since the last store heartbeat, by region id. */
+    final Map<Long, Double> reads = new TreeMap<>();
 
     /** The Unix time of the last store heartbeat, or 0 before the first. */
     long lastHeartbeatSeconds;
