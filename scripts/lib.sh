@@ -76,6 +76,8 @@ find_class_path() {
     fi
     for jar in "$dist"/lib/pd*.jar "$dist"/lib/[!p]*.jar "$dist"/lib/p[!d]*.jar; do
         [[ -e $jar ]] || return 1
+        # Only 'pd-node certs' needs Bouncy Castle, whose manifests the JVM would read at every start.
+        [[ ${jar##*/} != bc*-jdk18on-*.jar ]] || continue
         class_path+="${class_path:+:}$folder/${jar##*/}"
     done
 }
@@ -117,6 +119,9 @@ find_node_flags() {
     # near 30 GiB; the node's estimates of its memory assume them.
     defaults+=' -Xms256m -XX:MaxRAMPercentage=50 -XX:+UseCompressedOops'
     defaults+=' -XX:+UnlockExperimentalVMOptions -XX:G1MaxNewSizePercent=17 -XX:G1ExpandByPercentOfAvailable=5'
+    # Collect after a minute without a collection. Otherwise the garbage of an idle member slowly fills
+    # the whole young generation, and the heap never shrinks after a peak.
+    defaults+=' -XX:G1PeriodicGCInterval=60000'
     # Huge pages reduce the median TSO latency and cost 30 MB of memory. Request them only if they
     # are available, because the JVM prints a warning otherwise.
     if read -r pages 2>/dev/null </sys/kernel/mm/transparent_hugepage/enabled && [[ $pages != *'[never]'* ]]; then
@@ -132,6 +137,9 @@ find_node_flags() {
         jvm_flags+=("-XX:CompileCommand=CompileThresholdScaling,$path::*,0.1")
     done
     jvm_flags+=(-XX:+ExitOnOutOfMemoryError -XX:-UsePerfData -Dfile.encoding=UTF-8)
+    # Map the class-data archive at its original address. Relocation writes to all its pages, which
+    # takes CPU time and makes them private memory.
+    jvm_flags+=(-XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0)
     # By default Netty tracks one buffer in 128 for leaks, which costs two stack traces each.
     jvm_flags+=(-Dio.netty.leakDetection.level=disabled)
     # The AOT cache of newer JVMs also holds method profiles, so hot methods are compiled at once.

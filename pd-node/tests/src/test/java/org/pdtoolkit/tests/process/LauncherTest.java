@@ -7,6 +7,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -54,6 +57,34 @@ class LauncherTest {
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(exitCode, process.waitFor(), output);
         return output;
+    }
+
+    /** The JVM inflates and searches the manifest of each jar on the class path at every start. */
+    @Test
+    @Tag("slow")
+    void aMembersClassPathHasNoJarWithALargeManifest() throws IOException, InterruptedException {
+        String output = launch(0, "JDK_JAVA_OPTIONS=-XshowSettings:properties $0 --version");
+        List<String> jars =
+                Pattern.compile("([^/\\s]+\\.jar)\n")
+                        .matcher(output)
+                        .results()
+                        .map(jar -> jar.group(1))
+                        .toList();
+        assertTrue(jars.size() > 20, output);
+        for (String name : jars) {
+            try (JarFile jar = new JarFile("../server/target/dist/lib/" + name)) {
+                JarEntry manifest = jar.getJarEntry(JarFile.MANIFEST_NAME);
+                assertTrue(manifest == null || manifest.getSize() < 64 << 10, name);
+            }
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void theCertsCommandFindsItsLibraries() throws IOException, InterruptedException {
+        launch(0, "$0 certs init tls --client admin");
+        String output = launch(0, "$0 certs list tls");
+        assertTrue(output.contains("admin"), output);
     }
 
     @Test
