@@ -50,6 +50,20 @@ public final class ConfigTable {
     public record Row<T>(
             String path, SettingType<T> type, ValueRange range, Object defaultJson, String help)
             implements Entry {
+        /**
+         * Compares the paths, which are unique. The generated method would slow down startup,
+         * because the JVM assembles it at run time.
+         */
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Row<?> row && path.equals(row.path);
+        }
+
+        @Override
+        public int hashCode() {
+            return path.hashCode();
+        }
+
         /** Returns the last segment of the path. */
         public String name() {
             return path.substring(path.lastIndexOf('.') + 1);

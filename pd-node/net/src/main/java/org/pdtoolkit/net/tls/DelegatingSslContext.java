@@ -32,6 +32,11 @@ final class DelegatingSslContext extends SSLContext {
                 current.get().getProtocol());
     }
 
+    /** Creates a context for outgoing connections that calls {@code lazy} only when it is used. */
+    DelegatingSslContext(Supplier<SSLContext> lazy) {
+        super(new Spi(lazy, true, TlsRules.NONE), null, "TLS");
+    }
+
     private static final class Spi extends SSLContextSpi {
         private final Supplier<SSLContext> current;
         private final boolean calls;

@@ -11,6 +11,10 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
@@ -116,6 +121,23 @@ class TlsContextsTest {
             assertEquals(1, socket.getInputStream().read());
             return (X509Certificate) socket.getSession().getPeerCertificates()[0];
         }
+    }
+
+    @Test
+    void anHttpClientWithoutFilesVerifiesServersWithTheSystemTrustStore() throws IOException {
+        serve();
+        HttpClient.Builder builder = HttpClient.newBuilder();
+        TlsContexts.configure(builder, Optional.empty());
+        HttpRequest request =
+                HttpRequest.newBuilder(URI.create("https://localhost:" + server.getLocalPort()))
+                        .build();
+        HttpClient client = builder.build();
+
+        SSLHandshakeException untrusted =
+                assertThrows(
+                        SSLHandshakeException.class,
+                        () -> client.send(request, HttpResponse.BodyHandlers.discarding()));
+        assertTrue(untrusted.getMessage().contains("PKIX"), untrusted.getMessage());
     }
 
     @ParameterizedTest

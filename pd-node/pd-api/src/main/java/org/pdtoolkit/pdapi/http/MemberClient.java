@@ -36,9 +36,7 @@ public final class MemberClient {
     public MemberClient(Optional<TlsFiles> tls) {
         this.tls = tls;
         client =
-                new LazyHttpClient(
-                        CONNECT_TIMEOUT,
-                        builder -> tls.map(TlsContexts::jdkClient).ifPresent(builder::sslContext));
+                new LazyHttpClient(CONNECT_TIMEOUT, builder -> TlsContexts.configure(builder, tls));
     }
 
     /**
