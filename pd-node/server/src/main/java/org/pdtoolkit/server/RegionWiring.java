@@ -37,6 +37,7 @@ import org.pdtoolkit.placement.cluster.RunningCluster;
  */
 final class RegionWiring implements Wiring {
     private static final Duration HOT_HISTORY_INTERVAL = Duration.ofSeconds(5);
+    private static final int SCANS_QUEUED_MAX = 2048;
 
     private final NodeContext node;
     private final PlacementWiring placement;
@@ -45,6 +46,8 @@ final class RegionWiring implements Wiring {
     private final RegionQueryMetrics queries = new RegionQueryMetrics();
     private final RegionSyncClient follower;
     private final HotRegionStorage hotHistory;
+    private final BackgroundPool scans =
+            new BackgroundPool("region-scan", BackgroundPool.halfOfProcessors(2), SCANS_QUEUED_MAX);
 
     /** Whether this member's replica of the store has shown that the cluster is bootstrapped. */
     private volatile boolean bootstrapped;
@@ -92,7 +95,7 @@ final class RegionWiring implements Wiring {
                         cluster.streams(),
                         buckets,
                         cluster.replication()),
-                new RegionCalls(checks, running, follower::isInSync, queries),
+                new RegionCalls(checks, running, follower::isInSync, queries, scans.executor()),
                 cluster.syncCalls());
     }
 
@@ -158,5 +161,6 @@ final class RegionWiring implements Wiring {
     @Override
     public void close() {
         follower.close();
+        scans.close();
     }
 }

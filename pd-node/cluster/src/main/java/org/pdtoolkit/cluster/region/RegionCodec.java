@@ -249,8 +249,9 @@ public final class RegionCodec {
         out.number(RegionEpoch.CONF_VER_FIELD_NUMBER, epoch.confVer());
         out.number(RegionEpoch.VERSION_FIELD_NUMBER, epoch.version());
         out.end(start);
-        for (Peer peer : region.peers()) {
-            PeerCodec.write(out, Region.PEERS_FIELD_NUMBER, peer);
+        List<Peer> peers = region.peers();
+        for (int i = 0; i < peers.size(); i++) {
+            PeerCodec.write(out, Region.PEERS_FIELD_NUMBER, peers.get(i));
         }
         if (!region.rest().isEmpty()) {
             out.raw(region.rest());

@@ -178,7 +178,7 @@ final class DirectCall<Q, A> extends ServerCall<Q, A> {
                     .execute(
                             () -> {
                                 finish();
-                                context.channel().flush();
+                                transport.frames().flushSoon();
                             });
         } catch (RejectedExecutionException portClosed) {
             release();

@@ -28,6 +28,9 @@ public record PortLimits(
         int streamsMax,
         Duration closeGrace,
         int ioThreads) {
+    /** A larger request is charged to a memory budget, and parsed and delivered on a worker. */
+    public static final int SMALL_REQUEST_BYTES = 16 << 10;
+
     private static final int MIB = 1 << 20;
 
     /**

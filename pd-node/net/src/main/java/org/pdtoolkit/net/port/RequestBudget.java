@@ -29,7 +29,7 @@ final class RequestBudget {
      * A request with at most this many bytes and {@link #SMALL_VALUES} values is parsed on its
      * event loop and not charged to the budget.
      */
-    static final int SMALL_BYTES = 16 << 10;
+    static final int SMALL_BYTES = PortLimits.SMALL_REQUEST_BYTES;
 
     static final int SMALL_VALUES = 512;
 

@@ -67,6 +67,17 @@ public final class PdCallTable {
      */
     public <Q extends Message> PdCallTable unaryEncoded(
             MethodDescriptor<Q, ?> method, Access access, Function<Q, byte[]> handler) {
+        return unaryEncodedAsync(
+                method,
+                access,
+                request -> CompletableFuture.completedFuture(handler.apply(request)));
+    }
+
+    /** Adds an asynchronous region lookup; see {@link #unaryEncoded}. */
+    public <Q extends Message> PdCallTable unaryEncodedAsync(
+            MethodDescriptor<Q, ?> method,
+            Access access,
+            Function<Q, ? extends CompletionStage<byte[]>> handler) {
         MethodDescriptor<Q, byte[]> encoded = withEncodedResponses(method);
         return addUnary(
                 encoded,
@@ -75,7 +86,7 @@ public final class PdCallTable {
                         checks,
                         encoded,
                         access,
-                        request -> CompletableFuture.completedFuture(handler.apply(request)),
+                        handler,
                         Optional.of(RegionResponses::headerOnly)));
     }
 

@@ -134,7 +134,8 @@ class ClusterCallsTest {
                                         streams,
                                         new BucketReports(cluster, heartbeats::bucketsReported),
                                         replication),
-                                new RegionCalls(checks, cluster, () -> false, queries),
+                                new RegionCalls(
+                                        checks, cluster, () -> false, queries, Runnable::run),
                                 new SplitCalls(new RegionSplits(cluster, placement, () -> false))),
                         Optional.empty());
         port =

@@ -1,7 +1,6 @@
 package org.pdtoolkit.schedule.region;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -123,9 +122,11 @@ public final class IdMap {
      */
     void getAll(long[] ids, List<Region> found) {
         Object[] slots = new Object[ids.length];
-        Arrays.fill(slots, root);
+        for (int i = 0; i < ids.length; i++) {
+            slots[i] = root.get(bit(ids[i], 0));
+        }
         boolean descended = true;
-        for (int level = 0; descended; level++) {
+        for (int level = 1; descended; level++) {
             descended = false;
             for (int i = 0; i < ids.length; i++) {
                 if (slots[i] instanceof Node node) {

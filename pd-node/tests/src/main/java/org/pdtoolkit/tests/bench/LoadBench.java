@@ -1,5 +1,6 @@
 package org.pdtoolkit.tests.bench;
 
+import io.grpc.Channel;
 import io.grpc.StatusException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -34,6 +35,7 @@ import org.pdtoolkit.tools.training.Workload;
  */
 public final class LoadBench {
     private static final String HTTP_REGIONS = "http-regions";
+    private static final String TSO_BESIDE_SCANS = "tso-beside-scans";
     private static final int FIRST_SERVER_ARGUMENT = 6;
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
@@ -120,6 +122,10 @@ public final class LoadBench {
 
     private void compare(String load, List<String> wanted, int rounds, int seconds, int warmUp)
             throws InterruptedException, ExecutionException {
+        if (load.equals(TSO_BESIDE_SCANS)) {
+            compareLatency(rounds, seconds, warmUp);
+            return;
+        }
         // HTTP/1.1 has one request in flight per connection.
         List<String> cells = load.equals(HTTP_REGIONS) ? List.of("1x1") : wanted;
         Map<Server, Client> clients = new HashMap<>();
@@ -142,6 +148,46 @@ public final class LoadBench {
             }
             report(load, cell, servers.stream().map(runs::get).toList());
         }
+    }
+
+    /** Reports the latency of timestamps that share their connection with large scans. */
+    private void compareLatency(int rounds, int seconds, int warmUp)
+            throws InterruptedException, ExecutionException {
+        for (Server server : servers) {
+            latencies(server, true, warmUp);
+        }
+        StringJoiner entry = new StringJoiner(",", "\"" + TSO_BESIDE_SCANS + "\":{", "}");
+        for (boolean scanning : List.of(false, true)) {
+            Map<Server, List<Double>> millis = new HashMap<>();
+            for (int round = 0; round < rounds; round++) {
+                for (Server server : servers) {
+                    millis.computeIfAbsent(server, unused -> new ArrayList<>())
+                            .addAll(latencies(server, scanning, seconds));
+                }
+            }
+            String kind = scanning ? "beside_scans" : "alone";
+            for (Server server : servers) {
+                double p50 = Timing.quantile(millis.get(server), 0.5);
+                double p99 = Timing.quantile(millis.get(server), 0.99);
+                table.append(
+                        format(
+                                "%-20s %-7s p50 %.2f ms, p99 %.2f ms%n",
+                                "tso " + kind, server.name(), p50, p99));
+                entry.add(
+                        format(
+                                "\"%s_%s\":{\"p50_ms\":%.2f,\"p99_ms\":%.2f}",
+                                server.name(), kind, p50, p99));
+            }
+        }
+        json.add(entry.toString());
+    }
+
+    private List<Double> latencies(Server server, boolean scanning, int seconds)
+            throws InterruptedException, ExecutionException {
+        servers.forEach(each -> each.stores().reportStores());
+        Channel channel = endpoints.channel("http://127.0.0.1:" + server.port());
+        return new SharedConnection(channel, server.stores().header(), threads)
+                .timestampMillis(scanning, Duration.ofSeconds(seconds));
     }
 
     private Client client(String load, Server server) {

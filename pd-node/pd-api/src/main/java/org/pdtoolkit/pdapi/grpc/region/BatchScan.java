@@ -23,13 +23,14 @@ final class BatchScan {
     /**
      * Returns the regions in the requested key ranges.
      *
-     * @throws ApiException if the ranges overlap or are out of order, or if {@code
-     *     contain_all_key_range} is set and the regions have a hole
+     * @param spans the result of {@link #mergeRanges}
+     * @throws ApiException if {@code contain_all_key_range} is set and the regions have a hole
      */
-    static List<Region> run(RegionReader regions, BatchScanRegionsRequest request) {
+    static List<Region> run(
+            RegionReader regions, List<KeySpan> spans, BatchScanRegionsRequest request) {
         int limit = request.getLimit();
         List<Region> found = new ArrayList<>();
-        for (KeySpan span : mergeRanges(request.getRangesList())) {
+        for (KeySpan span : spans) {
             List<Region> some = regions.scan(span, limit);
             if (request.getContainAllKeyRange()) {
                 requireNoHoles(span, some, limit);
@@ -47,8 +48,12 @@ final class BatchScan {
         return found;
     }
 
-    /** Validates the ranges and merges adjacent ones. */
-    private static List<KeySpan> mergeRanges(List<KeyRange> ranges) {
+    /**
+     * Validates the ranges and merges adjacent ones.
+     *
+     * @throws ApiException if the ranges overlap or are out of order
+     */
+    static List<KeySpan> mergeRanges(List<KeyRange> ranges) {
         List<KeySpan> spans = new ArrayList<>();
         KeySpan before = null;
         for (KeyRange range : ranges) {

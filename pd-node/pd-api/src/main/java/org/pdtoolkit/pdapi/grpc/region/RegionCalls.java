@@ -1,13 +1,21 @@
 package org.pdtoolkit.pdapi.grpc.region;
 
+import com.google.protobuf.Message;
+import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.pdtoolkit.cluster.region.RegionMessages;
 import org.pdtoolkit.cluster.region.RegionResponses;
+import org.pdtoolkit.net.port.LoopTurn;
+import org.pdtoolkit.net.port.PortLimits;
 import org.pdtoolkit.pdapi.grpc.Access;
 import org.pdtoolkit.pdapi.grpc.PdCallTable;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
@@ -32,30 +40,43 @@ import org.pdtoolkit.wire.pdpb.ScanRegionsRequest;
  *
  * <p>Only the leader returns buckets, and only if the stores' configuration enables them.
  *
+ * <p>Long scans and bursts of short ones run on a pool, because the event loop that receives them
+ * also serves timestamps.
+ *
  * <p>Source: PD's {@code pkg/utils/grpcutil/cluster.go}.
  */
 public final class RegionCalls implements PdCalls {
+    /** The most regions that a scan on an event loop may read, which takes about 0.2 ms. */
+    private static final int SHORT_SCAN_REGIONS = 256;
+
+    /** The same limit for the ranges of a scan. Finding a range costs as much as eight regions. */
+    private static final int SHORT_SCAN_RANGES = 16;
 
     private final PdChecks checks;
     private final PdScheduling cluster;
     private final BooleanSupplier inSync;
     private final RegionQueryMetrics counters;
+    private final Executor scans;
 
     /**
      * Creates the handlers.
      *
      * @param inSync returns whether this member is a follower whose region cache has caught up with
      *     the leader's
+     * @param scans runs the scans that leave the event loop; a scan that it rejects fails with
+     *     RESOURCE_EXHAUSTED
      */
     public RegionCalls(
             PdChecks checks,
             PdScheduling cluster,
             BooleanSupplier inSync,
-            RegionQueryMetrics counters) {
+            RegionQueryMetrics counters,
+            Executor scans) {
         this.checks = checks;
         this.cluster = cluster;
         this.inSync = inSync;
         this.counters = counters;
+        this.scans = scans;
     }
 
     @Override
@@ -74,14 +95,14 @@ public final class RegionCalls implements PdCalls {
                         PDGrpc.getGetRegionByIDMethod(),
                         access,
                         counted("GetRegionByID", GetRegionByIDRequest::getHeader, this::byId))
-                .unaryEncoded(
+                .unaryEncodedAsync(
                         PDGrpc.getScanRegionsMethod(),
                         access,
-                        counted("ScanRegions", ScanRegionsRequest::getHeader, this::scan))
-                .unaryEncoded(
+                        countedAsync("ScanRegions", ScanRegionsRequest::getHeader, this::scan))
+                .unaryEncodedAsync(
                         PDGrpc.getBatchScanRegionsMethod(),
                         access,
-                        counted(
+                        countedAsync(
                                 "BatchScanRegions",
                                 BatchScanRegionsRequest::getHeader,
                                 this::batchScan))
@@ -94,6 +115,14 @@ public final class RegionCalls implements PdCalls {
             String name, Function<Q, RequestHeader> header, Function<Q, A> handler) {
         return request ->
                 counters.counted(name, header.apply(request), () -> handler.apply(request));
+    }
+
+    private <Q, A> Function<Q, CompletableFuture<A>> countedAsync(
+            String name,
+            Function<Q, RequestHeader> header,
+            Function<Q, CompletableFuture<A>> handler) {
+        return request ->
+                counters.countedAsync(name, header.apply(request), () -> handler.apply(request));
     }
 
     private RegionReader regions() {
@@ -145,25 +174,71 @@ public final class RegionCalls implements PdCalls {
         }
     }
 
-    private byte[] scan(ScanRegionsRequest request) {
+    private CompletableFuture<byte[]> scan(ScanRegionsRequest request) {
         KeySpan span =
                 new KeySpan(
                         RegionMessages.bytes(request.getStartKey()),
                         RegionMessages.bytes(request.getEndKey()));
-        List<Region> found = regions().scan(span, request.getLimit());
-        if (found.isEmpty()) {
-            requireLeader();
-        }
-        return RegionResponses.scan(checks.header(), found);
+        RegionReader regions = regions();
+        boolean leader = checks.serving();
+        int limit = request.getLimit();
+        return run(
+                request,
+                isShort(regions, List.of(span), limit),
+                () ->
+                        RegionResponses.scan(
+                                checks.header(), verified(regions.scan(span, limit), leader)));
     }
 
-    private byte[] batchScan(BatchScanRegionsRequest request) {
-        List<Region> found = BatchScan.run(regions(), request);
-        if (found.isEmpty()) {
-            requireLeader();
-        }
+    private CompletableFuture<byte[]> batchScan(BatchScanRegionsRequest request) {
+        RegionReader regions = regions();
+        boolean leader = checks.serving();
+        List<KeySpan> spans = BatchScan.mergeRanges(request.getRangesList());
         boolean buckets = request.getNeedBuckets() && returnsBuckets(checks, cluster);
-        return RegionResponses.batchScan(checks.header(), found, buckets);
+        return run(
+                request,
+                isShort(regions, spans, request.getLimit()),
+                () ->
+                        RegionResponses.batchScan(
+                                checks.header(),
+                                verified(BatchScan.run(regions, spans, request), leader),
+                                buckets));
+    }
+
+    /** Returns the result of a scan. Only the leader may report that there is no region. */
+    private static List<Region> verified(List<Region> found, boolean leader) {
+        if (found.isEmpty() && !leader) {
+            throw new ApiException(ClusterErrors.REGION_NOT_FOUND);
+        }
+        return found;
+    }
+
+    /** Returns whether a scan is short enough for the event loop. */
+    private static boolean isShort(RegionReader regions, List<KeySpan> spans, int limit) {
+        if (spans.size() > SHORT_SCAN_RANGES) {
+            return false;
+        }
+        return (limit > 0 && limit <= SHORT_SCAN_REGIONS)
+                || spans.stream().mapToLong(regions::count).sum() <= SHORT_SCAN_REGIONS;
+    }
+
+    /**
+     * Runs a short scan on this thread if its event loop has time, and other scans on the pool. A
+     * large request is never queued: it is delivered on a worker, and would outlive its memory
+     * permit if it were canceled.
+     */
+    private CompletableFuture<byte[]> run(Message request, boolean isShort, Supplier<byte[]> scan) {
+        if ((isShort && LoopTurn.hasTime())
+                || request.getSerializedSize() > PortLimits.SMALL_REQUEST_BYTES) {
+            return CompletableFuture.completedFuture(scan.get());
+        }
+        try {
+            return CompletableFuture.supplyAsync(scan, scans);
+        } catch (RejectedExecutionException full) {
+            throw Status.RESOURCE_EXHAUSTED
+                    .withDescription("too many region scans are waiting; retry later")
+                    .asRuntimeException();
+        }
     }
 
     private StreamObserver<QueryRegionRequest> query(StreamObserver<byte[]> client) {

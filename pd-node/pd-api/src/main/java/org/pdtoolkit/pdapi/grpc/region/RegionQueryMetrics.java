@@ -1,6 +1,7 @@
 package org.pdtoolkit.pdapi.grpc.region;
 
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
@@ -114,6 +115,18 @@ public final class RegionQueryMetrics {
             return answer;
         } finally {
             count(request, header, failed);
+        }
+    }
+
+    /** Like {@link #counted}, and counts the request when the handler's future completes. */
+    <A> CompletableFuture<A> countedAsync(
+            String request, RequestHeader header, Supplier<CompletableFuture<A>> handler) {
+        try {
+            return handler.get()
+                    .whenComplete((response, failure) -> count(request, header, failure != null));
+        } catch (RuntimeException e) {
+            count(request, header, true);
+            throw e;
         }
     }
 

@@ -43,7 +43,10 @@ class BucketCallsTest {
         PdChecks checks = new PdChecks(placement, placement);
         port =
                 new CallsPort(
-                        placement, List.of(new RegionCalls(checks, cluster, () -> true, counters)));
+                        placement,
+                        List.of(
+                                new RegionCalls(
+                                        checks, cluster, () -> true, counters, Runnable::run)));
         enable(true);
         cluster.submitHeartbeat(region(2, "a", "m", 5));
         cluster.submitHeartbeat(region(3, "m", "", 5));
