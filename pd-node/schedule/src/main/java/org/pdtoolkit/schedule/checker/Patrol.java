@@ -440,7 +440,7 @@ public final class Patrol {
         if (reconfigured) {
             queue.remove(region.id());
         }
-        if (reconfigured || !prepared() || !region.downPeers().isEmpty()) {
+        if (reconfigured || !readiness.wasReady() || !region.downPeers().isEmpty()) {
             queueIfNeeded(region);
         }
     }

@@ -35,6 +35,11 @@ final class PrepareChecker {
         return ready;
     }
 
+    /** Returns the last result of {@link #ready}, without counting the heartbeats again. */
+    boolean wasReady() {
+        return ready;
+    }
+
     private boolean hasEnoughHeartbeats() {
         if (cluster.regions().reported() < REPORTED_RATIO_MIN * cluster.regions().size()) {
             return false;

@@ -185,9 +185,11 @@ public final class StoreFilter {
     public static boolean lowSpace(Cluster cluster, Store store) {
         long capacity = store.stats().capacityBytes();
         long available = store.stats().availableBytes();
-        boolean fresh =
-                available > NEW_STORE_AVAILABLE_BYTES
-                        && cluster.regions().onStore(store.id()).count() < NEW_STORE_REGIONS;
+        // The store's own count matters while the region cache is incomplete.
+        int regions =
+                Math.max(
+                        cluster.regions().onStore(store.id()).count(), store.stats().regionCount());
+        boolean fresh = available > NEW_STORE_AVAILABLE_BYTES && regions < NEW_STORE_REGIONS;
         return capacity != 0
                 && !fresh
                 && (double) available / capacity

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,9 +22,13 @@ import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionFlow;
 import org.pdtoolkit.schedule.rule.LabelRule;
 import org.pdtoolkit.schedule.rule.RegionLabels;
 import org.pdtoolkit.schedule.rule.Rule;
+import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreInfo;
+import org.pdtoolkit.schedule.store.StoreStats;
 
 class PatrolTest {
     private final Scenario scenario = new Scenario("1 2 3");
@@ -147,7 +152,7 @@ class PatrolTest {
     }
 
     @Test
-    void nothingHappensBeforeTheClusterIsKnown() {
+    void healthyRegionsAreNotCheckedBeforeTheClusterIsKnown() {
         put(1, 10, "1*,2,3");
         Region fromDisk = region(10, "1*,2").toBuilder().reported(false).build();
         cluster.regions().put(fromDisk);
@@ -158,6 +163,46 @@ class PatrolTest {
         cluster.regions().put(region(11, "1*,2,3"));
         assertTrue(ticks(patrol, 400) > 0);
         assertTrue(patrol.prepared());
+    }
+
+    /** Store 3 is nearly full, which the few regions in the cache do not show. */
+    @Test
+    void anEarlyRepairUsesOnlyStoresThatHaveReportedFreeSpace() {
+        cluster.regions().put(region(1, "1*,2,3").toBuilder().reported(false).build());
+        put(2, 3, "1*,2");
+        long gib = 1L << 30;
+        StoreStats full =
+                new StoreStats(
+                        100 * gib, 10 * gib, 90 * gib, 900, 0, 0, false, false, 0, Map.of(), 0, 0,
+                        0, 0, 0, 0, 0);
+        cluster.stores().get(3).heartbeat(full, cluster.now());
+        Store unheard = new Store(StoreInfo.of(4, "store4", Map.of()));
+        unheard.inherit(cluster.now());
+        unheard.restoreLastHeartbeat(cluster.now());
+        cluster.stores().put(unheard);
+        OperatorController operators = new OperatorController(cluster);
+        Patrol patrol = new Patrol(cluster, operators);
+        patrol.tick(DiagnosisListener.SILENT, () -> false);
+        assertNull(operators.get(2));
+        ticks(patrol, 1);
+        assertEquals("add peer: store [4]", operators.get(2).brief());
+        assertFalse(patrol.prepared());
+    }
+
+    @Test
+    void aWaitingRegionIsNotCheckedAgainUntilItsLimitFreesUp() {
+        scenario.with(Setting.DEFAULT_ADD_PEER_LIMIT, 15.0);
+        for (int number = 1; number <= 500; number++) {
+            Region region = region(number, "1*,2");
+            cluster.regions().put(region.toBuilder().flow(RegionFlow.ofSize(96, 1)).build());
+        }
+        OperatorController operators = new OperatorController(cluster);
+        Patrol patrol = new Patrol(cluster, operators);
+        ticks(patrol, 10);
+        int fits = patrol.check().fitCount();
+        ticks(patrol, 900);
+        assertEquals(3, operators.running().size());
+        assertTrue(patrol.check().fitCount() - fits <= 10, patrol.check().fitCount() + " fits");
     }
 
     @Test
