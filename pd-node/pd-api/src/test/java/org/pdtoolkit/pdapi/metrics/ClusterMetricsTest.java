@@ -94,7 +94,7 @@ class ClusterMetricsTest {
             pd_config_status{type="region-max-size"} | 144
             pd_cluster_store_limit{store="1",type="add-peer"} | 15
             pd_scheduler_status{kind="balance-region-scheduler",type="allow"} | 1
-            pd_checker_region_list{type="priority_list"} | 0
+            pd_checker_region_list{type="priority_list"} | 1
             pd_rule_manager_status{type="rule_count"} | 1
             pd_scheduling_allowance_status{kind="halt-scheduling"} | 0
             pd_scheduler_hot_peers_summary{store="tikv",type="exp-byte-rate-read-leader"} | 0
