@@ -112,7 +112,8 @@ final class HotSearch {
                             .forEach(peer -> evaluatePeer(from, to, peer, movesBack));
                 }
             }
-            if (best != before && shouldWait(best.move(), targets)) {
+            boolean improved = best != null && best.move().from().id() == from.id();
+            if (improved && shouldWait(best.move(), targets)) {
                 best = before;
             }
         }

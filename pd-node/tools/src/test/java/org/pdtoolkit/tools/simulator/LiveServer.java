@@ -38,6 +38,8 @@ final class LiveServer implements TrialServer {
     LiveServer(String url) {
         api = url + "/pd/api/v1/";
         session = new PdSession(List.of(url), new MemberChannels(Optional.empty()), responses::add);
+        // On a busy machine, loading gRPC can use up the time that the first request has.
+        session.connect();
     }
 
     @Override
