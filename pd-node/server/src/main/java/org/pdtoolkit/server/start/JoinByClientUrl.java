@@ -26,6 +26,7 @@ import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.member.start.RetriableStartException;
 import org.pdtoolkit.net.grpc.MemberChannels;
 import org.pdtoolkit.net.tls.TlsFiles;
+import org.pdtoolkit.wire.ErrorCatalogue;
 import org.pdtoolkit.wire.JoinFields;
 import org.pdtoolkit.wire.etcdserverpb.MemberAddRequest;
 import org.pdtoolkit.wire.etcdserverpb.MemberAddResponse;
@@ -144,7 +145,8 @@ final class JoinByClientUrl implements ColdStart {
 
     /** Names the login or the learner that is in the way, if there is one. */
     private Optional<String> hint(Status status) {
-        if (JoinEndpoints.reason(status).contains("user name is empty")) {
+        if (JoinEndpoints.reason(status)
+                .contains(ErrorCatalogue.ETCD_USER_EMPTY.definition().pattern())) {
             return Optional.of(
                     "etcd's authentication is on, and --join cannot log in; run 'pdctl member add'"
                             + " as root, and start this node with the flags that it prints");

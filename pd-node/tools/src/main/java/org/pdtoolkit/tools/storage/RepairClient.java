@@ -36,6 +36,7 @@ import org.pdtoolkit.member.peer.PeerHttpClient;
 import org.pdtoolkit.member.peer.PeerHttpClient.Listing;
 import org.pdtoolkit.net.grpc.MemberChannels;
 import org.pdtoolkit.net.tls.TlsContexts;
+import org.pdtoolkit.wire.ErrorCatalogue;
 import org.pdtoolkit.wire.JsonTree;
 import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
 import org.pdtoolkit.wire.etcdserverpb.MemberAddRequest;
@@ -309,7 +310,7 @@ final class RepairClient implements RepairTarget, AutoCloseable {
         Status.Code code = failure.getStatus().getCode();
         return code == Status.Code.PERMISSION_DENIED
                 || code == Status.Code.UNAUTHENTICATED
-                || reason(failure).contains("user name is empty")
+                || reason(failure).contains(ErrorCatalogue.ETCD_USER_EMPTY.definition().pattern())
                 || reason(failure).contains("etcdserver: authentication");
     }
 
