@@ -25,6 +25,9 @@ public final class StoreScores {
     /** Region score formula v2: the penalty that is added when no space is left. */
     private static final double FULL_V2 = 1e10;
 
+    /** The score is steep from this fraction of the capacity before a store is low on space. */
+    private static final double STEEP_BAND = 0.1;
+
     private StoreScores() {}
 
     /**
@@ -60,7 +63,8 @@ public final class StoreScores {
 
     private static double regionV1(Cluster cluster, Store store, double size, double delta) {
         double capacity = store.stats().capacityBytes() / MIB;
-        double available = availableBytes(store, store.stats().availableBytes(), delta) / MIB;
+        double available =
+                availableBytes(cluster, store, store.stats().availableBytes(), delta) / MIB;
         double used = store.stats().usedBytes() / MIB;
         double highSpace = (1 - cluster.settings().ratio(Setting.HIGH_SPACE_RATIO)) * capacity;
         double lowSpace = (1 - cluster.settings().ratio(Setting.LOW_SPACE_RATIO)) * capacity;
@@ -84,22 +88,34 @@ public final class StoreScores {
     /**
      * Returns the store's free space for scoring a move, at the end of its recent range that makes
      * the move less attractive. Near {@code low-space-ratio} the score is so steep that the noise
-     * in any single value, including an average, would justify moves between equally full stores.
+     * in any single value, including an average, would justify moves between equally full stores. A
+     * store with more room gets only its latest report, because the range also includes the moves
+     * of the last minutes and would pause balancing.
      *
      * @param usual the value to use if no move is scored
      */
-    private static double availableBytes(Store store, double usual, double delta) {
+    private static double availableBytes(Cluster cluster, Store store, double usual, double delta) {
         if (delta == 0) {
             return usual;
         }
+        double capacity = store.stats().capacityBytes();
+        double latest = store.stats().availableBytes();
+        boolean steep = latest < wantedGib(cluster, capacity / GIB) * GIB + STEEP_BAND * capacity;
         return delta < 0
-                ? Math.max(usual, store.mostAvailableBytes())
-                : Math.min(usual, store.leastAvailableBytes());
+                ? Math.max(usual, steep ? store.mostAvailableBytes() : latest)
+                : Math.min(usual, steep ? store.leastAvailableBytes() : latest);
+    }
+
+    /** Returns the free space below which a store is low on space. */
+    private static double wantedGib(Cluster cluster, double capacityGib) {
+        double lowSpaceRatio = cluster.settings().ratio(Setting.LOW_SPACE_RATIO);
+        return Math.max(FREE_GIB_MIN, capacityGib * (1 - lowSpaceRatio));
     }
 
     private static double regionV2(Cluster cluster, Store store, double size, double delta) {
         double capacity = store.stats().capacityBytes() / GIB;
-        double available = availableBytes(store, store.smoothAvailableBytes(), delta) / GIB;
+        double available =
+                availableBytes(cluster, store, store.smoothAvailableBytes(), delta) / GIB;
         double used = store.stats().usedBytes() / GIB;
         double sizeThen = size + delta < 0 ? size : size + delta;
         if (size != 0) {
@@ -113,8 +129,7 @@ public final class StoreScores {
         if (available >= capacity || capacity < 1) {
             return sizeThen;
         }
-        double lowSpaceRatio = cluster.settings().ratio(Setting.LOW_SPACE_RATIO);
-        double wanted = Math.max(FREE_GIB_MIN, capacity * (1 - lowSpaceRatio));
+        double wanted = wantedGib(cluster, capacity);
         if (available > wanted) {
             double free = available - wanted + 1;
             double slope = (Math.log(capacity) - Math.log(free)) / (capacity - free);
