@@ -5,10 +5,12 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -69,6 +71,7 @@ final class BalanceTrial implements SimCluster.Pd {
     private final Map<Map<String, String>, List<SimStore>> groups = new LinkedHashMap<>();
 
     private final List<SimStore> deleted = new ArrayList<>();
+    private final Set<Long> reported = new HashSet<>();
     private double averageMib = 96;
     private double movedMib;
     private long countedMoves;
@@ -209,6 +212,8 @@ final class BalanceTrial implements SimCluster.Pd {
         sweptAt = pd.now();
         cluster.reportAll();
         run(scaled(20));
+        // Scheduling starts at 90% of the regions, and would take the rest for an imbalance.
+        await(() -> reported.size() == cluster.regions().size(), 300_000, "no full report");
         await(pd::isScheduling, 300_000, "scheduling did not start");
         pd.set(Setting.HALT_SCHEDULING, false);
         began = pd.now();
@@ -308,6 +313,7 @@ final class BalanceTrial implements SimCluster.Pd {
 
     @Override
     public boolean report(SimRegion region) {
+        reported.add(region.id);
         // A region sends a heartbeat as soon as it has gained a peer.
         if (cluster.stats.peersAdded > countedMoves) {
             movedMib += (cluster.stats.peersAdded - countedMoves) * region.sizeMib;
