@@ -37,7 +37,7 @@ enum OperatorBug {
 
     /** The same for timestamps. */
     SECOND_RESTORE_REPEATS_TIMESTAMPS(
-            3,
+            7,
             "a timestamp repeats",
             patch(
                     "placement",
@@ -47,7 +47,7 @@ enum OperatorBug {
 
     /** Unsafe recovery takes the stores in the backup for all stores. */
     UNREGISTERED_STORES_IGNORED(
-            7,
+            59,
             "an empty region covers live data",
             patch("schedule", "recovery/UnregisteredStores.java", "recordsLost = lost;", ""),
             patch(
@@ -58,7 +58,7 @@ enum OperatorBug {
 
     /** A joining member counts for the quorum before it has started. */
     JOIN_AS_VOTER(
-            1,
+            19,
             "a failed join costs the quorum",
             patch("member", "MemberService.java", "List.of(), true);", "List.of(), false);"),
             patch(
@@ -69,7 +69,7 @@ enum OperatorBug {
 
     /** {@code recover} sees only the cluster of the first member that responds. */
     RECOVER_TRUSTS_FIRST_MEMBER(
-            3,
+            17,
             "recover overlooks the serving cluster",
             patch(
                     "pdctl",
@@ -80,7 +80,7 @@ enum OperatorBug {
 
     /** {@code storage repair} replaces the last copy by the data of an empty cluster. */
     REPAIR_TRUSTS_EMPTY_CLUSTER(
-            15,
+            40,
             "repair gives up a good copy",
             patch("tools", "storage/RepairEvidence.java", "if (!data.hasData())", "if (true)"));
 
