@@ -3,13 +3,12 @@ package org.pdtoolkit.member.disk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.StorageProvider;
+import org.pdtoolkit.storage.support.Directories;
 
 /**
  * A storage backend and its options.
@@ -61,11 +60,7 @@ public record StorageChoice(String backend, Map<String, String> options) {
         try {
             provider.open(trial, options).close();
         } finally {
-            try (Stream<Path> paths = Files.walk(trial)) {
-                for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(path);
-                }
-            }
+            Directories.deleteAll(trial);
         }
     }
 

@@ -4,13 +4,10 @@ import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -21,6 +18,7 @@ import org.pdtoolkit.member.start.EtcdLayout;
 import org.pdtoolkit.storage.RegionStore;
 import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageException;
+import org.pdtoolkit.storage.support.Directories;
 import org.pdtoolkit.storage.support.DurableFiles;
 import org.pdtoolkit.storage.support.FileAccess;
 
@@ -146,13 +144,13 @@ public final class NewDirectory implements AutoCloseable {
             List<String> moved = movedNames();
             for (String name : others(target, List.of(MARK))) {
                 if (moved.contains(name)) {
-                    delete(target.resolve(name));
+                    Directories.deleteAll(target.resolve(name));
                 }
             }
             DurableFiles.syncDirectory(target);
             lockFile.truncate(0);
         }
-        delete(data());
+        Directories.deleteAll(data());
     }
 
     private List<String> movedNames() throws IOException {
@@ -286,38 +284,11 @@ public final class NewDirectory implements AutoCloseable {
     public void close() throws IOException {
         try (lockFile) {
             if (!fillsTarget()) {
-                delete(stagingDir);
+                Directories.deleteAll(stagingDir);
             } else if (!finished) {
                 deleteUnfinished();
                 Files.delete(target.resolve(MARK));
             }
         }
-    }
-
-    /** Deletes a directory tree without following symbolic links. */
-    private static void delete(Path root) throws IOException {
-        if (!Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
-            return;
-        }
-        Files.walkFileTree(
-                root,
-                new SimpleFileVisitor<>() {
-                    @Override
-                    public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
-                            throws IOException {
-                        Files.delete(file);
-                        return FileVisitResult.CONTINUE;
-                    }
-
-                    @Override
-                    public FileVisitResult postVisitDirectory(Path directory, IOException failure)
-                            throws IOException {
-                        if (failure != null) {
-                            throw failure;
-                        }
-                        Files.delete(directory);
-                        return FileVisitResult.CONTINUE;
-                    }
-                });
     }
 }

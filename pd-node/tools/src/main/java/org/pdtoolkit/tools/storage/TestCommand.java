@@ -2,19 +2,17 @@ package org.pdtoolkit.tools.storage;
 
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
-import java.util.stream.Stream;
 import org.pdtoolkit.member.disk.BackendCatalog;
 import org.pdtoolkit.member.disk.BackendCatalog.Entry;
+import org.pdtoolkit.storage.support.Directories;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -172,14 +170,9 @@ final class TestCommand extends OfflineCommand {
         process.descendants().forEach(ProcessHandle::destroyForcibly);
         process.toHandle().destroyForcibly();
         process.onExit().join();
-        if (Files.notExists(scratch)) {
-            return;
-        }
-        try (Stream<Path> paths = Files.walk(scratch)) {
-            for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
-        } catch (IOException | UncheckedIOException e) {
+        try {
+            Directories.deleteAll(scratch);
+        } catch (IOException e) {
             streams().err().println("warning: cannot delete " + scratch + ": " + e);
         }
     }

@@ -3,15 +3,14 @@ package org.pdtoolkit.storage.tck.bench;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageProvider;
+import org.pdtoolkit.storage.support.Directories;
 
 /**
  * Compares storage backends on the class path with each other and with raw file I/O.
@@ -54,7 +53,7 @@ public final class StorageBenchmark {
                 KillAndReopen.run(RegionBench.class, regions, name, keys, json);
             }
         } finally {
-            deleteAll(directory);
+            Directories.deleteAll(directory);
         }
     }
 
@@ -79,13 +78,5 @@ public final class StorageBenchmark {
 
     private static void printProgress(String text) {
         System.err.println("bench: " + text);
-    }
-
-    private static void deleteAll(Path directory) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
     }
 }
