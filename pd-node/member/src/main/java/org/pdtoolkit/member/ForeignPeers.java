@@ -18,7 +18,7 @@ import org.pdtoolkit.member.group.Membership;
 import org.pdtoolkit.member.loop.NodeContext;
 import org.pdtoolkit.member.peer.ForeignPeer;
 import org.pdtoolkit.member.peer.Refusal;
-import org.pdtoolkit.member.start.RemovalMarker;
+import org.pdtoolkit.member.start.StopMarker;
 import org.pdtoolkit.storage.support.DurableFiles;
 
 /**
@@ -59,7 +59,7 @@ final class ForeignPeers {
             Membership membership,
             RemovalShutdown removal) {
         this.context = context;
-        this.outlivedFile = dataDir.resolve(RemovalMarker.OUTLIVED_FILE);
+        this.outlivedFile = dataDir.resolve(StopMarker.OUTLIVED_FILE);
         this.state = state;
         this.membership = membership;
         this.removal = removal;

@@ -1,7 +1,7 @@
 package org.pdtoolkit.member;
 
 import org.pdtoolkit.member.start.NodeOptions;
-import org.pdtoolkit.member.start.RemovalMarker;
+import org.pdtoolkit.member.start.StopMarker;
 
 /**
  * Signals that this member was removed or superseded, and must exit. The message is meant for the
@@ -33,7 +33,7 @@ public final class MemberRemovedException extends RuntimeException {
         return "; after a restore, first move the data out of DIR. The data is unchanged. If that"
                 + " is the last good copy, save it with 'pd-node"
                 + " storage export', stop the other cluster, delete "
-                + options.dataDir().resolve(RemovalMarker.FILE)
+                + StopMarker.REMOVED.in(options.dataDir())
                 + " and start again, with --force-new-cluster if no quorum has this data";
     }
 }

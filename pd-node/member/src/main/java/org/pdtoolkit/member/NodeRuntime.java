@@ -55,7 +55,7 @@ import org.pdtoolkit.member.peer.PeerTraffic;
 import org.pdtoolkit.member.start.ClusterIdentity;
 import org.pdtoolkit.member.start.ColdStart;
 import org.pdtoolkit.member.start.ForcedCluster;
-import org.pdtoolkit.member.start.LostDataMarker;
+import org.pdtoolkit.member.start.LostDataGuard;
 import org.pdtoolkit.member.start.NodeOptions;
 import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.member.start.RepairState;
@@ -300,7 +300,7 @@ public final class NodeRuntime implements AutoCloseable {
             StartDecision decision = StartDecision.of(options, storage, coldStart);
             long self = decision.identity().memberId();
             RemovalShutdown.requireNotRemoved(options, self);
-            LostDataMarker.requireAbsent(options, self);
+            LostDataGuard.requireAbsent(options, self);
             SplittableRandom random = new SplittableRandom(environment.seed() ^ self);
             Timings timings = new Timings();
             NodeContext context =
@@ -308,7 +308,7 @@ public final class NodeRuntime implements AutoCloseable {
                             options.runtime(),
                             environment,
                             random,
-                            LostDataMarker.writing(options.dataDir(), self, onFatal),
+                            LostDataGuard.writing(options.dataDir(), self, onFatal),
                             timings,
                             new RoundTrips(timings.roundTrips()));
             return new NodeRuntime(options, storage, decision, context);

@@ -14,7 +14,7 @@ import org.pdtoolkit.member.group.Membership;
 import org.pdtoolkit.member.loop.NodeContext;
 import org.pdtoolkit.member.start.ClusterIdentity;
 import org.pdtoolkit.member.start.NodeOptions;
-import org.pdtoolkit.member.start.RemovalMarker;
+import org.pdtoolkit.member.start.StopMarker;
 
 /**
  * Shuts down this member after its removal from the cluster. The member stops serving at once but
@@ -94,7 +94,7 @@ final class RemovalShutdown {
      * @throws MemberRemovedException if an earlier run has stored this member's removal
      */
     static void requireNotRemoved(NodeOptions options, long self) {
-        Optional<String> reason = RemovalMarker.read(options.dataDir(), self);
+        Optional<String> reason = StopMarker.REMOVED.read(options.dataDir(), self);
         if (reason.isPresent()) {
             throw new MemberRemovedException(options, self, reason.get());
         }
@@ -126,7 +126,7 @@ final class RemovalShutdown {
         if (!marked) {
             marked = true;
             try {
-                RemovalMarker.write(options.dataDir(), self, reason());
+                StopMarker.REMOVED.write(options.dataDir(), self, reason());
             } catch (IOException e) {
                 LOG.error(
                         "cannot store the removal; do not start this member again: {}",

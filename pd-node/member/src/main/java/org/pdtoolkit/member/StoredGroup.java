@@ -11,7 +11,7 @@ import org.pdtoolkit.member.loop.ApplyLoop;
 import org.pdtoolkit.member.loop.HistoryReader;
 import org.pdtoolkit.member.start.ClusterIdentity;
 import org.pdtoolkit.member.start.NodeStartException;
-import org.pdtoolkit.member.start.RemovalMarker;
+import org.pdtoolkit.member.start.StopMarker;
 import org.pdtoolkit.raft.ConfChange;
 import org.pdtoolkit.raft.Entry;
 import org.pdtoolkit.raft.EntryType;
@@ -65,7 +65,8 @@ public final class StoredGroup {
     public static boolean isRemoved(OrderedStore.View view, Path dataDir, long memberId) {
         Membership membership = new Membership(members -> {});
         membership.load(view);
-        return membership.isRemoved(memberId) || RemovalMarker.read(dataDir, memberId).isPresent();
+        return membership.isRemoved(memberId)
+                || StopMarker.REMOVED.read(dataDir, memberId).isPresent();
     }
 
     /**

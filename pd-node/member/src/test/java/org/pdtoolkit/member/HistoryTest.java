@@ -31,7 +31,7 @@ import org.pdtoolkit.member.peer.Refusal;
 import org.pdtoolkit.member.start.BootstrapState;
 import org.pdtoolkit.member.start.InitialCluster;
 import org.pdtoolkit.member.start.NodeStartException;
-import org.pdtoolkit.member.start.RemovalMarker;
+import org.pdtoolkit.member.start.StopMarker;
 import org.pdtoolkit.storage.Batch;
 import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.storage.Storage;
@@ -114,7 +114,7 @@ class HistoryTest {
         stop("m1", "m4");
         assertThrows(MemberRemovedException.class, () -> cluster.start("m2"));
         assertThrows(MemberRemovedException.class, () -> cluster.force("m2"));
-        Files.delete(cluster.dataDir("m2").resolve(RemovalMarker.FILE));
+        Files.delete(StopMarker.REMOVED.in(cluster.dataDir("m2")));
         NodeRuntime revived = cluster.force("m2");
         awaitReady();
         assertEquals("value", TestCluster.read(revived, "old"));
@@ -159,7 +159,7 @@ class HistoryTest {
         start(stray);
         awaitReady();
         String follower = others.get(0);
-        Path decision = cluster.dataDir(follower).resolve(RemovalMarker.OUTLIVED_FILE);
+        Path decision = cluster.dataDir(follower).resolve(StopMarker.OUTLIVED_FILE);
         cluster.await(() -> Files.exists(decision));
 
         stop(follower);
@@ -239,7 +239,7 @@ class HistoryTest {
         awaitReady();
         assertThrows(MemberRemovedException.class, () -> cluster.force("m3"));
         stop("m1", "m2");
-        Files.delete(cluster.dataDir("m3").resolve(RemovalMarker.FILE));
+        Files.delete(StopMarker.REMOVED.in(cluster.dataDir("m3")));
         try (NodeRuntime old = cluster.open("m3", TestCluster.TOKEN)) {
             assertEquals(first, old.history());
         }

@@ -11,9 +11,8 @@ import org.pdtoolkit.cluster.region.LegacyHotRegionFiles;
 import org.pdtoolkit.member.content.ContentEncoder;
 import org.pdtoolkit.member.content.ContentSink;
 import org.pdtoolkit.member.start.ForcedCluster;
-import org.pdtoolkit.member.start.LostDataMarker;
-import org.pdtoolkit.member.start.RemovalMarker;
 import org.pdtoolkit.member.start.RepairState;
+import org.pdtoolkit.member.start.StopMarker;
 import org.pdtoolkit.storage.support.DurableFiles;
 import org.pdtoolkit.storage.support.FileAccess;
 import picocli.CommandLine.Command;
@@ -79,9 +78,9 @@ final class ConvertCommand extends ProgressCommand {
             for (String name :
                     List.of(
                             ForcedCluster.MARKER,
-                            RemovalMarker.FILE,
-                            RemovalMarker.OUTLIVED_FILE,
-                            LostDataMarker.FILE,
+                            StopMarker.REMOVED.fileName(),
+                            StopMarker.OUTLIVED_FILE,
+                            StopMarker.LOST_DATA.fileName(),
                             RepairState.FILE)) {
                 if (Files.exists(directory.resolve(name))) {
                     DurableFiles.replace(

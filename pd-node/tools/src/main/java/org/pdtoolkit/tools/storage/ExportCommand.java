@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.pdtoolkit.member.content.ContentEncoder;
 import org.pdtoolkit.member.content.ContentSink;
-import org.pdtoolkit.member.start.RemovalMarker;
+import org.pdtoolkit.member.start.StopMarker;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -45,7 +45,7 @@ final class ExportCommand extends ProgressCommand {
     public Integer call() throws IOException {
         Progress progress = progress();
         try (SourceDirectory source = SourceDirectory.open(directory)) {
-            if (Files.exists(directory.resolve(RemovalMarker.FILE))) {
+            if (Files.exists(StopMarker.REMOVED.in(directory))) {
                 streams()
                         .err()
                         .println(

@@ -18,8 +18,8 @@ import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.member.peer.PeerHttpClient.Listing;
 import org.pdtoolkit.member.start.ClusterIdentity;
 import org.pdtoolkit.member.start.ColdStart;
-import org.pdtoolkit.member.start.LostDataMarker;
 import org.pdtoolkit.member.start.RepairState;
+import org.pdtoolkit.member.start.StopMarker;
 import org.pdtoolkit.storage.support.DataDirectory;
 
 /**
@@ -76,7 +76,8 @@ final class MemberRepair {
             if (intact && found.isBlank() && !old.get().clientUrls().isEmpty()) {
                 // A start without a peer to ask has written the initial entries after the loss.
                 steps.println("found: the data that this member had in the cluster is missing");
-            } else if (intact && LostDataMarker.exists(data.path(), old.get().id())) {
+            } else if (intact
+                    && StopMarker.LOST_DATA.read(data.path(), old.get().id()).isPresent()) {
                 steps.println("found: entries that this member has acknowledged are missing");
             } else if (intact && !force) {
                 return data.path()

@@ -9,22 +9,20 @@ import java.util.function.Consumer;
 import org.pdtoolkit.storage.support.DurableFiles;
 
 /**
- * The file that keeps a member from starting after a {@link LostDataException}. Only the current
- * leader knows what the member has acknowledged: the next one would accept it, and an offline check
- * finds an older copy intact. The format is that of {@link RemovalMarker}.
+ * Keeps a member from starting after a {@link LostDataException}. Only the current leader knows
+ * what the member has acknowledged: the next one would accept it, and an offline check finds an
+ * older copy intact.
  */
-public final class LostDataMarker {
-    public static final String FILE = "lost-data";
+public final class LostDataGuard {
+    private LostDataGuard() {}
 
-    private LostDataMarker() {}
-
-    /** Returns a handler of fatal errors that first writes the file if data was lost. */
+    /** Returns a handler of fatal errors that first writes the marker if data was lost. */
     public static Consumer<Throwable> writing(
             Path dataDir, long memberId, Consumer<Throwable> onFatal) {
         return failure -> {
             if (failure instanceof LostDataException) {
                 try {
-                    RemovalMarker.writeFile(dataDir.resolve(FILE), memberId, failure.getMessage());
+                    StopMarker.LOST_DATA.write(dataDir, memberId, failure.getMessage());
                 } catch (IOException e) {
                     failure.addSuppressed(e);
                 }
@@ -33,18 +31,14 @@ public final class LostDataMarker {
         };
     }
 
-    public static boolean exists(Path dataDir, long memberId) {
-        return RemovalMarker.readFile(dataDir.resolve(FILE), memberId).isPresent();
-    }
-
     /**
-     * Call at every start. Force-new-cluster deletes the file, because it accepts lost writes.
+     * Call at every start. Force-new-cluster deletes the marker, because it accepts lost writes.
      *
-     * @throws NodeStartException if an earlier run of this member has written the file
+     * @throws NodeStartException if an earlier run of this member has written the marker
      */
     public static void requireAbsent(NodeOptions options, long memberId) {
-        Path file = options.dataDir().resolve(FILE);
-        Optional<String> reason = RemovalMarker.readFile(file, memberId);
+        Path file = StopMarker.LOST_DATA.in(options.dataDir());
+        Optional<String> reason = StopMarker.LOST_DATA.read(options.dataDir(), memberId);
         if (reason.isEmpty()) {
             return;
         }
