@@ -100,7 +100,7 @@ abstract class Client {
                         .whenComplete(
                                 (result, failure) -> {
                                     if (life == target.life()) {
-                                        if (failure == null) {
+                                        if (failure == null && isService(result)) {
                                             target.checkMayServe(asked);
                                         }
                                         world.at(
@@ -109,6 +109,11 @@ abstract class Client {
                                                 () -> outcome.accept(result, failure));
                                     }
                                 });
+    }
+
+    /** Returns false for a response that any member may send, because it only refuses. */
+    protected boolean isService(Object result) {
+        return true;
     }
 
     private long delay() {

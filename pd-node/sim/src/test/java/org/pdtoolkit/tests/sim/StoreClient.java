@@ -196,6 +196,15 @@ final class StoreClient extends Client {
         }
     }
 
+    /** A follower, or a member without data, responds that the cluster is not bootstrapped. */
+    @Override
+    protected boolean isService(Object result) {
+        Message response = (Message) result;
+        Object header =
+                response.getField(response.getDescriptorForType().findFieldByName("header"));
+        return ((ResponseHeader) header).getError().getType() != ErrorType.NOT_BOOTSTRAPPED;
+    }
+
     private void allocateIds() {
         rpc(
                 PDGrpc.getAllocIDMethod(),
