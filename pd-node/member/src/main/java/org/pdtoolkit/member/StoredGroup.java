@@ -12,6 +12,8 @@ import org.pdtoolkit.member.loop.HistoryReader;
 import org.pdtoolkit.member.start.ClusterIdentity;
 import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.member.start.StopMarker;
+import org.pdtoolkit.raft.Change;
+import org.pdtoolkit.raft.ChangeType;
 import org.pdtoolkit.raft.ConfChange;
 import org.pdtoolkit.raft.Entry;
 import org.pdtoolkit.raft.EntryType;
@@ -25,6 +27,7 @@ import org.pdtoolkit.storage.OrderedStore;
  */
 public final class StoredGroup {
     private static final EntryType[] TYPES = EntryType.values();
+    private static final long READ_BYTES_MAX = 4 << 20;
 
     private StoredGroup() {}
 
@@ -53,6 +56,30 @@ public final class StoredGroup {
     }
 
     /**
+     * Returns whether the member is a learner as of the applied state, and no later entry promotes
+     * it. After a power loss, the applied state may be far behind the log.
+     *
+     * @throws IllegalArgumentException if a record or an entry is malformed
+     */
+    public static boolean isLearner(OrderedStore.View view, LogStore log, long memberId) {
+        if (members(view).stream().noneMatch(m -> m.id() == memberId && m.learner())) {
+            return false;
+        }
+        Change promotion = new Change(ChangeType.ADD_NODE, memberId);
+        long next = Math.max(view.applied().index() + 1, log.firstIndex());
+        while (next <= log.lastIndex()) {
+            for (LogRecord record : log.read(next, log.lastIndex() + 1, READ_BYTES_MAX)) {
+                if (record.kind() != EntryType.NORMAL.ordinal()
+                        && ConfChange.decode(entry(record)).changes().contains(promotion)) {
+                    return false;
+                }
+                next = record.index() + 1;
+            }
+        }
+        return true;
+    }
+
+    /**
      * Returns the member's history, as its next start would find it.
      *
      * @throws IllegalArgumentException if a record or an entry is malformed
@@ -75,17 +102,21 @@ public final class StoredGroup {
      * @throws IllegalArgumentException if it cannot
      */
     public static void requireReadable(LogRecord record) {
-        if (record.kind() >= TYPES.length) {
-            throw new IllegalArgumentException("unknown entry type " + record.kind());
-        }
-        byte[] data = record.data().toArray();
-        Entry entry = new Entry(record.term(), record.index(), TYPES[record.kind()], data);
+        Entry entry = entry(record);
         if (entry.type() == EntryType.NORMAL) {
-            if (data.length > 0 && !ApplyLoop.isReadable(entry)) {
+            if (record.data().size() > 0 && !ApplyLoop.isReadable(entry)) {
                 throw new IllegalArgumentException("no command that this version can decode");
             }
             return;
         }
         MemberChange.of(ConfChange.decode(entry));
+    }
+
+    private static Entry entry(LogRecord record) {
+        if (record.kind() >= TYPES.length) {
+            throw new IllegalArgumentException("unknown entry type " + record.kind());
+        }
+        return new Entry(
+                record.term(), record.index(), TYPES[record.kind()], record.data().toArray());
     }
 }

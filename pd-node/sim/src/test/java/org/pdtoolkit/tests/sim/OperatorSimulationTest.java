@@ -8,6 +8,8 @@ import org.apache.logging.log4j.core.config.Configurator;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk;
 
 /** Runs the simulation of whole servers and their operator with many seeds. */
@@ -160,6 +162,69 @@ class OperatorSimulationTest {
                 hosts.start(node);
                 world.check(node.toString().contains("If this is the last copy"), node::toString);
             }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("slow")
+    void aRepairDoesNotTakeANewVoterForAPermanentLearner(NewVoter kind) {
+        SeedRunner early =
+                new SeedRunner(OperatorSimulationTest.class, seed -> new EarlyRepair(seed, kind));
+        early.runAll(1, FEW_SEEDS);
+        early.requireReached(List.of("repair.data set aside"), 1);
+        assertEquals(0, early.count("repair.stays a learner"));
+    }
+
+    private enum NewVoter {
+        /** It is still a learner in the cluster. */
+        JOINING,
+        /** It was promoted and then removed, but its state store has lost the promotion. */
+        JOINED,
+        /** The same for a member that an earlier repair has added. */
+        REPAIRED
+    }
+
+    /** A member is repaired during or just after its time as a learner. */
+    private static final class EarlyRepair extends OperatorSimulation {
+        private final NewVoter kind;
+
+        EarlyRepair(long seed, NewVoter kind) {
+            super(seed);
+            this.kind = kind;
+        }
+
+        @Override
+        void meetIncidents() {
+            hosts.stopStepFaults();
+            members.heal();
+            hosts.sleep(10);
+            List<Node> others = List.copyOf(members.nodes);
+            if (others.size() < 3) {
+                return;
+            }
+            Node node = hosts.add();
+            if (kind == NewVoter.REPAIRED) {
+                procedures.repair(node, others, true);
+            } else {
+                procedures.addByJoin(node);
+            }
+            if (kind != NewVoter.JOINING) {
+                long added = members.leaderOr(null).runtime().appliedIndex();
+                hosts.start(node);
+                while (node.runtime().appliedIndex() < added) {
+                    world.runFor(100 * World.MICRO);
+                }
+                // The restart syncs the state in which the member is a learner.
+                hosts.stop(node);
+                hosts.start(node);
+                hosts.sleep(3);
+                hosts.stop(node);
+                node.setDisk(node.disk().afterPowerLoss(SimulatedDisk.Survivors.NONE, 0));
+                procedures.remove(node.memberId());
+            }
+            procedures.repair(node, others, true);
+            hosts.start(node);
         }
     }
 

@@ -183,6 +183,15 @@ final class Procedures {
         }
     }
 
+    /** Promotes a learner through the PD leader, unless it is still requesting that itself. */
+    void promote(Node node) {
+        Node through = members.leaderOr(null);
+        if (through != null && node.isRunning() && node.runtime().ready().isDone()) {
+            hosts.note("operator.promote", node);
+            retry(through, runtime -> runtime.members().promote(node.memberId()));
+        }
+    }
+
     /** Stops the other members, and starts the survivor once with force-new-cluster. */
     void force(Node survivor, List<Node> others) {
         hosts.note("operator.force", survivor);

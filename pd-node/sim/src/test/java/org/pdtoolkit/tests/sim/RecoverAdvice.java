@@ -222,6 +222,8 @@ final class RecoverAdvice {
             procedures.repair(prepared(repair.unit()), at(repair.endpoints()), false);
         } else if (action instanceof Action.RemoveMember remove) {
             procedures.remove(Long.parseUnsignedLong(remove.id()));
+        } else if (action instanceof Action.Promote promote) {
+            procedures.promote(node(promote.unit()));
         } else if (action instanceof Action.UpdateUrls update) {
             procedures.updateUrls(at(update.endpoints()));
         } else if (action instanceof Action.Rerun rerun) {

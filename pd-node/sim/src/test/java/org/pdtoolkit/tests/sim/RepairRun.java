@@ -37,6 +37,9 @@ final class RepairRun implements StorageRepair.Cluster {
         try {
             String output = StorageRepair.run(members.options.nodeOptions(node), force, this);
             hosts.note("repair.ended", output.lines().findFirst().orElseThrow());
+            if (output.contains("stays a learner")) {
+                hosts.note("repair.stays a learner", node);
+            }
         } catch (IOException | InterruptedException e) {
             throw new IllegalStateException("the repair of " + node.name + " failed", e);
         } finally {

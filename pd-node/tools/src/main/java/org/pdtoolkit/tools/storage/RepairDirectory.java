@@ -14,6 +14,7 @@ import org.pdtoolkit.config.ConfigKey;
 import org.pdtoolkit.config.ConfigSchema;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.kv.group.History;
+import org.pdtoolkit.kv.group.JoinIds;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.member.StoredGroup;
 import org.pdtoolkit.member.content.ContentSink;
@@ -60,19 +61,15 @@ final class RepairDirectory {
      * @param members the stored member list, if it is readable
      * @param history {@link History#NONE} if it is unreadable
      * @param hasData false if there is nothing to lose
+     * @param wasLearner whether the data shows a learner that was not meant to become a voter
      */
     record Condition(
             Optional<String> problem,
             Optional<ClusterIdentity> identity,
             List<Member> members,
             History history,
-            boolean hasData) {
-        boolean wasLearner() {
-            return identity.isPresent()
-                    && members.stream()
-                            .anyMatch(m -> m.id() == identity.get().memberId() && m.learner());
-        }
-
+            boolean hasData,
+            boolean wasLearner) {
         /** Returns whether the directory holds at most the start of a bootstrap. */
         boolean isBlank() {
             return !hasData || (problem.isEmpty() && history.equals(History.NONE));
@@ -80,12 +77,12 @@ final class RepairDirectory {
 
         static Condition unusable(String problem) {
             return new Condition(
-                    Optional.of(problem), Optional.empty(), List.of(), History.NONE, true);
+                    Optional.of(problem), Optional.empty(), List.of(), History.NONE, true, false);
         }
 
         static Condition empty() {
             return new Condition(
-                    Optional.of(NO_DATA), Optional.empty(), List.of(), History.NONE, false);
+                    Optional.of(NO_DATA), Optional.empty(), List.of(), History.NONE, false, false);
         }
     }
 
@@ -159,6 +156,7 @@ final class RepairDirectory {
         Optional<ClusterIdentity> identity = Optional.empty();
         List<Member> members = List.of();
         History history = History.NONE;
+        boolean wasLearner = false;
         Optional<String> problem;
         try {
             identity = StoredGroup.identity(storage.log());
@@ -166,6 +164,9 @@ final class RepairDirectory {
                 members = StoredGroup.members(view);
                 if (identity.isPresent()) {
                     history = StoredGroup.history(view, storage.log(), identity.get());
+                    long id = identity.get().memberId();
+                    wasLearner =
+                            !JoinIds.matches(id) && StoredGroup.isLearner(view, storage.log(), id);
                 }
             }
             Verification verification = new Verification();
@@ -179,7 +180,7 @@ final class RepairDirectory {
         if (!hasData && !joining) {
             problem = Optional.of(NO_DATA);
         }
-        return new Condition(problem, identity, members, history, hasData);
+        return new Condition(problem, identity, members, history, hasData, wasLearner);
     }
 
     /** Returns the first sentence of the message. The rest would advise running this command. */

@@ -41,7 +41,8 @@ class RepairEvidenceTest {
                         Optional.of(new ClusterIdentity(9, 3)).filter(identity -> readable),
                         List.of(),
                         new History(readable ? 1 : 0, 0, History.Origin.BOOTSTRAP, 0),
-                        !data.equals("empty"));
+                        !data.equals("empty"),
+                        false);
         List<String> urls = entry.equals("published") ? List.of("http://c:1") : List.of();
         Optional<Member> listed =
                 Optional.of(new Member(3, "pd3", List.of("http://p:1"), urls, false))

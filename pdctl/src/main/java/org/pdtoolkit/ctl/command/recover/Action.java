@@ -42,6 +42,9 @@ public sealed interface Action {
     /** Removes a member that has never started. */
     record RemoveMember(String id) implements Action {}
 
+    /** Makes a running learner a voter. */
+    record Promote(Unit unit) implements Action {}
+
     /** Runs {@code member update --all} against the given client URLs. */
     record UpdateUrls(List<String> endpoints) implements Action {}
 

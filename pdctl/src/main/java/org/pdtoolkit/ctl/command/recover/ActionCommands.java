@@ -60,6 +60,8 @@ public record ActionCommands(
             return restore(restore);
         } else if (action instanceof Action.RemoveMember remove) {
             return List.of(pdctl.apply("member delete id") + " " + quoted(remove.id()));
+        } else if (action instanceof Action.Promote promote) {
+            return List.of(pdctl.apply("member promote") + " " + quoted(promote.unit().name()));
         } else if (action instanceof Action.UpdateUrls update) {
             return List.of(pdctlAt(update.endpoints(), "member update --all"));
         } else if (action instanceof Action.ListStores stores) {

@@ -76,7 +76,12 @@ record MemberSteps(Cluster cluster, List<Unit> outdated, Plan plan) {
                         + " was added, and becomes a voter when it has started and caught"
                         + " up. If this takes long:",
                 List.of(new Action.Start(unit, false), new Action.ReadLog(unit)));
-        if (!member.get().reachable() && !member.get().unverified()) {
+        if (member.get().reachable() && member.get().started()) {
+            plan.act(
+                    State.OTHERWISE,
+                    "If its log says that it joined as a learner, promote it:",
+                    List.of(new Action.Promote(unit)));
+        } else if (!member.get().reachable() && !member.get().unverified()) {
             repair(State.OTHERWISE, "If its repair was interrupted, repeat it:", unit);
         }
     }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -163,6 +164,37 @@ class VerdictTest {
 
         Plan plan = plan(seen, RecoverOptions.NONE);
         assertEquals("UpdateUrls", changes(plan, Plan.State.NEXT), plan.raw());
+    }
+
+    /** A learner that does not know that it was a voter never requests its promotion. */
+    @Test
+    void offersToPromoteARejoinedMemberThatStaysALearner() {
+        Observations seen = Outage.parse("OLD OLD OLD").observe();
+        seen.members().replaceAll(VerdictTest::withPd3AsLearner);
+        List<Unit> rejoin = List.of(new Unit("pd3", "10.0.1.3"));
+
+        Plan plan = plan(seen, new RecoverOptions(List.of(), List.of(), rejoin, null, Map.of()));
+        assertEquals("Promote3", changes(plan, Plan.State.OTHERWISE), plan.raw());
+        assertTrue(plan.raw().contains("pdctl member promote pd3\n"), plan.raw());
+        assertEquals(Plan.Situation.HEALTHY, plan(seen, RecoverOptions.NONE).situation());
+    }
+
+    private static Observed withPd3AsLearner(Observed seen) {
+        MemberReport own = seen.report();
+        List<Listed> members = new ArrayList<>();
+        for (Listed m : own.members()) {
+            members.add(
+                    new Listed(
+                            m.id(),
+                            m.name(),
+                            m.peerUrls(),
+                            m.clientUrls(),
+                            m.name().equals("pd3")));
+        }
+        MemberReport report =
+                new MemberReport(
+                        own.source(), own.identity(), own.status(), false, members, null, null);
+        return new Observed(report, seen.log(), seen.service(), false);
     }
 
     @Test
