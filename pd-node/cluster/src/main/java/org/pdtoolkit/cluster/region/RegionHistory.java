@@ -1,8 +1,6 @@
 package org.pdtoolkit.cluster.region;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.placement.PdScheduling;
@@ -21,7 +19,10 @@ public final class RegionHistory {
     /** The number of changes that are kept. */
     public static final int KEPT_MAX = 20_000;
 
-    private final ArrayDeque<Region> changes = new ArrayDeque<>();
+    /** A ring that holds the changes from {@link #first} up to {@link #next}. */
+    private final Region[] changes = new Region[KEPT_MAX];
+
+    private long first;
     private long next;
 
     /**
@@ -54,16 +55,18 @@ public final class RegionHistory {
     }
 
     public synchronized void add(Region changed) {
-        if (changes.size() == KEPT_MAX) {
-            changes.poll();
+        if (next - first == KEPT_MAX) {
+            first++;
         }
-        changes.add(changed);
-        next++;
+        changes[slot(next++)] = changed;
     }
 
     /** Discards all changes and continues at the given index. */
     public synchronized void restart(long from) {
-        changes.clear();
+        for (; first != next; first++) {
+            changes[slot(first)] = null;
+        }
+        first = from;
         next = from;
     }
 
@@ -72,18 +75,17 @@ public final class RegionHistory {
      * outside the buffer.
      */
     public synchronized List<Region> since(long from, int limit) {
-        long first = next - changes.size();
         if (from < first || from > next) {
             return null;
         }
-        Iterator<Region> all = changes.iterator();
-        for (long skipped = first; skipped < from; skipped++) {
-            all.next();
-        }
         List<Region> some = new ArrayList<>();
-        while (all.hasNext() && some.size() < limit) {
-            some.add(all.next());
+        for (long index = from; index < next && some.size() < limit; index++) {
+            some.add(changes[slot(index)]);
         }
         return some;
+    }
+
+    private static int slot(long index) {
+        return Math.floorMod(index, KEPT_MAX);
     }
 }

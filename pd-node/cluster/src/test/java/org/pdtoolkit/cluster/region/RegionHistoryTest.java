@@ -1,0 +1,43 @@
+package org.pdtoolkit.cluster.region;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.pdtoolkit.schedule.region.Region;
+
+class RegionHistoryTest {
+    private final RegionHistory history = new RegionHistory();
+
+    /** Each change is a region whose id is its index plus one. */
+    private void add(int count) {
+        for (int i = 0; i < count; i++) {
+            history.add(Region.builder(history.next() + 1).build());
+        }
+    }
+
+    private List<Long> indexes(long from, int limit) {
+        return history.since(from, limit).stream().map(region -> region.id() - 1).toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0", "0, 5", "19998, 5", "7, 20000", "7, 20001", "123456789012, 45000"})
+    void keepsTheNewestChangesSinceARestart(long start, int count) {
+        add(RegionHistory.KEPT_MAX + 3);
+        history.restart(start);
+        add(count);
+
+        long next = start + count;
+        long first = Math.max(start, next - RegionHistory.KEPT_MAX);
+        assertEquals(next, history.next());
+        assertEquals(
+                LongStream.range(first, next).boxed().toList(), indexes(first, Integer.MAX_VALUE));
+        assertEquals(LongStream.range(first, next).limit(2).boxed().toList(), indexes(first, 2));
+        assertEquals(List.of(), indexes(next, 1));
+        assertNull(history.since(first - 1, 1));
+        assertNull(history.since(next + 1, 1));
+    }
+}
