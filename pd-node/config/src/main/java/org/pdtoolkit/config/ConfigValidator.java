@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pdtoolkit.kv.group.MemberUrl;
 import org.pdtoolkit.member.disk.StorageChoice;
+import org.pdtoolkit.member.start.EtcdLayout;
 import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.support.FileAccess;
 import org.pdtoolkit.units.GoDuration;
@@ -396,7 +397,7 @@ final class ConfigValidator {
             return true;
         }
         try (Stream<Path> entries = Files.list(directory)) {
-            return entries.findAny().isEmpty();
+            return entries.allMatch(entry -> entry.endsWith(EtcdLayout.LOST_AND_FOUND));
         } catch (IOException e) {
             // Treat the directory as non-empty. The storage backend reports the error when it opens
             // the directory.

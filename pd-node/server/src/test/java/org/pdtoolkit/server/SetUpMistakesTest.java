@@ -87,6 +87,7 @@ class SetUpMistakesTest {
             for (String backend : List.of("file", "h2")) {
                 dataDirectory(folder.resolve(backend).resolve("data"), backend);
                 notDirectories(folder.resolve(backend), backend);
+                volumes(folder.resolve(backend), backend);
             }
             history(folder.resolve("file/data"));
             toolFiles(folder, folder.resolve("file/data"));
@@ -185,6 +186,37 @@ class SetUpMistakesTest {
         Path link = Files.createSymbolicLink(folder.resolve("link"), folder.resolve("unmounted"));
         String message = start(link, backend);
         assertTrue(message.startsWith(link + " is a symbolic link whose target is"), message);
+    }
+
+    /** The unreadable lost+found of a mount point is no mistake, and no data either. */
+    private static void volumes(Path folder, String backend) throws IOException {
+        Path data = volume(folder.resolve("volume"));
+        String check =
+                refused(
+                        "--config-check",
+                        "--data-dir=" + data,
+                        "--initial-cluster=other=http://127.0.0.1:1");
+        assertTrue(check.contains("couldn't find local name"), check);
+        try (SingleNode node = new SingleNode(data, backend)) {
+            node.get("/pd/api/v1/leader");
+        }
+        Path export = folder.resolve("volume.export");
+        Path imported = volume(folder.resolve("imported"));
+        Path converted = volume(folder.resolve("converted"));
+        Tool.runOk("export", data, "--output", export);
+        Tool.runOk("import", export, "--data-dir", imported, "--to=" + backend);
+        Tool.runOk("convert", data, "--to=file", "--output", converted);
+        for (Path each : List.of(data, imported, converted)) {
+            Tool.runOk("verify", each);
+            Tool.runOk("inspect", each);
+            Files.delete(each.resolve("lost+found"));
+        }
+    }
+
+    private static Path volume(Path path) throws IOException {
+        Path lost = Files.createDirectories(path.resolve("lost+found"));
+        Files.setPosixFilePermissions(lost, PosixFilePermissions.fromString(NONE));
+        return path;
     }
 
     private static void toolFiles(Path folder, Path data) throws IOException {

@@ -46,6 +46,9 @@ public final class EtcdLayout {
      */
     public static final String IMPORTING = "IMPORTING";
 
+    /** The directory that a mount point may have. It is not data, and only root can read it. */
+    public static final String LOST_AND_FOUND = "lost+found";
+
     private EtcdLayout() {}
 
     /**

@@ -2,6 +2,7 @@ package org.pdtoolkit.tools.storage;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -16,6 +17,7 @@ import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.member.StoredGroup;
 import org.pdtoolkit.member.disk.ConfStateCodec;
 import org.pdtoolkit.member.start.ClusterIdentity;
+import org.pdtoolkit.member.start.EtcdLayout;
 import org.pdtoolkit.raft.ConfState;
 import org.pdtoolkit.storage.AppliedState;
 import org.pdtoolkit.storage.HardState;
@@ -204,10 +206,17 @@ record Inspection(
     }
 
     private static long sizeOf(Path directory) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            return files.filter(Files::isRegularFile)
-                    .mapToLong(file -> file.toFile().length())
-                    .sum();
+        long size = 0;
+        try (Stream<Path> entries = Files.list(directory)) {
+            for (Path entry : entries.toList()) {
+                if (Files.isRegularFile(entry)) {
+                    size += Files.size(entry);
+                } else if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)
+                        && !entry.endsWith(EtcdLayout.LOST_AND_FOUND)) {
+                    size += sizeOf(entry);
+                }
+            }
         }
+        return size;
     }
 }

@@ -39,7 +39,6 @@ import org.pdtoolkit.storage.support.FileAccess;
  */
 public final class NewDirectory implements AutoCloseable {
     private static final String MARK = EtcdLayout.IMPORTING;
-    private static final String LOST_AND_FOUND = "lost+found";
     private static final String DATA_BESIDE = "data";
     private static final String DATA_WITHIN = "importing";
 
@@ -161,7 +160,7 @@ public final class NewDirectory implements AutoCloseable {
 
     private static List<String> others(Path directory, List<String> allowed) throws IOException {
         return names(directory).stream()
-                .filter(name -> !name.equals(LOST_AND_FOUND) && !allowed.contains(name))
+                .filter(name -> !name.equals(EtcdLayout.LOST_AND_FOUND) && !allowed.contains(name))
                 .sorted()
                 .toList();
     }

@@ -45,7 +45,7 @@ final class RepairDirectory {
     private static final Set<String> KEPT =
             Set.of(
                     LOCK,
-                    "lost+found",
+                    EtcdLayout.LOST_AND_FOUND,
                     FileHistory.DIRECTORY,
                     RepairState.FILE,
                     RepairState.FILE + DurableFiles.TEMPORARY);
