@@ -16,12 +16,15 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.pdtoolkit.kv.KeyRange;
+import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.group.JoinRequest;
 import org.pdtoolkit.kv.group.MemberChanges;
 import org.pdtoolkit.member.NodeRuntime;
 import org.pdtoolkit.member.start.ColdStart;
 import org.pdtoolkit.member.start.ForcedCluster;
 import org.pdtoolkit.member.start.InitialCluster;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.storage.support.DurableFiles;
 
 /**
@@ -78,17 +81,34 @@ final class Procedures {
         return List.of(SimulationOptions.peerUrlOf(node.address));
     }
 
-    /** Saves a backup from any member of the cluster, which may lag behind. */
+    /**
+     * Saves a backup from any member of the cluster, which may lag behind. Leaves out a member that
+     * is still replaying the bootstrap, because a restore warns of such a backup.
+     */
     void backUp() {
         List<Node> sources = hosts.all(node -> node.serving() && histories.isGoodCopy(node));
         if (!backups.isEmpty()) {
-            sources = hosts.all(node -> node.isRunning() && histories.isGoodCopy(node));
+            sources =
+                    hosts.all(
+                            node ->
+                                    node.isRunning()
+                                            && histories.isGoodCopy(node)
+                                            && hasStores(node));
         }
         if (!sources.isEmpty()) {
             Node source = world.any(sources);
             hosts.note("operator.backup", source);
             backups.add(Backup.of(source, invariants));
         }
+    }
+
+    private static boolean hasStores(Node node) {
+        KeyPath keys = new KeyPath(node.handler.stamp().pdClusterId());
+        return node.runtime()
+                        .machine()
+                        .range(Op.Range.of(KeyRange.prefix(keys.of(KeyPath.STORES))))
+                        .first()
+                != null;
     }
 
     Backup newestBackup() {

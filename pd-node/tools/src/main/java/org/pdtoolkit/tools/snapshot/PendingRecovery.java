@@ -38,6 +38,13 @@ final class PendingRecovery {
         return margins.isPresent() && records.keys().isPresent();
     }
 
+    /** Returns whether any store has joined the cluster. Call after the whole history. */
+    boolean hasStores() {
+        return records.keys()
+                .filter(keys -> !records.under(keys.of(KeyPath.STORES)).isEmpty())
+                .isPresent();
+    }
+
     /** Returns the history record to append after {@code revision}, if one is due. */
     Optional<Pair> record(long revision) {
         if (!due()) {

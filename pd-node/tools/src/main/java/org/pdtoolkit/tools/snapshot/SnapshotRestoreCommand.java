@@ -192,6 +192,12 @@ final class SnapshotRestoreCommand extends ProgressCommand {
                         return encoder.sha256();
                     });
         }
+        if (!recovery.hasStores()) {
+            warnings.add(
+                    "the snapshot has no stores. If the cluster had any, this file is from another"
+                            + " cluster or from a member that had not caught up: do not start the"
+                            + " members, because TiKV stops at an unknown cluster id");
+        }
         if (snapshot.bytes() > Runtime.getRuntime().maxMemory() / LARGE_SHARE) {
             warnings.add(
                     "the data may exceed the node's quota, which depends on its heap. If the node"

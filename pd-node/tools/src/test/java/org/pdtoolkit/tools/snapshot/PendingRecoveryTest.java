@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.Op;
@@ -25,6 +26,9 @@ class PendingRecoveryTest {
 
     @TempDir Path directory;
 
+    /** A further key of the snapshot. */
+    private Bytes other = KEYS.store(1);
+
     private Tool.Result restore(long ageHours, long id, long keyspaceId, String flags)
             throws IOException {
         long millis = System.currentTimeMillis() - TimeUnit.HOURS.toMillis(ageHours);
@@ -34,6 +38,7 @@ class PendingRecoveryTest {
                                 List.of(
                                         Snapshots.put(KeyPath.CLUSTER_ID, Bytes.ofLong(-7)),
                                         Snapshots.put(KEYS.allocId(), Bytes.ofLong(id)),
+                                        Snapshots.put(other, Bytes.ofLong(1)),
                                         Snapshots.put(
                                                 KEYS.of(KeyPath.KEYSPACE_ALLOC_ID),
                                                 Bytes.ofLong(keyspaceId)),
@@ -74,8 +79,17 @@ class PendingRecoveryTest {
                     assertEquals(
                             ids == null ? null : new RecoveryMargins(ids, keyspaceIds, seconds),
                             pending == null ? null : RecoveryMargins.decode(pending.value()));
-                    assertEquals(ids == null ? 5 : 6, machine.revision());
+                    assertEquals(ids == null ? 6 : 7, machine.revision());
                 });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void warnsOfASnapshotWithoutStores(boolean stores) throws IOException {
+        other = stores ? other : Bytes.utf8("/other");
+        Tool.Result result = restore(1, 1_000, 5, null);
+        assertEquals(0, result.code(), result.err());
+        assertEquals(!stores, result.err().contains("the snapshot has no stores"), result.err());
     }
 
     @ParameterizedTest

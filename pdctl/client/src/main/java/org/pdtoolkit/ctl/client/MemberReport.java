@@ -72,7 +72,10 @@ public record MemberReport(
      */
     public boolean blank() {
         MemberIdentity.History history = identity.history();
-        if (!history.id().isEmpty() || history.isRecovery() || status.namesLeader()) {
+        // A joining member may know the leader before it has received any data.
+        boolean led =
+                status.namesLeader() && (status.appliedIndex() > 0 || history.origin().isEmpty());
+        if (!history.id().isEmpty() || history.isRecovery() || led) {
             return false;
         }
         return history.origin().equals("bootstrap")

@@ -45,6 +45,11 @@ record MemberSteps(Cluster cluster, List<Unit> outdated, Plan plan) {
                             + " have lost their data: repair nothing, start every member whose"
                             + " disk survives, and run recover again, or else with --backup.");
         }
+        if (cluster.service() == Observations.Service.EMPTY && cluster.history().isRecovery()) {
+            plan.warn(
+                    "The recovered data has no stores. If the cluster had any, stop the members and"
+                            + " restore a backup that has them.");
+        }
         if (rejoin.isEmpty() && cluster.voters().size() < 3) {
             plan.warn(
                     "With fewer than three voters, PD tolerates no failure. For the"

@@ -20,6 +20,8 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.MemberReport;
 import org.pdtoolkit.ctl.client.MemberReport.Listed;
+import org.pdtoolkit.ctl.client.MemberStates.Role;
+import org.pdtoolkit.ctl.client.MemberStates.Status;
 import org.pdtoolkit.ctl.client.NoResponse.Evidence;
 import org.pdtoolkit.ctl.command.recover.Observations.Observed;
 import org.pdtoolkit.ctl.command.recover.Outage.Data;
@@ -177,6 +179,48 @@ class VerdictTest {
         assertEquals("Promote3", changes(plan, Plan.State.OTHERWISE), plan.raw());
         assertTrue(plan.raw().contains("pdctl member promote pd3\n"), plan.raw());
         assertEquals(Plan.Situation.HEALTHY, plan(seen, RecoverOptions.NONE).situation());
+    }
+
+    /** Such a member keeps naming the leader, because a member without a vote never times out. */
+    @ParameterizedTest
+    @CsvSource({"DOWN BLANK", "DOWN BLANK BLANK"})
+    void aJoiningMemberThatOnlyKnowsTheLeaderHasNoData(String hosts) {
+        Observations seen = Outage.parse(hosts).observe();
+        Status following = new Status(Role.FOLLOWER, "1", 3, 0, 0, List.of());
+        seen.members()
+                .replaceAll(
+                        one -> {
+                            MemberReport own = one.report();
+                            MemberReport report =
+                                    new MemberReport(
+                                            own.source(),
+                                            own.identity(),
+                                            following,
+                                            false,
+                                            List.of(),
+                                            null,
+                                            null);
+                            return new Observed(report, one.log(), one.service(), false);
+                        });
+
+        Plan plan = plan(seen, RecoverOptions.NONE);
+        assertEquals("Rerun", changes(plan, Plan.State.OTHERWISE), plan.raw());
+        assertFalse(plan.findings().contains(Plan.Finding.DECISION_NEEDED), plan.raw());
+    }
+
+    @Test
+    void warnsOfARestoredClusterWithoutStores() {
+        Observations seen = Outage.parse("RESTORED RESTORED RESTORED").observe();
+        assertFalse(plan(seen, RecoverOptions.NONE).raw().contains("has no stores"));
+        seen.members()
+                .replaceAll(
+                        one ->
+                                new Observed(
+                                        one.report(),
+                                        one.log(),
+                                        Observations.Service.EMPTY,
+                                        false));
+        assertTrue(plan(seen, RecoverOptions.NONE).raw().contains("has no stores"));
     }
 
     private static Observed withPd3AsLearner(Observed seen) {
