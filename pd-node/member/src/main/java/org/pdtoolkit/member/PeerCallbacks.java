@@ -152,6 +152,13 @@ final class PeerCallbacks implements PeerHandler {
     }
 
     @Override
+    public void onAdmitted(long peer, HistoryStamp theirs) {
+        if (isMember(peer)) {
+            state.peerStamp(peer, theirs);
+        }
+    }
+
+    @Override
     public void onForeignPeer(ForeignPeer peer) {
         foreign.onForeignPeer(peer);
         if (parts != null) {

@@ -1,14 +1,17 @@
 package org.pdtoolkit.member.group;
 
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import org.pdtoolkit.raft.Role;
 
 /**
  * The state of the Raft group that the node's threads share through volatile fields.
  *
- * <p>Each field has one writer, except the quorum deadline, which is written under this object's
- * lock. Reads of several fields are not atomic, so a decision based on several fields must be safe
- * for any mix of old and new values.
+ * <p>Each field has one writer, except the quorum deadline and the stamp, which are written under
+ * this object's lock. Reads of several fields are not atomic, so a decision based on several fields
+ * must be safe for any mix of old and new values.
  */
 public final class GroupState {
     /** The leader, role and term as of the last Ready. Written only by the consensus thread. */
@@ -30,6 +33,7 @@ public final class GroupState {
     private volatile long appliedIndex;
     private volatile long appliedTerm;
     private volatile HistoryStamp stamp = HistoryStamp.of(Lineage.NONE, 0);
+    private final Map<Long, HistoryStamp> peerStamps = new ConcurrentHashMap<>();
 
     /** When the current leader became known, or {@link Long#MIN_VALUE} before the first leader. */
     private volatile long leaderSinceNanos = Long.MIN_VALUE;
@@ -158,9 +162,21 @@ public final class GroupState {
         return stamp;
     }
 
-    /** Publishes the history. Called at the start, and then only on the apply thread. */
-    public void stamp(HistoryStamp now) {
-        stamp = now;
+    /** Changes the history atomically. The consensus thread changes only its proposal. */
+    public synchronized void updateStamp(UnaryOperator<HistoryStamp> change) {
+        HistoryStamp changed = change.apply(stamp);
+        if (!changed.equals(stamp)) {
+            stamp = changed;
+        }
+    }
+
+    /** Returns the history that a peer has announced last, or {@code null}. */
+    public HistoryStamp peerStamp(long peer) {
+        return peerStamps.get(peer);
+    }
+
+    public void peerStamp(long peer, HistoryStamp announced) {
+        peerStamps.put(peer, announced);
     }
 
     public long appliedIndex() {

@@ -38,6 +38,18 @@ public record HistoryStamp(
         return !lineage.hasBegun() && lineage.origin() == Origin.BOOTSTRAP;
     }
 
+    /** Returns this stamp with the history that the log proposes, unless one has begun. */
+    public HistoryStamp withProposal(Lineage proposed) {
+        return isPending()
+                ? new HistoryStamp(lineage, pdClusterId, joining, proposed.id(), proposed.term())
+                : this;
+    }
+
+    /** Returns whether the logs of the two members begin different histories. Symmetric. */
+    public boolean hasOtherProposal(HistoryStamp other) {
+        return proposedTerm != 0 && other.proposedTerm != 0 && proposedId != other.proposedId;
+    }
+
     /** Returns whether the two members may exchange Raft messages. Symmetric. */
     public boolean accepts(HistoryStamp other) {
         Lineage theirs = other.lineage;
@@ -52,10 +64,7 @@ public record HistoryStamp(
         }
         // A term has one leader, which proposes one id. Raft would take two logs with different
         // ids in the same term for equal.
-        boolean rivals =
-                proposedTerm != 0
-                        && proposedTerm == other.proposedTerm
-                        && proposedId != other.proposedId;
+        boolean rivals = hasOtherProposal(other) && proposedTerm == other.proposedTerm;
         return (isPending() || other.isPending())
                 && lineage.origin() == theirs.origin()
                 && lineage.source() == theirs.source()

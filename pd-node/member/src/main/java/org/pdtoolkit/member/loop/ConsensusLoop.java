@@ -76,6 +76,7 @@ public final class ConsensusLoop implements Worker {
     private final ProposalQueue proposals;
     private final ForwardedProposals forwarded;
     private final ReadRounds reads;
+    private final HistoryProposal history;
 
     private final Map<Long, Long> lastActive = new HashMap<>();
     private final Set<CompletableFuture<Void>> transfers = ConcurrentHashMap.newKeySet();
@@ -134,6 +135,7 @@ public final class ConsensusLoop implements Worker {
         this.proposals = new ProposalQueue(raft, rules, MAILBOX_MAX, state, apply);
         this.forwarded = new ForwardedProposals(context, raft, proposals, FORWARDED_MAX);
         this.reads = new ReadRounds(context, raft);
+        this.history = new HistoryProposal(state, log);
         this.fence =
                 new FenceHeartbeats(
                         context, raft.id(), state, transport, promise, () -> onElection.run());
@@ -367,6 +369,9 @@ public final class ConsensusLoop implements Worker {
             context.onFatal().accept(new LostDataException(message.commit(), raft.lastIndex()));
             return;
         }
+        if (message.type() == MessageType.APP && isFromRival(message)) {
+            return;
+        }
         if (!promise.admits(message, context.now())) {
             pollFailover();
             return;
@@ -390,6 +395,14 @@ public final class ConsensusLoop implements Worker {
         if (VoterPromise.fromLeader(message, raft.leader(), raft.term())) {
             promise.follow(raft.leader(), raft.term(), context.now());
         }
+    }
+
+    private boolean isFromRival(Message append) {
+        if (state.stamp().isPending()) {
+            // The check reads the log, which must have the entries of the earlier messages.
+            handleAll();
+        }
+        return history.conflictsWith(append, raft.committed());
     }
 
     private void stepNow(Message message) {
@@ -473,6 +486,10 @@ public final class ConsensusLoop implements Worker {
             leaving = true;
             closeFence();
         }
+        if (!ready.snapshot().isEmpty()) {
+            history.clear();
+        }
+        history.onAppend(ready.entries());
         List<Message> late = sendEarly(ready);
         if (!ready.snapshot().isEmpty()) {
             installing = true;

@@ -41,7 +41,8 @@ public final class HistoryReader {
      */
     private boolean oldRelease;
 
-    private Lineage proposed = Lineage.NONE;
+    /** Whether the log has an uncommitted {@link HistoryEntry}. */
+    private boolean proposed;
 
     /** The index of the last entry that {@link #follow} took the history from. */
     private long decidedIndex;
@@ -110,11 +111,11 @@ public final class HistoryReader {
         }
         if (begun.isPresent()) {
             if (index > committed) {
-                proposed = proposed.hasBegun() ? proposed : begun.get();
+                proposed = true;
             } else if (accept(begun.get())) {
                 decidedIndex = index;
             }
-        } else if (!record.hasBegun() && !proposed.hasBegun()) {
+        } else if (!record.hasBegun() && !proposed) {
             if (!oldRelease && envelope.kind() == Envelope.Kind.PUBLISH) {
                 oldRelease = true;
                 decidedIndex = index;
@@ -182,7 +183,7 @@ public final class HistoryReader {
                 lineage,
                 pdClusterId,
                 before.joining() && lineage.origin() == Origin.BOOTSTRAP,
-                proposed.hasBegun() ? proposed.id() : before.proposedId(),
-                proposed.hasBegun() ? proposed.term() : before.proposedTerm());
+                before.proposedId(),
+                before.proposedTerm());
     }
 }

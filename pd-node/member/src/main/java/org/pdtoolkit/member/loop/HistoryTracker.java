@@ -82,7 +82,7 @@ public final class HistoryTracker {
             }
         }
         boolean joining = decision.kind() != StartDecision.Kind.FOUND && log.lastIndex() == 0;
-        state.stamp(reader.stamp(new HistoryStamp(Lineage.NONE, 0, joining, 0, 0)));
+        state.updateStamp(none -> reader.stamp(new HistoryStamp(Lineage.NONE, 0, joining, 0, 0)));
     }
 
     /**
@@ -141,11 +141,8 @@ public final class HistoryTracker {
             return;
         }
         HistoryReader reader = reader();
-        HistoryStamp stamp = reader.stamp(state.stamp());
         recorded = reader.isRecorded();
-        if (!stamp.equals(state.stamp())) {
-            state.stamp(stamp);
-        }
+        state.updateStamp(reader::stamp);
     }
 
     private HistoryReader reader() {

@@ -93,6 +93,7 @@ public final class Handshake {
     public static boolean admit(
             PeerHandler handler, long from, List<String> urls, HistoryStamp theirs) {
         if (handler.stamp().accepts(theirs)) {
+            handler.onAdmitted(from, theirs);
             return true;
         }
         handler.onForeignPeer(new ForeignPeer(from, urls, theirs, Refusal.WRONG_DATA, false));

@@ -79,6 +79,9 @@ public interface PeerHandler {
     /** Returns this member's history. The instance changes only when its value does. */
     HistoryStamp stamp();
 
+    /** Reports the history of a peer, before the messages that it has sent with that history. */
+    default void onAdmitted(long peer, HistoryStamp theirs) {}
+
     /** Reports a connection that was refused by either side, except for a removal. */
     void onForeignPeer(ForeignPeer peer);
 

@@ -187,7 +187,7 @@ final class PeerLink {
         return true;
     }
 
-    /** Sends this member's history again if it has begun since the connection was opened. */
+    /** Sends this member's history again if it has changed since the connection was opened. */
     private void announceChange(Channel channel) {
         HistoryStamp sent = announced;
         if (sent != null && !sent.equals(handler.stamp())) {

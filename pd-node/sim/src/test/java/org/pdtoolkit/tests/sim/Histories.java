@@ -266,6 +266,10 @@ final class Histories implements MemberObserver {
                     copy.source == null || copy.source.hasSameData(lineage.source),
                     () -> mixed(node, "appends entries for other data than its backup"));
             copy.lineage = lineage;
+            if (copy.source != null && !lineage.established) {
+                // An earlier restore of the same data that has written nothing equals this one.
+                lineage.recovery = Math.max(lineage.recovery, copy.recovery);
+            }
         }
     }
 

@@ -230,6 +230,14 @@ class OperatorSimulationTest {
 
     @Test
     @Tag("slow")
+    void twoRestoresOfOneBackupDoNotMixTheirFirstEntries() {
+        SeedRunner rivals = new SeedRunner(OperatorSimulationTest.class, RivalRestores::new);
+        rivals.runAll(1, 2 * FEW_SEEDS);
+        rivals.requireReached(List.of("incident.rival restores"), FEW_SEEDS);
+    }
+
+    @Test
+    @Tag("slow")
     void aSeedIsDeterministic() {
         for (long seed = 1; seed <= 3; seed++) {
             assertEquals(runner.run(seed), runner.run(seed), "seed " + seed);

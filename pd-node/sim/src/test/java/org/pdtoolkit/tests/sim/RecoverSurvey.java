@@ -26,6 +26,7 @@ import org.pdtoolkit.member.StoredGroup;
 import org.pdtoolkit.member.disk.RaftLog;
 import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.member.group.HistoryFormat;
+import org.pdtoolkit.member.peer.ForeignPeer;
 import org.pdtoolkit.storage.LogStore;
 import org.pdtoolkit.storage.OrderedStore;
 import org.pdtoolkit.storage.Storage;
@@ -66,7 +67,7 @@ final class RecoverSurvey {
                         id(node.handler.stamp().pdClusterId()),
                         history(group.history()),
                         node.handler.ownUrls(),
-                        List.of());
+                        runtime.foreignPeers().stream().map(RecoverSurvey::refused).toList());
         long applied = runtime.appliedIndex();
         MemberStates.Status status =
                 new MemberStates.Status(
@@ -87,6 +88,14 @@ final class RecoverSurvey {
                 new Observations.Log(last.term(), last.index(), applied),
                 service,
                 false);
+    }
+
+    private static MemberIdentity.RefusedPeer refused(ForeignPeer peer) {
+        return new MemberIdentity.RefusedPeer(
+                id(peer.id()),
+                peer.urls(),
+                id(peer.stamp().lineage().id()),
+                peer.reason().describe());
     }
 
     private static Role role(Consensus group) {
