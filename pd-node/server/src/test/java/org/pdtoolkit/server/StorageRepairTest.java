@@ -43,6 +43,7 @@ import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
 import org.pdtoolkit.wire.etcdserverpb.Member;
 import org.pdtoolkit.wire.etcdserverpb.MemberAddRequest;
 import org.pdtoolkit.wire.etcdserverpb.MemberRemoveRequest;
+import org.pdtoolkit.wire.etcdserverpb.MemberUpdateRequest;
 
 /** Tests {@code pd-node storage repair} against real members. */
 @Tag("slow")
@@ -161,6 +162,27 @@ class StorageRepairTest {
                 assertEquals(damaged, files(aside));
                 cluster.assertRejoins("pd3", oldId, learner, "key");
             }
+        }
+    }
+
+    @Test
+    void namesTheWayToRepairAMemberThatWasDamagedWhileItMoved() throws IOException {
+        try (RepairCluster cluster = new RepairCluster(folder, "http", "")) {
+            cluster.put("key");
+            Member old = cluster.member("pd3");
+            cluster.stop("pd3");
+            damage(cluster.data("pd3"), "log");
+            String url = RepairCluster.url("http");
+            Path file = cluster.file("pd3");
+            Files.writeString(file, Files.readString(file).replace(old.getPeerURLs(0), url));
+
+            assertOutcome(
+                    2, "'pdctl member update pd3 --peer-urls " + url + "'", cluster.repair("pd3"));
+            MemberUpdateRequest update =
+                    MemberUpdateRequest.newBuilder().setID(old.getID()).addPeerURLs(url).build();
+            cluster.call("pd1", to -> ClusterGrpc.newBlockingStub(to).memberUpdate(update));
+            assertOutcome(0, "repaired", cluster.repair("pd3"));
+            cluster.assertRejoins("pd3", old.getID(), false, "key");
         }
     }
 

@@ -40,11 +40,26 @@ final class RepairRun implements StorageRepair.Cluster {
             if (output.contains("stays a learner")) {
                 hosts.note("repair.stays a learner", node);
             }
+            if (output.contains("pdctl member update " + node.name)) {
+                updateUrls();
+            }
         } catch (IOException | InterruptedException e) {
             throw new IllegalStateException("the repair of " + node.name + " failed", e);
         } finally {
             if (!node.disk().lostPower()) {
                 checkSetAside();
+            }
+        }
+    }
+
+    /** Runs the command that a refused repair prints for a member that has moved. */
+    private void updateUrls() {
+        hosts.note("operator.update URLs before a repair", node);
+        for (Member member : endpoint.handler.members()) {
+            if (member.name().equals(node.name)) {
+                change(
+                        "member update",
+                        to -> to.members().update(member.id(), Procedures.peerUrls(node)));
             }
         }
     }

@@ -182,7 +182,8 @@ final class MemberRepair {
                                 + " has the peer URLs "
                                 + member.peerUrls()
                                 + ", but the configuration has "
-                                + client.ownPeerUrls());
+                                + client.ownPeerUrls()
+                                + moveAdvice(member));
             }
             // A start with an empty directory derives the id of the initial member from the flags,
             // although an earlier repair has replaced that member.
@@ -198,6 +199,13 @@ final class MemberRepair {
         if (old.isEmpty() && hasDefaultPeerUrls() && data.earlierRepair().isEmpty()) {
             throw refusal("no member has the default peer URLs " + client.ownPeerUrls());
         }
+    }
+
+    private String moveAdvice(Member member) {
+        return member.name().equals(config.name())
+                ? " (if it has moved, first run 'pdctl member update %s --peer-urls %s')"
+                        .formatted(member.name(), String.join(",", client.ownPeerUrls()))
+                : "";
     }
 
     private boolean hasDefaultPeerUrls() {
