@@ -12,6 +12,8 @@ import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.RegionIndex;
 import org.pdtoolkit.schedule.rule.RegionLabels;
 import org.pdtoolkit.schedule.rule.RuleSet;
+import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreAssessment;
 import org.pdtoolkit.schedule.store.StoreLimits;
 import org.pdtoolkit.schedule.store.StoreTable;
 
@@ -72,6 +74,17 @@ public final class Cluster {
 
     public StoreTable stores() {
         return stores;
+    }
+
+    /** Returns what is known of a store now. */
+    public StoreAssessment assess(Store store) {
+        return store.assess(settings, now, unixMillis(), regions.onStore(store.id()).count());
+    }
+
+    /** Like {@link #assess(Store)}; a store without a record is unregistered. */
+    public StoreAssessment assess(long storeId) {
+        Store store = stores.get(storeId);
+        return store == null ? StoreAssessment.unregistered(storeId) : assess(store);
     }
 
     /** Returns the rate limits of the stores. */

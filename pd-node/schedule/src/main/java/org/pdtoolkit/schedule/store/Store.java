@@ -1,6 +1,8 @@
 package org.pdtoolkit.schedule.store;
 
 import java.util.Objects;
+import org.pdtoolkit.schedule.option.Settings;
+import org.pdtoolkit.schedule.store.StoreAssessment.State;
 
 /**
  * The scheduling state of a store.
@@ -43,6 +45,10 @@ public final class Store {
     private long inheritedAt = NEVER;
 
     private boolean hasHeartbeatInTerm;
+
+    /** Whether the store has registered a new process, which has sent no heartbeat yet. */
+    private boolean restarted;
+
     private long lastRegionHeartbeat = NEVER;
 
     /** When PD last sent a command that adds a peer to this store, or {@link #NEVER}. */
@@ -77,6 +83,7 @@ public final class Store {
     }
 
     public void info(StoreInfo changed) {
+        restarted |= hasHeartbeatInTerm && changed.startSeconds() > info.startSeconds();
         info = changed;
     }
 
@@ -103,6 +110,7 @@ public final class Store {
         stats = reported;
         lastHeartbeat = now;
         hasHeartbeatInTerm = true;
+        restarted = false;
         availableBytes.add(reported.availableBytes());
         availableRange.add(reported.availableBytes());
     }
@@ -191,6 +199,38 @@ public final class Store {
 
     private static long millisSince(long time, long now) {
         return time == NEVER ? Long.MAX_VALUE : now - time;
+    }
+
+    /**
+     * Assesses the store.
+     *
+     * @param cachedRegions the store's peers in the region cache
+     */
+    public StoreAssessment assess(Settings settings, long now, long unixMillis, int cachedRegions) {
+        StoreAssessment.Builder facts =
+                StoreAssessment.builder(info, settings)
+                        .silentMillis(silentMillis(now))
+                        .heartbeatAgeMillis(heartbeatAgeMillis(now))
+                        .heard(hasHeartbeatInTerm)
+                        // The store's own count matters while the region cache is incomplete.
+                        .space(
+                                stats.capacityBytes(),
+                                stats.availableBytes(),
+                                Math.max(cachedRegions, stats.regionCount()))
+                        .busy(
+                                stats.busy(),
+                                info.startSeconds() == 0
+                                        ? Long.MAX_VALUE
+                                        : unixMillis - info.startSeconds() * 1_000)
+                        .slowScore(stats.slowScore())
+                        .state(State.SLOW, evictedByTrend)
+                        .state(State.CATCHING_UP, restarted)
+                        .state(State.STOPPING, stats.stopping())
+                        .state(State.EVICTED, evicted() || leaderInPaused());
+        if (maintenance != null) {
+            facts.maintenance(maintenance.expiresMillis() - unixMillis);
+        }
+        return facts.build();
     }
 
     /** Records that PD has sent a command that adds a peer to this store. */
