@@ -78,7 +78,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
-          <!-- Shares the Loopback test helper with the server tests. -->
+          <!-- Shares org.pdtoolkit.tests.support and other test helpers with the modules above. -->
           <execution>
             <goals>
               <goal>test-jar</goal>

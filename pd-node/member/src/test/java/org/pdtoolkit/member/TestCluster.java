@@ -4,11 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import java.io.IOException;
 import java.net.BindException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,7 +29,6 @@ import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.kv.group.MemberChanges;
 import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.member.group.ReconfigurationRules;
-import org.pdtoolkit.member.peer.Loopback;
 import org.pdtoolkit.member.start.ColdStart;
 import org.pdtoolkit.member.start.CompactionPolicy;
 import org.pdtoolkit.member.start.InitialCluster;
@@ -40,6 +36,7 @@ import org.pdtoolkit.member.start.NodeOptions;
 import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.member.start.RuntimeOptions;
 import org.pdtoolkit.member.start.StoreBounds;
+import org.pdtoolkit.tests.support.Ports;
 
 /** Runs members in this JVM with real loopback sockets, files and threads. */
 final class TestCluster implements AutoCloseable {
@@ -53,7 +50,6 @@ final class TestCluster implements AutoCloseable {
     private static final long CORRUPT_CHECK_MILLIS = 600_000;
 
     private static final int PATIENCE_SECONDS = 20;
-    private static final int PORT_TRIES = 50;
 
     private final Path directory;
     private final RuntimeOptions numbers;
@@ -91,7 +87,7 @@ final class TestCluster implements AutoCloseable {
 
     /** Reserves an address for a member that may start later, and returns its peer URLs. */
     List<String> reserve(String name) {
-        InetSocketAddress address = freeAddress();
+        InetSocketAddress address = Ports.address();
         addresses.put(name, address);
         urls.put(name, List.of("http://127.0.0.1:" + address.getPort()));
         return urls.get(name);
@@ -113,21 +109,6 @@ final class TestCluster implements AutoCloseable {
     /** Sets the limits on membership changes, effective from each member's next start. */
     void reconfiguration(ReconfigurationRules rules) {
         reconfiguration = rules;
-    }
-
-    private InetSocketAddress freeAddress() {
-        for (int i = 0; i < PORT_TRIES; i++) {
-            InetSocketAddress candidate = Loopback.candidate();
-            try (ServerSocket probe =
-                    new ServerSocket(candidate.getPort(), 1, InetAddress.getLoopbackAddress())) {
-                if (probe.isBound() && !addresses.containsValue(candidate)) {
-                    return candidate;
-                }
-            } catch (IOException taken) {
-                continue;
-            }
-        }
-        return fail("no free port");
     }
 
     static TestCluster started(Path directory) throws Exception {

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.net.support.RawHttp;
 import org.pdtoolkit.server.observe.Logging;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.Version;
 
 /** Sends the requests behind TiDB's {@code cluster_*} tables to a real node. */
@@ -26,7 +27,7 @@ class ClusterTablesTest {
     void reportsTheAnnouncedVersionAndDescribesTheHost() throws IOException {
         try (GuardedNode node = new GuardedNode(directory, "--announced-version=v8.5.77")) {
             for (String path : List.of("version", "status", "members")) {
-                GuardedNode.await(() -> get(node, path).contains("version\""));
+                Await.until("a version in " + path, () -> get(node, path).contains("version\""));
                 assertAnnounced(get(node, path));
             }
             assertAnnounced(RawHttp.get(node.address(), "/metrics").body());

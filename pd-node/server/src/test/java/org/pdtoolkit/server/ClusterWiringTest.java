@@ -1,7 +1,6 @@
 package org.pdtoolkit.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -17,9 +16,8 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -27,11 +25,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.pdtoolkit.config.ConfigLoader;
-import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.config.NodeConfig;
-import org.pdtoolkit.member.peer.Loopback;
 import org.pdtoolkit.net.support.RawHttp;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.wire.metapb.Peer;
 import org.pdtoolkit.wire.metapb.Region;
 import org.pdtoolkit.wire.metapb.RegionEpoch;
@@ -52,7 +49,7 @@ import org.pdtoolkit.wire.pdpb.RequestHeader;
  */
 @Timeout(120)
 class ClusterWiringTest {
-    private static final long PAUSE_NANOS = 5_000_000;
+
     private static final Region FIRST = region(2, "", "m", 3);
     private static final Region SECOND = region(4, "m", "", 3);
 
@@ -76,21 +73,18 @@ class ClusterWiringTest {
         List<String> peers = new ArrayList<>();
         List<String> clients = new ArrayList<>();
         for (int i = 1; i <= members; i++) {
-            clients.add("http://127.0.0.1:" + Loopback.candidate().getPort());
-            peers.add("pd" + i + "=http://127.0.0.1:" + Loopback.candidate().getPort());
+            clients.add("http://127.0.0.1:" + Ports.free(1));
+            peers.add("pd" + i + "=http://127.0.0.1:" + Ports.free(1));
         }
         for (int i = 1; i <= members; i++) {
-            LoadResult loaded =
-                    ConfigLoader.load(
-                            new String[] {
-                                "--name=pd" + i,
-                                "--data-dir=" + directory.resolve("pd" + i),
-                                "--client-urls=" + clients.get(i - 1),
-                                "--peer-urls=" + peers.get(i - 1).substring(4),
-                                "--initial-cluster=" + String.join(",", peers)
-                            },
-                            Map.of());
-            configs.add(assertInstanceOf(LoadResult.Start.class, loaded).config());
+            configs.add(
+                    TestNodes.load(
+                            List.of(
+                                    "--name=pd" + i,
+                                    "--data-dir=" + directory.resolve("pd" + i),
+                                    "--client-urls=" + clients.get(i - 1),
+                                    "--peer-urls=" + peers.get(i - 1).substring(4),
+                                    "--initial-cluster=" + String.join(",", peers))));
         }
         configs.forEach(this::open);
     }
@@ -112,23 +106,24 @@ class ClusterWiringTest {
 
     /** Retries the call on all nodes until one returns a result. */
     private <T> T await(Function<PDGrpc.PDBlockingStub, T> question) {
-        while (!Thread.interrupted()) {
-            for (ManagedChannel channel : channels) {
-                try {
-                    T answer =
-                            question.apply(
-                                    PDGrpc.newBlockingStub(channel)
-                                            .withDeadlineAfter(1, TimeUnit.SECONDS));
-                    if (answer != null) {
-                        return answer;
-                    }
-                } catch (StatusRuntimeException e) {
-                    // Try the next node: this one is not the leader, or is not ready yet.
+        return Await.value("a result from any node", () -> askAll(question), Objects::nonNull);
+    }
+
+    private <T> T askAll(Function<PDGrpc.PDBlockingStub, T> question) {
+        for (ManagedChannel channel : channels) {
+            try {
+                T answer =
+                        question.apply(
+                                PDGrpc.newBlockingStub(channel)
+                                        .withDeadlineAfter(Await.SECONDS, TimeUnit.SECONDS));
+                if (answer != null) {
+                    return answer;
                 }
+            } catch (StatusRuntimeException e) {
+                // Try the next node: this one is not the leader, or is not ready yet.
             }
-            LockSupport.parkNanos(PAUSE_NANOS);
         }
-        throw new AssertionError("no answer in time");
+        return null;
     }
 
     private RequestHeader header() {

@@ -12,15 +12,15 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.config.LoadResult;
-import org.pdtoolkit.member.peer.Loopback;
 import org.pdtoolkit.net.support.RawHttp;
 import org.pdtoolkit.server.settings.FileSettings;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.wire.metapb.Cluster;
 import org.pdtoolkit.wire.metapb.Peer;
 import org.pdtoolkit.wire.metapb.Region;
@@ -38,7 +38,7 @@ import org.pdtoolkit.wire.pdpb.RequestHeader;
  */
 @Timeout(120)
 class ConfigurationFileTest {
-    private static final long PAUSE_NANOS = 5_000_000;
+
     private static final String FILE =
             """
             enable-grpc-gateway = false
@@ -56,8 +56,8 @@ class ConfigurationFileTest {
 
     @TempDir private Path directory;
 
-    private final InetSocketAddress client = Loopback.candidate();
-    private final InetSocketAddress peer = Loopback.candidate();
+    private final InetSocketAddress client = Ports.address();
+    private final InetSocketAddress peer = Ports.address();
     private final ManagedChannel channel =
             NettyChannelBuilder.forAddress(client).usePlaintext().build();
     private PdNode node;
@@ -82,11 +82,8 @@ class ConfigurationFileTest {
 
     /** Waits for status 200 and checks the body, ignoring whitespace. */
     private void assertShows(String target, String expected) throws IOException {
-        RawHttp.Response response = RawHttp.get(client, target);
-        while (response.status() != 200 && !Thread.interrupted()) {
-            LockSupport.parkNanos(PAUSE_NANOS);
-            response = RawHttp.get(client, target);
-        }
+        RawHttp.Response response =
+                Await.value(target, () -> RawHttp.get(client, target), r -> r.status() == 200);
         assertTrue(response.body().replaceAll("\\s", "").contains(expected), response.body());
     }
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tools.storage.Tool;
 import org.pdtoolkit.wire.JsonTree;
 
@@ -48,7 +49,7 @@ class HistoryDataTest {
 
     /** Returns the starts, once the node has opened its history. */
     private static List<Object> awaitStarts(SingleNode node) {
-        RepairCluster.await(() -> !starts(node).isEmpty());
+        Await.until("a recorded start", () -> !starts(node).isEmpty());
         return starts(node);
     }
 

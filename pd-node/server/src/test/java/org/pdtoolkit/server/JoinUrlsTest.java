@@ -30,8 +30,8 @@ import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.member.NodeRuntime;
-import org.pdtoolkit.member.peer.Loopback;
 import org.pdtoolkit.member.start.NodeStartException;
+import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.tools.certs.CertsCommand;
 import org.pdtoolkit.tools.storage.Tool;
 
@@ -71,8 +71,7 @@ class JoinUrlsTest {
     }
 
     private String address(String name) {
-        return addresses.computeIfAbsent(
-                name, unused -> "127.0.0.1:" + Loopback.candidate().getPort());
+        return addresses.computeIfAbsent(name, unused -> "127.0.0.1:" + Ports.free(1));
     }
 
     private void start(String name, String... more) {

@@ -16,10 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.config.ConfigLoader;
 import org.pdtoolkit.config.LoadResult;
-import org.pdtoolkit.member.peer.Loopback;
 import org.pdtoolkit.net.observe.MetricRegistry.Description;
 import org.pdtoolkit.net.support.Certificates;
 import org.pdtoolkit.net.tls.TlsFiles;
+import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.wire.etcdserverpb.MaintenanceGrpc;
 import org.pdtoolkit.wire.etcdserverpb.StatusRequest;
 
@@ -63,11 +63,11 @@ class MetricsPageTest {
     /** Starts a member with a TLS port and calls it once, because both register more families. */
     private List<Description> families() throws Exception {
         TlsFiles tls = Certificates.issue().files(directory, true);
-        InetSocketAddress client = Loopback.candidate();
+        InetSocketAddress client = Ports.address();
         String[] args = {
             "--data-dir=" + directory.resolve("data"),
             "--client-urls=http://127.0.0.1:" + client.getPort(),
-            "--peer-urls=https://127.0.0.1:" + Loopback.candidate().getPort(),
+            "--peer-urls=https://127.0.0.1:" + Ports.free(1),
             "--cert=" + tls.certificate(),
             "--key=" + tls.key()
         };

@@ -33,11 +33,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.config.ConfigLoader;
 import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.config.NodeConfig;
-import org.pdtoolkit.member.peer.Loopback;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.net.support.RawHttp;
 import org.pdtoolkit.pdapi.access.OpenApi;
 import org.pdtoolkit.placement.PdLeadership;
+import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.RangeRequest;
 
@@ -50,8 +50,8 @@ class PdNodeTest {
     @TempDir private Path directory;
 
     private NodeConfig config() {
-        String client = url(Loopback.candidate());
-        String peer = url(Loopback.candidate());
+        String client = url(Ports.address());
+        String peer = url(Ports.address());
         LoadResult loaded =
                 ConfigLoader.load(
                         new String[] {
@@ -76,8 +76,8 @@ class PdNodeTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void httpMayHaveUrlsOfItsOwn(boolean etcdOnly) throws Exception {
-        String client = url(Loopback.candidate());
-        String http = url(Loopback.candidate());
+        String client = url(Ports.address());
+        String http = url(Ports.address());
         LoadResult loaded =
                 ConfigLoader.load(
                         new String[] {
@@ -85,7 +85,7 @@ class PdNodeTest {
                             "--data-dir=" + directory.resolve("data"),
                             "--client-urls=" + client,
                             "--listen-client-http-urls=" + http,
-                            "--peer-urls=" + url(Loopback.candidate()),
+                            "--peer-urls=" + url(Ports.address()),
                             "--etcd-only=" + etcdOnly
                         },
                         Map.of());

@@ -59,7 +59,7 @@ class QuotaTest {
                         "PATCH " + KEYSPACES + "/k" + k + "/config", "{\"config\":{\"a\":null}}");
             }
             compact(node);
-            GuardedNode.await(() -> node.call("POST " + KEYSPACES, keyspace(99)).ok());
+            TestNodes.awaitOk(node.client(), "POST " + KEYSPACES, keyspace(99));
         }
     }
 

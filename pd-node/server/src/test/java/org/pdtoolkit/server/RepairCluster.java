@@ -1,14 +1,13 @@
 package org.pdtoolkit.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.pdtoolkit.server.TestNodes.url;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,19 +17,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.pdtoolkit.config.ConfigLoader;
-import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.config.TlsSettings;
-import org.pdtoolkit.member.peer.Loopback;
 import org.pdtoolkit.member.start.RepairState;
 import org.pdtoolkit.net.grpc.MemberChannels;
 import org.pdtoolkit.net.support.TransientErrors;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tools.storage.Tool;
 import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
@@ -39,7 +33,10 @@ import org.pdtoolkit.wire.etcdserverpb.MemberListRequest;
 import org.pdtoolkit.wire.etcdserverpb.PutRequest;
 import org.pdtoolkit.wire.etcdserverpb.RangeRequest;
 
-/** Three complete nodes in this process, each started from its own configuration file. */
+/**
+ * Three complete nodes in this process, each started from its own configuration file. The tests
+ * stop leaders, so the election timeout is the default, and every call waits for a leader.
+ */
 final class RepairCluster implements AutoCloseable {
     static final List<String> NAMES = List.of("pd1", "pd2", "pd3");
 
@@ -69,19 +66,15 @@ final class RepairCluster implements AutoCloseable {
                     initial-cluster = "%s"
                     etcd-only = true
                     strict-reconfig-check = false
-                    tick-interval = "50ms"
-                    election-interval = "500ms"
                     %s
                     """
                             .formatted(
                                     name, data(name), url(scheme), peers.get(name), initial, more));
         }
         NAMES.forEach(this::start);
-        await(() -> members().stream().noneMatch(member -> member.getClientURLsCount() == 0));
-    }
-
-    static String url(String scheme) {
-        return scheme + "://127.0.0.1:" + Loopback.candidate().getPort();
+        Await.until(
+                "the client URLs of all members",
+                () -> members().stream().noneMatch(member -> member.getClientURLsCount() == 0));
     }
 
     Path file(String name) {
@@ -93,8 +86,7 @@ final class RepairCluster implements AutoCloseable {
     }
 
     NodeConfig config(String name) {
-        LoadResult loaded = ConfigLoader.load(new String[] {"--config=" + file(name)}, Map.of());
-        return assertInstanceOf(LoadResult.Start.class, loaded, loaded::toString).config();
+        return TestNodes.load(List.of("--config=" + file(name)));
     }
 
     void start(String name) {
@@ -111,35 +103,21 @@ final class RepairCluster implements AutoCloseable {
         return Tool.run(words.toArray());
     }
 
-    /** Calls a node, and retries after {@link TransientErrors} until the test times out. */
+    /** Calls a node, and retries after {@link TransientErrors} . */
     <T> T call(String name, Function<Channel, T> call) {
         NodeConfig config = config(name);
-        while (true) {
-            try (MemberChannels channels = new MemberChannels(TlsSettings.toClientPorts(config))) {
-                return call.apply(
-                        ClientInterceptors.intercept(
-                                channels.to(config.clientUrls().get(0).toString()),
-                                MetadataUtils.newAttachHeadersInterceptor(headers)));
-            } catch (StatusRuntimeException e) {
-                if (!TransientErrors.matches(e.toString())) {
-                    throw e;
-                }
-                pause(e);
-            }
-        }
-    }
-
-    static void await(BooleanSupplier condition) {
-        while (!condition.getAsBoolean()) {
-            pause(null);
-        }
-    }
-
-    private static void pause(Throwable lastFailure) {
-        if (Thread.currentThread().isInterrupted()) {
-            throw new AssertionError("timed out", lastFailure);
-        }
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
+        return Await.success(
+                "a response of " + name,
+                () -> {
+                    try (MemberChannels channels =
+                            new MemberChannels(TlsSettings.toClientPorts(config))) {
+                        return call.apply(
+                                ClientInterceptors.intercept(
+                                        channels.to(config.clientUrls().get(0).toString()),
+                                        MetadataUtils.newAttachHeadersInterceptor(headers)));
+                    }
+                },
+                e -> TransientErrors.matches(e.toString()));
     }
 
     List<Member> members() {
@@ -164,7 +142,9 @@ final class RepairCluster implements AutoCloseable {
     /** Starts a repaired node, and checks that it gets the key and the role under a new id. */
     void assertRejoins(String name, long oldId, boolean learner, String key) {
         start(name);
-        await(() -> !Files.exists(data(name).resolve(RepairState.FILE)));
+        Await.until(
+                "the end of the repair of " + name,
+                () -> !Files.exists(data(name).resolve(RepairState.FILE)));
         assertEquals(NAMES, members().stream().map(Member::getName).sorted().toList());
         assertEquals(learner, member(name).getIsLearner());
         assertNotEquals(oldId, member(name).getID());

@@ -1,8 +1,6 @@
 package org.pdtoolkit.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.pdtoolkit.server.GuardedNode.await;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -19,13 +17,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import org.pdtoolkit.config.ConfigLoader;
-import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.config.NodeConfig;
-import org.pdtoolkit.member.peer.Loopback;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.server.ApiClient.Response;
 import org.pdtoolkit.server.proxy.ProxyNode;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.tools.certs.CertsCommand;
 
 /**
@@ -59,13 +56,8 @@ final class RoleCluster implements AutoCloseable {
         }
         String peers = "--initial-cluster=pd1=" + url("pd1-peer") + ",pd2=" + url("pd2-peer");
         List.of("pd1", "pd2").forEach(name -> startMember(name, List.of(peers)));
-        ApiClient first = withCertificate("pd1", "admin");
-        await(() -> first.call("pdpb.PD/GetMembers", "").text().contains(" leader {"));
-        clusterId = first.call("pdpb.PD/GetMembers", "").field("cluster_id");
-        eventually(
-                "pdpb.PD/Bootstrap",
-                "store { id: 1 address: 'mock://1' version: '8.5.0' }"
-                        + " region { id: 100 peers { id: 101 store_id: 1 } }");
+        clusterId = TestNodes.awaitClusterId(withCertificate("pd1", "admin"));
+        eventually("pdpb.PD/Bootstrap", TestNodes.BOOTSTRAP);
         eventually("pdpb.PD/GetStore", "store_id: 1");
         eventually("POST /pd/api/v1/config", "{\"keyspace.wait-region-split\":false}");
         for (String user : List.of("stranger", "reader", "store", "operator", "admin")) {
@@ -80,7 +72,7 @@ final class RoleCluster implements AutoCloseable {
         // Without certificates, a proxy has no role, so it reads the members from a peer port.
         String source = tls ? "--endpoints=" + url("pd1") : peers;
         proxy = ProxyLauncher.start(config("proxy", List.of("--proxy=on", source)));
-        await(() -> withCertificate("proxy", "admin").call("GET /pd/api/v1/ping", "").ok());
+        TestNodes.awaitOk(withCertificate("proxy", "admin"), "GET /pd/api/v1/ping", "");
     }
 
     static void issueCertificates(Path directory) {
@@ -160,22 +152,14 @@ final class RoleCluster implements AutoCloseable {
     }
 
     private NodeConfig config(String name, List<String> more) {
-        LoadResult loaded = ConfigLoader.load(args(name, more), Map.of());
-        return assertInstanceOf(LoadResult.Start.class, loaded, loaded.toString()).config();
+        return TestNodes.load(List.of(args(name, more)));
     }
 
     private String[] args(String name, List<String> more) {
-        List<String> flags = new ArrayList<>(more);
-        flags.add("--name=" + name);
-        flags.add("--data-dir=" + directory.resolve(name));
-        flags.add("--client-urls=" + url(name));
-        flags.add("--peer-urls=" + url(name + "-peer"));
-        // Long timeouts keep the leader in place on a busy machine.
-        flags.add("--lease=20");
-        flags.add("--election-interval=5s");
+        List<String> flags =
+                TestNodes.flags(
+                        name, directory.resolve(name), url(name), url(name + "-peer"), more);
         flags.add("--leader-priority-check-interval=1h");
-        flags.add("--bcrypt-cost=4");
-        flags.add("--warm-up=false");
         flags.add("--log-file=" + logFile(name));
         if (tls) {
             flags.addAll(tlsFlags(directory, name));
@@ -210,7 +194,7 @@ final class RoleCluster implements AutoCloseable {
     }
 
     private int port(String node) {
-        return ports.computeIfAbsent(node, name -> Loopback.candidate().getPort());
+        return ports.computeIfAbsent(node, name -> Ports.free(1));
     }
 
     /** Returns a client with this certificate, or without credentials if there is no TLS. */
@@ -246,7 +230,8 @@ final class RoleCluster implements AutoCloseable {
     /** Waits until a member serves timestamps and the other knows that, and returns its name. */
     String leader() {
         List<String> found = new ArrayList<>();
-        await(
+        Await.until(
+                "a leader that all members know",
                 () -> {
                     for (String name : members.keySet()) {
                         if (admin(name).call("pdpb.PD/Tso", "count: 1").ok()
@@ -272,17 +257,7 @@ final class RoleCluster implements AutoCloseable {
 
     /** Sends a request to the leader as admin until it succeeds. */
     Response eventually(String endpoint, String request) {
-        List<Response> responses = new ArrayList<>();
-        try {
-            await(
-                    () -> {
-                        responses.add(0, admin(leader()).call(endpoint, request));
-                        return responses.get(0).ok();
-                    });
-        } catch (AssertionError timeout) {
-            throw new AssertionError(endpoint + ": " + responses.stream().findFirst(), timeout);
-        }
-        return responses.get(0);
+        return Await.value(endpoint, () -> admin(leader()).call(endpoint, request), Response::ok);
     }
 
     @Override

@@ -3,7 +3,6 @@ package org.pdtoolkit.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.pdtoolkit.server.GuardedNode.await;
 import static org.pdtoolkit.server.RoleCluster.PASSWORD;
 import static org.pdtoolkit.server.RoleCluster.basic;
 
@@ -38,6 +37,7 @@ import org.pdtoolkit.pdapi.access.EndpointTable;
 import org.pdtoolkit.server.ApiClient.Response;
 import org.pdtoolkit.server.GuardRows.Row;
 import org.pdtoolkit.server.observe.Logging;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.JsonTree;
 
 /** Tests how real members with mutual TLS identify callers, and what they audit. */
@@ -92,20 +92,17 @@ class RolesTest {
 
     /** Waits for an audit record that has all these fields, and returns the whole log. */
     private static String awaitRecord(Map<String, ?> fields) {
-        List<String> logs = new ArrayList<>();
-        await(
-                () -> {
-                    String log = cluster.eventually("GET /pd/api/v1/audit?limit=2000", "").text();
-                    logs.add(0, log);
-                    return ((List<?>) JsonTree.parse(Bytes.utf8(log.substring(4))))
-                            .stream()
-                                    .anyMatch(
-                                            record ->
-                                                    ((Map<?, ?>) record)
-                                                            .entrySet()
-                                                            .containsAll(fields.entrySet()));
-                });
-        return logs.get(0);
+        return Await.value(
+                "an audit record with " + fields,
+                () -> cluster.eventually("GET /pd/api/v1/audit?limit=2000", "").text(),
+                log ->
+                        ((List<?>) JsonTree.parse(Bytes.utf8(log.substring(4))))
+                                .stream()
+                                        .anyMatch(
+                                                record ->
+                                                        ((Map<?, ?>) record)
+                                                                .entrySet()
+                                                                .containsAll(fields.entrySet())));
     }
 
     @Test
@@ -230,7 +227,7 @@ class RolesTest {
                     List.of(
                             cluster.withCertificate(follower, "store"),
                             cluster.withPassword(follower, "store"))) {
-                await(() -> store.call(endpoint, call.getValue(), headers).ok());
+                Await.until(endpoint, () -> store.call(endpoint, call.getValue(), headers).ok());
             }
         }
     }
@@ -448,7 +445,9 @@ class RolesTest {
             ApiClient client = cluster.withCertificate(follower, "stranger");
             String login = "name: 'reader' password: '" + PASSWORD + "'";
             String token = client.require(AUTH + "Authenticate", login).field("token");
-            await(() -> client.call(STORES, "", Map.of("Authorization", "Bearer " + token)).ok());
+            Await.until(
+                    "acceptance of the token",
+                    () -> client.call(STORES, "", Map.of("Authorization", "Bearer " + token)).ok());
             assertDenied(
                     "user:reader with cert:stranger has role reader",
                     client.call(ALLOC_ID, "", Map.of("token", token)));
@@ -593,12 +592,15 @@ class RolesTest {
                         .toList());
         ApiClient reader = cluster.withCertificate("pd3", "reader");
         Map<String, String> local = Map.of("pd-allow-follower-handle", "true");
-        await(
+        Await.until(
+                "the region at the new member",
                 () ->
                         reader.call("pdpb.PD/GetRegionByID", "region_id: 100", local)
                                 .text()
                                 .contains("id: 101"));
-        await(() -> reader.call("GET /pd/api/v1/health", "").text().split("true").length == 4);
+        Await.until(
+                "three healthy members",
+                () -> reader.call("GET /pd/api/v1/health", "").text().split("true").length == 4);
         awaitRecord(Map.of("target", "/etcdserverpb.Cluster/MemberAdd", "certificate", "pd3"));
     }
 

@@ -31,12 +31,13 @@ import org.pdtoolkit.config.ConfigLoader;
 import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.member.disk.StorageChoice;
-import org.pdtoolkit.member.peer.Loopback;
 import org.pdtoolkit.member.start.EtcdLayout;
 import org.pdtoolkit.server.observe.LogFileException;
 import org.pdtoolkit.server.observe.Logging;
 import org.pdtoolkit.storage.RegionStore;
 import org.pdtoolkit.storage.Storage;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.tools.certs.CertsCommand;
 import org.pdtoolkit.tools.simulator.StoresCommand;
 import org.pdtoolkit.tools.storage.Tool;
@@ -104,14 +105,14 @@ class SetUpMistakesTest {
     /** A node serves without its history, and loses none of it if the mode is corrected. */
     private static void history(Path data) throws IOException {
         try (SingleNode node = new SingleNode(data, "file")) {
-            RepairCluster.await(() -> !HistoryDataTest.starts(node).isEmpty());
+            Await.until("a recorded start", () -> !HistoryDataTest.starts(node).isEmpty());
         }
         Path history = data.resolve("history");
         Files.setPosixFilePermissions(history, PosixFilePermissions.fromString(NONE));
         try (SingleNode node = new SingleNode(data, "file")) {
             assertEquals(List.of(), HistoryDataTest.starts(node));
             Files.setPosixFilePermissions(history, PosixFilePermissions.fromString("rwx------"));
-            RepairCluster.await(() -> !HistoryDataTest.starts(node).isEmpty());
+            Await.until("a recorded start", () -> !HistoryDataTest.starts(node).isEmpty());
             assertTrue(HistoryDataTest.starts(node).size() >= 2);
         }
     }
@@ -314,8 +315,8 @@ class SetUpMistakesTest {
             flag,
             "--name=pd1",
             "--data-dir=" + data,
-            "--client-urls=http://127.0.0.1:" + Loopback.candidate().getPort(),
-            "--peer-urls=http://127.0.0.1:" + Loopback.candidate().getPort()
+            "--client-urls=http://127.0.0.1:" + Ports.free(1),
+            "--peer-urls=http://127.0.0.1:" + Ports.free(1)
         };
         LoadResult loaded = ConfigLoader.load(flags, Map.of());
         return assertInstanceOf(LoadResult.Start.class, loaded, loaded::toString).config();
@@ -372,7 +373,7 @@ class SetUpMistakesTest {
     /** Runs {@code pd-node stores} with a node's TLS flags, against a port without a listener. */
     private static String stores(String... flags) {
         String[] words = flags.clone();
-        words[0] = "--pd=https://127.0.0.1:" + Loopback.candidate().getPort();
+        words[0] = "--pd=https://127.0.0.1:" + Ports.free(1);
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         assertEquals(2, StoresCommand.run(words, print(bytes), print(bytes)));
         return bytes.toString(StandardCharsets.UTF_8).lines().findFirst().orElseThrow();

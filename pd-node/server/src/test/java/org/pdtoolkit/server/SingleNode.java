@@ -1,10 +1,7 @@
 package org.pdtoolkit.server;
 
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
-import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,36 +11,27 @@ import java.net.URL;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.Callable;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.config.ConfigLoader;
-import org.pdtoolkit.config.LoadResult;
-import org.pdtoolkit.member.peer.Loopback;
 import org.pdtoolkit.net.support.TransientErrors;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.wire.JsonTree;
 
 /** A complete node in this process, on an existing data directory of a one-member cluster. */
 public final class SingleNode implements AutoCloseable {
-    private static final long POLL_NANOS = 20_000_000;
 
-    private final int port = Loopback.candidate().getPort();
+    private final int port = Ports.free(1);
     private final PdNode node;
     private final ManagedChannel channel;
-    private boolean elected;
 
     public SingleNode(Path dataDir, String backend, String... moreFlags) {
-        List<String> flags = new ArrayList<>(List.of(moreFlags));
-        flags.add("--name=pd1");
-        flags.add("--data-dir=" + dataDir);
-        flags.add("--storage=" + backend);
-        flags.add("--client-urls=http://127.0.0.1:" + port);
-        flags.add("--peer-urls=http://127.0.0.1:" + Loopback.candidate().getPort());
-        LoadResult loaded = ConfigLoader.load(flags.toArray(String[]::new), Map.of());
-        node =
-                PdNode.start(
-                        assertInstanceOf(LoadResult.Start.class, loaded).config(), failure -> {});
+        List<String> more = new ArrayList<>(List.of(moreFlags));
+        more.add("--storage=" + backend);
+        List<String> flags = TestNodes.flags("pd1", dataDir, url(), TestNodes.url("http"), more);
+        node = PdNode.start(TestNodes.load(flags), failure -> {});
         channel = NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
     }
 
@@ -75,31 +63,16 @@ public final class SingleNode implements AutoCloseable {
         }
     }
 
-    /**
-     * Waits for the first election, and then retries a request after {@link TransientErrors},
-     * because on a busy machine the leader can briefly refuse to serve at any time.
-     */
-    private <T> T untilLeading(Request<T> request) {
-        Exception last = null;
-        while (!Thread.currentThread().isInterrupted()) {
-            try {
-                elected = elected || request("/pd/api/v1/leader").toUtf8().contains("\"pd1\"");
-                if (elected) {
-                    return request.call();
-                }
-            } catch (IOException | StatusRuntimeException e) {
-                if (!TransientErrors.matches(e.toString())) {
-                    throw new AssertionError("the request failed: " + e, e);
-                }
-                last = e;
-            }
-            LockSupport.parkNanos(POLL_NANOS);
-        }
-        throw new AssertionError("no leader served before the test's timeout", last);
-    }
-
-    private interface Request<T> {
-        T call() throws IOException;
+    /** Waits for the first election, and repeats a request while the new leader is not ready. */
+    private <T> T untilLeading(Callable<T> request) {
+        Predicate<Exception> notYet = e -> TransientErrors.matches(e.toString());
+        Await.until(
+                "the election of pd1",
+                () ->
+                        Await.success("the leader", () -> request("/pd/api/v1/leader"), notYet)
+                                .toUtf8()
+                                .contains("\"pd1\""));
+        return Await.success("a response of the leader", request, notYet);
     }
 
     @Override

@@ -172,7 +172,7 @@ class StorageRepairTest {
             Member old = cluster.member("pd3");
             cluster.stop("pd3");
             damage(cluster.data("pd3"), "log");
-            String url = RepairCluster.url("http");
+            String url = TestNodes.url("http");
             Path file = cluster.file("pd3");
             Files.writeString(file, Files.readString(file).replace(old.getPeerURLs(0), url));
 
@@ -339,8 +339,8 @@ class StorageRepairTest {
                     """
                             .formatted(
                                     cluster.data("pd4"),
-                                    RepairCluster.url("http"),
-                                    RepairCluster.url("http"),
+                                    TestNodes.url("http"),
+                                    TestNodes.url("http"),
                                     cluster.config("pd1").clientUrls().get(0)));
 
             String refusal =

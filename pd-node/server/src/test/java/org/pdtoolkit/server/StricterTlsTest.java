@@ -38,7 +38,7 @@ import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.port.PortLimits;
 import org.pdtoolkit.net.support.Certificates;
-import org.pdtoolkit.net.support.Ports;
+import org.pdtoolkit.net.support.ClientPorts;
 import org.pdtoolkit.net.support.RawHttp;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFiles;
@@ -156,7 +156,7 @@ class StricterTlsTest {
             throws Exception {
         revokeBob();
         try (ClientPort port =
-                Ports.open(
+                ClientPorts.open(
                         NodeAddresses.portTls(config(flag)),
                         List.of(),
                         call ->

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.net.port.ClientPort;
-import org.pdtoolkit.net.support.Ports;
+import org.pdtoolkit.net.support.ClientPorts;
 import org.pdtoolkit.net.support.RawHttp;
 import org.pdtoolkit.wire.ErrorCatalogue;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
@@ -144,7 +144,7 @@ class JsonGatewayTest {
     private final List<BindableService> services = List.of(() -> kv, new Lease(), new Endless());
     private final LocalServices local = LocalServices.open(services, List.of());
     private final ClientPort port =
-            Ports.open(List.of(), new JsonGateway(local.channel(), local.executor()));
+            ClientPorts.open(List.of(), new JsonGateway(local.channel(), local.executor()));
 
     @AfterEach
     void stop() {

@@ -23,7 +23,6 @@ import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.member.NodeRuntime;
 import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.member.group.ReconfigurationRules;
-import org.pdtoolkit.member.peer.Loopback;
 import org.pdtoolkit.member.start.CompactionPolicy;
 import org.pdtoolkit.member.start.InitialCluster;
 import org.pdtoolkit.member.start.NodeOptions;
@@ -32,7 +31,8 @@ import org.pdtoolkit.member.start.StoreBounds;
 import org.pdtoolkit.net.auth.PasswordHasher;
 import org.pdtoolkit.net.auth.SimpleTokens;
 import org.pdtoolkit.net.port.ClientPort;
-import org.pdtoolkit.net.support.Ports;
+import org.pdtoolkit.net.support.ClientPorts;
+import org.pdtoolkit.tests.support.Ports;
 
 /**
  * A single member that serves etcd's gRPC services and JSON gateway, with a real store, files and
@@ -82,7 +82,9 @@ final class EtcdNode implements AutoCloseable {
                         runtime.alarms());
         services = new EtcdServices(backend, timer, Optional.empty());
         local = LocalServices.open(services.services(), List.of());
-        port = Ports.open(services.services(), new JsonGateway(local.channel(), local.executor()));
+        port =
+                ClientPorts.open(
+                        services.services(), new JsonGateway(local.channel(), local.executor()));
         channel =
                 NettyChannelBuilder.forAddress(address())
                         .usePlaintext()
@@ -103,7 +105,7 @@ final class EtcdNode implements AutoCloseable {
      * member's real Raft state.
      */
     static EtcdNode start(Path directory, Optional<Consensus> consensus) throws Exception {
-        InetSocketAddress peer = Loopback.candidate();
+        InetSocketAddress peer = Ports.address();
         List<String> urls = List.of("http://127.0.0.1:" + peer.getPort());
         NodeOptions options =
                 new NodeOptions(

@@ -34,6 +34,7 @@ import org.pdtoolkit.raft.Entry;
 import org.pdtoolkit.raft.EntryType;
 import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.MessageType;
+import org.pdtoolkit.tests.support.Ports;
 
 /** Tests messages and snapshots between two members. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
@@ -208,7 +209,7 @@ class PeerTransportTest {
     void aPeerIsFollowedToItsNewAddressAndForgottenWhenRemoved() throws Exception {
         try (TestPeer one = member(1);
                 TestPeer two = member(2)) {
-            URI nobody = URI.create("http://127.0.0.1:" + Loopback.candidate().getPort());
+            URI nobody = URI.create("http://127.0.0.1:" + Ports.free(1));
             one.transport.setPeers(Map.of(1L, List.of(one.url()), 2L, List.of(nobody)));
             one.connect(two);
             one.sendUntilReceived(heartbeat(1, 2, 0), two);
@@ -225,7 +226,7 @@ class PeerTransportTest {
     @Test
     void whatCannotBeSentIsReported() throws Exception {
         try (TestPeer one = member(1)) {
-            URI nobody = URI.create("http://127.0.0.1:" + Loopback.candidate().getPort());
+            URI nobody = URI.create("http://127.0.0.1:" + Ports.free(1));
             one.transport.setPeers(Map.of(2L, List.of(nobody)));
             one.send(append(1, 2, 0));
             assertEquals(2, TestPeer.next(one.unreachable));

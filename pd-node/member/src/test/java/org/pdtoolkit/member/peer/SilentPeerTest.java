@@ -30,6 +30,7 @@ import org.pdtoolkit.member.peer.PeerTransport.Timeouts;
 import org.pdtoolkit.member.peer.TestPeer.SnapshotReport;
 import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.MessageType;
+import org.pdtoolkit.tests.support.Ports;
 
 /**
  * Tests peers that disappear without closing their connections, and return at another address or
@@ -205,7 +206,7 @@ class SilentPeerTest {
     void aSnapshotTakesAnyUrlOfItsReceiver() throws Exception {
         try (TestPeer one = member(1);
                 TestPeer two = member(2)) {
-            URI nobody = URI.create("http://127.0.0.1:" + Loopback.candidate().getPort());
+            URI nobody = URI.create("http://127.0.0.1:" + Ports.free(1));
             one.transport.setPeers(Map.of(2L, List.of(nobody, two.url())));
             one.send(
                     Message.builder(MessageType.SNAP)

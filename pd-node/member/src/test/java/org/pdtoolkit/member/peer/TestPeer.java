@@ -32,6 +32,7 @@ import org.pdtoolkit.member.group.Lineage;
 import org.pdtoolkit.raft.ConfState;
 import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.Snapshot;
+import org.pdtoolkit.tests.support.Ports;
 
 /** A member that has only a transport, and records its callbacks in queues. */
 final class TestPeer implements PeerHandler, AutoCloseable {
@@ -44,7 +45,6 @@ final class TestPeer implements PeerHandler, AutoCloseable {
             new Snapshot(77, 5, ConfState.ofVoters(List.of(1L, 2L)), new byte[0]);
 
     private static final int PATIENCE_SECONDS = 20;
-    private static final int PORT_TRIES = 50;
 
     /**
      * A received snapshot: its Raft message, the data received so far, and whether it was
@@ -104,7 +104,7 @@ final class TestPeer implements PeerHandler, AutoCloseable {
         transport =
                 new PeerTransport(
                         new PeerIdentity(CLUSTER, id), this, null, patience, this::lookUp);
-        address = at == null ? listenAnywhere() : listen(at);
+        address = at == null ? listen(Ports.address()) : listen(at);
     }
 
     private InetAddress lookUp(String host) throws UnknownHostException {
@@ -118,19 +118,6 @@ final class TestPeer implements PeerHandler, AutoCloseable {
         }
         InetAddress own = names.get(host);
         return own == null ? InetAddress.getByName(host) : own;
-    }
-
-    private InetSocketAddress listenAnywhere() {
-        for (int i = 0; i < PORT_TRIES; i++) {
-            InetSocketAddress candidate = Loopback.candidate();
-            try {
-                transport.listen(candidate);
-                return candidate;
-            } catch (BindException taken) {
-                continue;
-            }
-        }
-        return fail("no free port");
     }
 
     private InetSocketAddress listen(InetSocketAddress at) {

@@ -34,9 +34,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.pdtoolkit.member.peer.Loopback;
-import org.pdtoolkit.net.support.Ports;
+import org.pdtoolkit.net.support.ClientPorts;
 import org.pdtoolkit.net.support.RawHttp;
+import org.pdtoolkit.tests.support.Ports;
 
 /** Tests protocol detection, limits, startup and shutdown of the client port. */
 @Tag("slow")
@@ -69,7 +69,7 @@ class ClientPortTest {
     }
 
     private void open(HttpHandler http, PortLimits limits) {
-        port = Ports.open(Optional.empty(), health(), http, limits);
+        port = ClientPorts.open(Optional.empty(), health(), http, limits);
     }
 
     private void open() {
@@ -97,7 +97,8 @@ class ClientPortTest {
 
     private void assertServes() throws IOException {
         assertEquals("GET /still 0", RawHttp.get(address(), "/still").body());
-        assertEquals(HealthCheckResponse.ServingStatus.SERVING, checkHealth(Ports.channel(port)));
+        assertEquals(
+                HealthCheckResponse.ServingStatus.SERVING, checkHealth(ClientPorts.channel(port)));
     }
 
     private static HealthCheckResponse.ServingStatus checkHealth(ManagedChannel channel) {
@@ -123,7 +124,7 @@ class ClientPortTest {
     void everyAddressIsListenedOnAndReported() throws IOException {
         port =
                 ClientPort.start(
-                        List.of(Loopback.candidate(), Loopback.candidate()),
+                        List.of(Ports.address(), Ports.address()),
                         Optional.empty(),
                         health(),
                         echo);
@@ -136,7 +137,7 @@ class ClientPortTest {
     @Test
     void aPortInUseIsRefusedByNameAndNothingStaysOpen() throws IOException {
         open();
-        InetSocketAddress free = Loopback.candidate();
+        InetSocketAddress free = Ports.address();
         PortException refused =
                 assertThrows(
                         PortException.class,
@@ -545,7 +546,7 @@ class ClientPortTest {
                 limits(100, 5_000, 5_000));
         CompletableFuture<Status> streamEnd = new CompletableFuture<>();
         CountDownLatch streaming = new CountDownLatch(1);
-        ManagedChannel channel = Ports.channel(port);
+        ManagedChannel channel = ClientPorts.channel(port);
         HealthGrpc.newStub(channel)
                 .watch(
                         HealthCheckRequest.getDefaultInstance(),

@@ -46,11 +46,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.pdtoolkit.member.peer.Loopback;
 import org.pdtoolkit.net.support.Certificates;
-import org.pdtoolkit.net.support.Ports;
+import org.pdtoolkit.net.support.ClientPorts;
 import org.pdtoolkit.net.support.RawHttp;
 import org.pdtoolkit.net.tls.TlsFiles;
+import org.pdtoolkit.tests.support.Ports;
 
 /** Tests the client port with TLS. */
 @Tag("slow")
@@ -93,7 +93,7 @@ class ClientPortTlsTest {
         var health =
                 ServerInterceptors.intercept(new HealthStatusManager().getHealthService(), session);
         port =
-                Ports.open(
+                ClientPorts.open(
                         Optional.of(files(clientsShowCertificates)),
                         List.of(() -> health),
                         call ->
@@ -281,7 +281,7 @@ class ClientPortTlsTest {
                             PortException.class,
                             () ->
                                     ClientPort.start(
-                                            List.of(Loopback.candidate()),
+                                            List.of(Ports.address()),
                                             Optional.of(files),
                                             List.of(),
                                             call -> null));

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.pdtoolkit.kv.group.MemberUrl;
-import org.pdtoolkit.net.support.Ports;
+import org.pdtoolkit.net.support.ClientPorts;
 
 /** Checks the status with which the calls on a channel from {@link Outbound} end. */
 class ConnectionErrorTest {
@@ -70,7 +70,7 @@ class ConnectionErrorTest {
                                 })
                         .build();
         port =
-                Ports.open(
+                ClientPorts.open(
                         List.of(() -> service),
                         call -> CompletableFuture.completedFuture(HttpReply.empty(404)));
         NettyChannelBuilder builder =

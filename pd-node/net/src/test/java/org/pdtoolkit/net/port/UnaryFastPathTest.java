@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.pdtoolkit.net.support.Ports;
+import org.pdtoolkit.net.support.ClientPorts;
 import org.pdtoolkit.net.support.RawCall;
 
 /** Calls a method on the unary fast path with gRPC's own client, which enforces the protocol. */
@@ -100,7 +100,7 @@ class UnaryFastPathTest {
                 PortServices.of(List.of(() -> definition), call -> new CompletableFuture<>())
                         .tracedBy(tracers, ByteCount.NONE)
                         .withFastPath(fast ? path : UnaryFastPath.NONE);
-        port = Ports.open(Optional.empty(), content, PortLimits.defaults());
+        port = ClientPorts.open(Optional.empty(), content, PortLimits.defaults());
         NettyChannelBuilder client =
                 NettyChannelBuilder.forAddress(port.addresses().get(0))
                         .usePlaintext()

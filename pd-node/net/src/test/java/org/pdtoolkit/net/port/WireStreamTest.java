@@ -26,7 +26,7 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.pdtoolkit.net.support.Ports;
+import org.pdtoolkit.net.support.ClientPorts;
 import org.pdtoolkit.net.support.RawCall;
 
 /**
@@ -60,7 +60,7 @@ class WireStreamTest {
                             .startCall(started, metadata);
                 };
         port =
-                Ports.open(
+                ClientPorts.open(
                         List.of(
                                 () ->
                                         ServerServiceDefinition.builder("test.Wire")

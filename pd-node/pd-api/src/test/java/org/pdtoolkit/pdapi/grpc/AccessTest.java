@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpReply;
-import org.pdtoolkit.net.support.Ports;
+import org.pdtoolkit.net.support.ClientPorts;
 import org.pdtoolkit.wire.pdpb.GetMembersRequest;
 import org.pdtoolkit.wire.pdpb.GetMembersResponse;
 import org.pdtoolkit.wire.pdpb.GetStoreRequest;
@@ -66,10 +66,10 @@ class AccessTest {
     private void open(PdCalls call) {
         services = new PdServices(placement, placement, 1, List.of(call), Optional.empty());
         port =
-                Ports.open(
+                ClientPorts.open(
                         services.services(),
                         request -> CompletableFuture.completedFuture(HttpReply.empty(404)));
-        channel = Ports.channel(port);
+        channel = ClientPorts.channel(port);
     }
 
     private String answer(long clusterId, Metadata metadata) {

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpReply;
-import org.pdtoolkit.net.support.Ports;
+import org.pdtoolkit.net.support.ClientPorts;
 
 /**
  * Serves gRPC handlers on a real port for tests. Requests and responses are in protobuf text
@@ -41,8 +41,10 @@ public final class CallsPort implements AutoCloseable {
         services = new PdServices(placement, placement, 1, calls, Optional.empty());
         List<BindableService> all = new ArrayList<>(services.services());
         all.addAll(List.of(others));
-        port = Ports.open(all, request -> CompletableFuture.completedFuture(HttpReply.empty(404)));
-        channel = Ports.channel(port);
+        port =
+                ClientPorts.open(
+                        all, request -> CompletableFuture.completedFuture(HttpReply.empty(404)));
+        channel = ClientPorts.channel(port);
     }
 
     /** Makes a unary call and returns the response, or {@code CODE message} if the call fails. */

@@ -44,8 +44,8 @@ import org.pdtoolkit.net.observe.MetricRegistry;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.port.RawBytesMarshaller;
+import org.pdtoolkit.net.support.ClientPorts;
 import org.pdtoolkit.net.support.MetricText;
-import org.pdtoolkit.net.support.Ports;
 import org.pdtoolkit.net.work.AdapterTimer;
 import org.pdtoolkit.pdapi.grpc.operator.SplitCalls;
 import org.pdtoolkit.pdapi.grpc.region.HeartbeatCalls;
@@ -139,10 +139,10 @@ class ClusterCallsTest {
                                 new SplitCalls(new RegionSplits(cluster, placement, () -> false))),
                         Optional.empty());
         port =
-                Ports.open(
+                ClientPorts.open(
                         services.services(),
                         call -> CompletableFuture.completedFuture(HttpReply.empty(404)));
-        channel = Ports.channel(port);
+        channel = ClientPorts.channel(port);
         pd = PDGrpc.newBlockingStub(channel);
         for (long id = 1; id <= 2; id++) {
             pd.putStore(

@@ -29,7 +29,7 @@ import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpReply;
-import org.pdtoolkit.net.support.Ports;
+import org.pdtoolkit.net.support.ClientPorts;
 import org.pdtoolkit.pdapi.grpc.tso.TsoCounters;
 import org.pdtoolkit.wire.pdpb.AllocIDRequest;
 import org.pdtoolkit.wire.pdpb.GetMembersRequest;
@@ -68,14 +68,14 @@ class ForwardingTest {
                                 false));
         leaderPlacement.leader = known;
         followerPlacement.leader = known;
-        toLeader = Ports.channel(leader);
-        toFollower = Ports.channel(follower);
+        toLeader = ClientPorts.channel(leader);
+        toFollower = ClientPorts.channel(follower);
     }
 
     private ClientPort openNode(ScriptedPlacement placement, long memberId) {
         PdServices services = PdCallsOf.services(placement, memberId, timer, new TsoCounters());
         ClientPort port =
-                Ports.open(
+                ClientPorts.open(
                         services.services(),
                         call -> CompletableFuture.completedFuture(HttpReply.empty(404)));
         open.add(port);

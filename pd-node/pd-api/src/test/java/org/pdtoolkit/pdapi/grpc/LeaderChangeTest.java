@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpReply;
-import org.pdtoolkit.net.support.Ports;
+import org.pdtoolkit.net.support.ClientPorts;
 import org.pdtoolkit.pdapi.grpc.tso.TsoCounters;
 import org.pdtoolkit.wire.pdpb.GetClusterInfoRequest;
 import org.pdtoolkit.wire.pdpb.GetMembersRequest;
@@ -45,10 +45,10 @@ class LeaderChangeTest {
     private final Set<Long> disconnected = ConcurrentHashMap.newKeySet();
     private final LeaderChange change = waiting(FOREVER, FOREVER);
     private final ClientPort port =
-            Ports.open(
+            ClientPorts.open(
                     PdCallsOf.services(placement, 1, timer, new TsoCounters(), change).services(),
                     call -> CompletableFuture.completedFuture(HttpReply.empty(404)));
-    private final ManagedChannel channel = Ports.channel(port);
+    private final ManagedChannel channel = ClientPorts.channel(port);
 
     @AfterEach
     void close() {

@@ -35,7 +35,7 @@ import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.port.PortLimits;
 import org.pdtoolkit.net.port.PortServices;
 import org.pdtoolkit.net.port.UnaryFastPath;
-import org.pdtoolkit.net.support.Ports;
+import org.pdtoolkit.net.support.ClientPorts;
 import org.pdtoolkit.net.work.BackgroundPool;
 import org.pdtoolkit.pdapi.grpc.region.RegionCalls;
 import org.pdtoolkit.pdapi.grpc.region.RegionQueryMetrics;
@@ -121,8 +121,8 @@ class LongScanTest {
                                 services.services(),
                                 call -> CompletableFuture.completedFuture(HttpReply.empty(404)))
                         .withFastPath(new UnaryFastPath(direct, Set.of()));
-        port = Ports.open(Optional.empty(), content, PortLimits.defaults());
-        channel = Ports.channel(port);
+        port = ClientPorts.open(Optional.empty(), content, PortLimits.defaults());
+        channel = ClientPorts.channel(port);
     }
 
     @AfterEach

@@ -31,8 +31,8 @@ import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.support.ClientPorts;
 import org.pdtoolkit.net.support.FixedKv;
-import org.pdtoolkit.net.support.Ports;
 import org.pdtoolkit.pdapi.grpc.metastorage.MetaStorageService;
 import org.pdtoolkit.pdapi.grpc.tso.TsoCounters;
 import org.pdtoolkit.placement.PlacementError;
@@ -78,9 +78,9 @@ class PdServiceTest {
         services.add(new MetaStorageService(placement, placement, kv));
         services.add(new HealthStatusManager().getHealthService());
         port =
-                Ports.open(
+                ClientPorts.open(
                         services, call -> CompletableFuture.completedFuture(HttpReply.empty(404)));
-        channel = Ports.channel(port);
+        channel = ClientPorts.channel(port);
         pd = PDGrpc.newBlockingStub(channel);
     }
 

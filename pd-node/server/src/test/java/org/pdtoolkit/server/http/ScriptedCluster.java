@@ -24,9 +24,9 @@ import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.port.NodeInfo;
 import org.pdtoolkit.net.rest.AccessRules;
 import org.pdtoolkit.net.rest.HttpApi;
+import org.pdtoolkit.net.support.ClientPorts;
 import org.pdtoolkit.net.support.FixedConsensus;
 import org.pdtoolkit.net.support.FixedKv;
-import org.pdtoolkit.net.support.Ports;
 import org.pdtoolkit.pdapi.http.ClusterEndpoints;
 import org.pdtoolkit.pdapi.http.ElectionEndpoints;
 import org.pdtoolkit.pdapi.http.MemberClient;
@@ -67,7 +67,7 @@ public final class ScriptedCluster implements AutoCloseable {
         for (String name : names) {
             Node node = new Node();
             HttpHandler late = call -> node.api.join().handle(call);
-            node.port = Ports.open(List.of(), late);
+            node.port = ClientPorts.open(List.of(), late);
             cluster.nodes.put(name, node);
         }
         Map<String, Integer> priorities = new ConcurrentHashMap<>();

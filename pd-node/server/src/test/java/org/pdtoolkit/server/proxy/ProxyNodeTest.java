@@ -32,13 +32,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.pdtoolkit.member.peer.Loopback;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.port.PortException;
-import org.pdtoolkit.net.support.Ports;
+import org.pdtoolkit.net.support.ClientPorts;
 import org.pdtoolkit.net.support.RawHttp;
+import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.wire.etcdserverpb.DeleteRangeRequest;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.LeaseGrpc;
@@ -112,7 +112,7 @@ class ProxyNodeTest {
     void startMembers() {
         List<BindableService> services = List.of(new Kv(), new Lease());
         for (int i = 0; i < 2; i++) {
-            members.add(Ports.open(services, this::member));
+            members.add(ClientPorts.open(services, this::member));
         }
     }
 
@@ -155,7 +155,7 @@ class ProxyNodeTest {
                 proxy =
                         ProxyNode.start(
                                 new ProxySettings(
-                                        List.of(Loopback.candidate()),
+                                        List.of(Ports.address()),
                                         Optional.empty(),
                                         Optional.empty(),
                                         directory,
@@ -167,7 +167,7 @@ class ProxyNodeTest {
                 assertTrue(i < 50, taken.getMessage());
             }
         }
-        channel = Ports.channel(proxy.port());
+        channel = ClientPorts.channel(proxy.port());
     }
 
     @AfterEach

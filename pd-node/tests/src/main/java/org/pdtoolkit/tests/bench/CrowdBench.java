@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.pdtoolkit.tests.process.LocalCluster;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.LeaseGrantRequest;
 import org.pdtoolkit.wire.etcdserverpb.LeaseGrantResponse;
@@ -95,7 +95,7 @@ public final class CrowdBench implements AutoCloseable {
     }
 
     private void await(String what, Duration timeout, BooleanSupplier done) {
-        LocalCluster.await(
+        Await.until(
                 what,
                 timeout,
                 () -> {

@@ -14,6 +14,7 @@ import org.pdtoolkit.tests.process.KvWriter;
 import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.process.TsoClient;
+import org.pdtoolkit.tests.support.Await;
 
 /**
  * Repeatedly kills, pauses and transfers the leader of a cluster under load. Reports how long
@@ -212,7 +213,7 @@ public final class FailoverBench {
         cluster.awaitAll(PATIENCE);
         cluster.awaitLeader(PATIENCE);
         String url = cluster.clientUrl(leader.name());
-        LocalCluster.await(
+        Await.until(
                 leader.name() + " back in the cluster",
                 PATIENCE,
                 () -> cluster.endpoints().members(url).map(m -> m.hasLeader()).orElse(false));
@@ -233,7 +234,7 @@ public final class FailoverBench {
         leader.pause();
         long until;
         try {
-            LocalCluster.await(
+            Await.until(
                     "leader in place of the paused " + leader.name(),
                     PATIENCE,
                     () -> others.stream().anyMatch(this::leads));

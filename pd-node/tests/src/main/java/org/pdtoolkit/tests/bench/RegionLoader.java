@@ -6,7 +6,7 @@ import io.grpc.StatusException;
 import io.grpc.stub.BlockingClientCall;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
-import org.pdtoolkit.tests.process.LocalCluster;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.metapb.Peer;
 import org.pdtoolkit.wire.metapb.Region;
 import org.pdtoolkit.wire.metapb.RegionEpoch;
@@ -122,7 +122,7 @@ final class RegionLoader {
         }
         GetRegionByIDRequest lookup =
                 GetRegionByIDRequest.newBuilder().setHeader(header).setRegionId(id(last)).build();
-        LocalCluster.await(
+        Await.until(
                 "region " + id(last),
                 ScaleClient.PATIENCE,
                 () -> pd().getRegionByID(lookup).hasLeader());

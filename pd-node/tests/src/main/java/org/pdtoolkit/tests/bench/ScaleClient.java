@@ -14,6 +14,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.pdtoolkit.tests.process.LocalCluster;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.metapb.Peer;
 import org.pdtoolkit.wire.metapb.Region;
 import org.pdtoolkit.wire.metapb.Store;
@@ -65,7 +66,7 @@ public final class ScaleClient {
     }
 
     private void awaitCluster() {
-        LocalCluster.await(
+        Await.until(
                 "running cluster",
                 PATIENCE,
                 () -> send("GET", "v1/config/rule_group/pd", "").statusCode() == 200);
@@ -102,7 +103,7 @@ public final class ScaleClient {
     /** Waits until the member's gauges, which it samples every ten seconds, include the store. */
     void awaitGauges(long store) {
         String line = "pd_scheduler_store_status{address=\"" + store(store).getAddress() + "\"";
-        LocalCluster.await(
+        Await.until(
                 "gauges of store " + store,
                 PATIENCE,
                 () -> exchange("GET", "/metrics", "").body().contains(line));

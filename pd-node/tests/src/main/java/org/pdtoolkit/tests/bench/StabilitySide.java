@@ -12,8 +12,9 @@ import org.pdtoolkit.tests.check.TsoHistory;
 import org.pdtoolkit.tests.process.DelayProxy;
 import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
-import org.pdtoolkit.tests.process.Ports;
 import org.pdtoolkit.tests.process.TsoClient;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.RangeRequest;
 import org.pdtoolkit.wire.etcdserverpb.RangeResponse;
@@ -70,7 +71,7 @@ final class StabilitySide implements AutoCloseable {
 
     /** Waits for the members, starts the clients, and waits until they receive timestamps. */
     void awaitTimestamps() {
-        LocalCluster.await(
+        Await.until(
                 "serving PD leader",
                 PATIENCE,
                 () -> {

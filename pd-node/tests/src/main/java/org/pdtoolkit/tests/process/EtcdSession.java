@@ -13,6 +13,7 @@ import io.grpc.stub.MetadataUtils;
 import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.etcdserverpb.AuthGrpc;
 import org.pdtoolkit.wire.etcdserverpb.AuthenticateRequest;
 import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
@@ -114,7 +115,7 @@ public final class EtcdSession implements AutoCloseable {
 
     /** Retries {@code call} until a leader is available to serve it. */
     public static void untilServed(Duration timeout, Runnable call) {
-        LocalCluster.await(
+        Await.until(
                 "a leader",
                 timeout,
                 () -> {

@@ -11,18 +11,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 import org.pdtoolkit.net.tls.TlsFiles;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.wire.pdpb.GetMembersResponse;
 import org.pdtoolkit.wire.pdpb.Member;
 
 /** A static cluster of real processes on loopback: members pd1, pd2, … */
 public final class LocalCluster implements AutoCloseable {
-    private static final long POLL_NANOS_MIN = 5_000_000;
-    private static final long POLL_NANOS_MAX = 50_000_000;
 
     private final List<NodeProcess> nodes = new ArrayList<>();
     private final List<String> clientUrls = new ArrayList<>();
@@ -221,7 +219,7 @@ public final class LocalCluster implements AutoCloseable {
     /** Waits until a leader serves and returns its name. */
     public String awaitLeader(Duration timeout) {
         AtomicReference<String> found = new AtomicReference<>();
-        await(
+        Await.until(
                 "a serving PD leader",
                 timeout,
                 () -> {
@@ -236,11 +234,14 @@ public final class LocalCluster implements AutoCloseable {
         String path = "/pd/api/v1/leader/transfer/" + target;
         // Retry: if the target has just restarted, the leader rejects the transfer until it has
         // heard from the target.
-        await(
+        Await.until(
                 "accepted transfer to " + target,
                 timeout,
                 () -> post(clientUrl(awaitLeader(timeout)) + path));
-        await("transfer to " + target, timeout, () -> leader().filter(target::equals).isPresent());
+        Await.until(
+                "transfer to " + target,
+                timeout,
+                () -> leader().filter(target::equals).isPresent());
     }
 
     private static boolean post(String url) {
@@ -262,19 +263,6 @@ public final class LocalCluster implements AutoCloseable {
                                 "response from " + url,
                                 timeout,
                                 () -> endpoints.members(url).isPresent()));
-    }
-
-    /** Polls {@code condition}; on timeout, fails with a message that names {@code what}. */
-    public static void await(String what, Duration timeout, BooleanSupplier condition) {
-        long start = System.nanoTime();
-        while (!condition.getAsBoolean()) {
-            long waited = System.nanoTime() - start;
-            if (waited > timeout.toNanos()) {
-                throw new IllegalStateException("no " + what + " within " + timeout);
-            }
-            // Polling costs the members CPU time, so back off during long waits.
-            LockSupport.parkNanos(Math.max(POLL_NANOS_MIN, Math.min(waited / 20, POLL_NANOS_MAX)));
-        }
     }
 
     @Override

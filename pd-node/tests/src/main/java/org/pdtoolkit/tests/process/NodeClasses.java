@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.pdtoolkit.tests.support.Await;
 
 /**
  * The class path of test nodes, and a class-data archive that cuts their startup CPU time to a
@@ -141,7 +142,7 @@ public final class NodeClasses {
                 for (NodeProcess node : cluster.nodes()) {
                     cluster.transferLeader(node.name(), PATIENCE);
                 }
-                LocalCluster.await(
+                Await.until(
                         "answers",
                         PATIENCE,
                         () -> writer.acknowledged() > 100 && client.answered() > 0);

@@ -13,6 +13,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFiles;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.pdpb.GetMembersRequest;
 import org.pdtoolkit.wire.pdpb.GetMembersResponse;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
@@ -111,7 +112,7 @@ public final class PdEndpoints implements AutoCloseable {
     public void awaitQuietly(String what, Duration timeout, BooleanSupplier done) {
         quiet = true;
         try {
-            LocalCluster.await(what, timeout, done);
+            Await.until(what, timeout, done::getAsBoolean);
         } finally {
             quiet = false;
         }

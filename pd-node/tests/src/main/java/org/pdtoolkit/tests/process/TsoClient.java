@@ -11,6 +11,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.pdtoolkit.tests.check.TsoHistory;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
 import org.pdtoolkit.wire.pdpb.TsoRequest;
@@ -97,7 +98,7 @@ public final class TsoClient implements AutoCloseable {
         for (int i = 0; i < goals.length; i++) {
             TsoClient client = clients.get(i);
             int goal = goals[i];
-            LocalCluster.await(
+            Await.until(
                     "timestamps, last error " + client.lastError,
                     timeout,
                     () -> client.answered >= goal);

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -15,16 +14,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.discovery.DnsStub.Target;
-import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.process.PdEndpoints;
-import org.pdtoolkit.tests.process.Ports;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.wire.pdpb.GetMembersResponse;
 import org.pdtoolkit.wire.pdpb.Member;
 
 /** Bootstraps real processes through discovery, without a static member list. */
 class DiscoveryProcessTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int NODES = 4;
 
     @TempDir Path directory;
@@ -72,9 +70,8 @@ class DiscoveryProcessTest {
 
     /** Returns the member names once all three are published and a leader serves. */
     private Set<String> awaitCluster() {
-        LocalCluster.await(
+        Await.until(
                 "cluster of three with a leader",
-                PATIENCE,
                 () -> endpoints.leaderUrl().isPresent() && published().size() == 3);
         return published();
     }
@@ -111,8 +108,7 @@ class DiscoveryProcessTest {
         awaitProxy(start(4, flag));
         second.kill();
         start(2, flag);
-        LocalCluster.await(
-                "second member back", PATIENCE, () -> endpoints.members(clientUrl(2)).isPresent());
+        Await.until("second member back", () -> endpoints.members(clientUrl(2)).isPresent());
         assertTrue(
                 second.output()
                         .contains(
@@ -122,9 +118,8 @@ class DiscoveryProcessTest {
 
     /** Waits until the proxy returns PD's member list. */
     private void awaitProxy(NodeProcess proxy) {
-        LocalCluster.await(
+        Await.until(
                 "three members behind the proxy; its output: " + proxy.output(),
-                PATIENCE,
                 () ->
                         endpoints
                                 .members(clientUrl(4))
@@ -184,9 +179,8 @@ class DiscoveryProcessTest {
         try (KeysApiStub registry = new KeysApiStub()) {
             registry.put("/t/_config/size", "3");
             NodeProcess node = start(1, "--discovery=" + registry.url("t"));
-            LocalCluster.await(
+            Await.until(
                     "registration",
-                    PATIENCE,
                     () ->
                             node.output()
                                     .contains(

@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.pdtoolkit.tests.process.Ports;
+import org.pdtoolkit.tests.support.Ports;
 
 /** A DNS server that serves only SRV records. */
 final class DnsStub implements AutoCloseable {

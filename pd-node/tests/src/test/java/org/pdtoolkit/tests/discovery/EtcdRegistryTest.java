@@ -7,7 +7,6 @@ import static org.pdtoolkit.tests.discovery.DiscoveryRunner.PORT;
 import static org.pdtoolkit.tests.discovery.DiscoveryRunner.awaitResult;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,12 +24,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.member.start.InitialCluster;
 import org.pdtoolkit.server.start.discovery.ClusterFullException;
-import org.pdtoolkit.tests.process.LocalCluster;
-import org.pdtoolkit.tests.process.Ports;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Ports;
 
 /** Tests etcd v3 discovery, with a running node as the registry. */
 class EtcdRegistryTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @TempDir private static Path registryDirectory;
     private static RegistryProcess registry;
@@ -107,7 +105,7 @@ class EtcdRegistryTest {
         size("3");
         signedIn("fff1", "m1=http://127.0.0.1:1");
         Future<InitialCluster> asking = asker.discoverAsync("m2", PORT);
-        LocalCluster.await("registration", PATIENCE, () -> members().size() == 2);
+        Await.until("registration", () -> members().size() == 2);
         signedIn("fff4", "m3=http://127.0.0.1:3");
         signedIn("fff3", "m4=http://127.0.0.1:4");
         assertEquals(Set.of("m1", "m2", "m3"), awaitResult(asking).members().keySet());
@@ -159,7 +157,7 @@ class EtcdRegistryTest {
     void anEndpointThatIsDownIsAskedUntilItIsUp() throws Exception {
         size("2");
         Future<InitialCluster> asking = asker.discoverAsync("m1", PORT);
-        LocalCluster.await("registration", PATIENCE, () -> members().size() == 1);
+        Await.until("registration", () -> members().size() == 1);
         registry.kill();
         registry.start();
         signedIn("fff2", "m2=http://127.0.0.1:2");

@@ -6,15 +6,14 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.pdtoolkit.net.support.Certificates;
 import org.pdtoolkit.net.tls.TlsFiles;
-import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
-import org.pdtoolkit.tests.process.Ports;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.PutRequest;
 import org.pdtoolkit.wire.etcdserverpb.RangeRequest;
@@ -23,7 +22,6 @@ import org.pdtoolkit.wire.etcdserverpb.RangeRequest;
  * A running node that acts as a discovery registry, with methods to populate it. Not thread-safe.
  */
 final class RegistryProcess implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int CALL_SECONDS = 5;
 
     private final int port;
@@ -89,9 +87,8 @@ final class RegistryProcess implements AutoCloseable {
     /** Starts the node and waits until it serves. */
     void start() {
         node.start();
-        LocalCluster.await(
+        Await.until(
                 "registry",
-                PATIENCE,
                 () -> {
                     channel.resetConnectBackoff();
                     try {

@@ -6,7 +6,6 @@ import static org.pdtoolkit.tests.discovery.DiscoveryRunner.PORT;
 
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -18,9 +17,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.net.support.Certificates;
 import org.pdtoolkit.net.tls.TlsFiles;
-import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
-import org.pdtoolkit.tests.process.Ports;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.wire.authpb.Permission;
 import org.pdtoolkit.wire.authpb.UserAddOptions;
 import org.pdtoolkit.wire.etcdserverpb.AuthEnableRequest;
@@ -32,7 +31,6 @@ import org.pdtoolkit.wire.etcdserverpb.AuthUserGrantRoleRequest;
 
 /** Tests a TLS registry that requires a client certificate, a user and a password. */
 class SecureRegistryTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String TOKEN = "t";
 
     @TempDir private static Path registryDirectory;
@@ -185,7 +183,7 @@ class SecureRegistryTest {
     }
 
     private static void awaitOutput(NodeProcess node, String text) {
-        LocalCluster.await(text, PATIENCE, () -> node.output().contains(text) || !node.isAlive());
+        Await.until(text, () -> node.output().contains(text) || !node.isAlive());
         assertTrue(node.output().contains(text), node.output());
     }
 }

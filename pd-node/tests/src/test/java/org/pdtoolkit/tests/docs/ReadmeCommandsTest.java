@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.pdtoolkit.tests.process.Ports;
+import org.pdtoolkit.tests.support.Ports;
 
 /**
  * Runs the commands of the README in order, against the playground that they start.

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
-import static org.pdtoolkit.tests.etcd.JetcdCluster.PATIENCE;
 import static org.pdtoolkit.tests.etcd.JetcdCluster.bytes;
 import static org.pdtoolkit.tests.etcd.JetcdCluster.get;
 import static org.pdtoolkit.tests.etcd.JetcdCluster.refusal;
@@ -49,8 +48,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
-import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tools.snapshot.SnapshotCommand;
 
 /**
@@ -202,9 +201,8 @@ class JetcdAdminTest {
 
     private static void aLearnerIsAddedAndRemoved(Cluster members) throws Exception {
         URI nobody = peerUrl("1");
-        LocalCluster.await(
+        Await.until(
                 "a member that has been connected for long enough",
-                PATIENCE,
                 () ->
                         !members.addMember(List.of(nobody), true)
                                 .handle((done, failure) -> failure == null ? "" : refusal(failure))

@@ -13,7 +13,6 @@ import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.SslContext;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +23,7 @@ import java.util.function.Supplier;
 import org.pdtoolkit.net.support.Certificates;
 import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
+import org.pdtoolkit.tests.support.Await;
 
 /** Three members that serve only etcd's API, and jetcd clients for them. */
 final class JetcdCluster implements AutoCloseable {
@@ -35,8 +35,6 @@ final class JetcdCluster implements AutoCloseable {
         PLAIN,
         TLS
     }
-
-    static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final LocalCluster processes;
     private final Optional<SslContext> tls;
@@ -54,9 +52,8 @@ final class JetcdCluster implements AutoCloseable {
     void start() {
         processes.start();
         for (NodeProcess node : processes.nodes()) {
-            LocalCluster.await(
+            Await.until(
                     "member " + node.name() + " ready",
-                    PATIENCE,
                     () -> node.output().contains("ready to serve client requests"));
         }
     }
@@ -144,7 +141,7 @@ final class JetcdCluster implements AutoCloseable {
     }
 
     static <T> T get(CompletableFuture<T> future) throws Exception {
-        return future.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return future.get(Await.SECONDS, TimeUnit.SECONDS);
     }
 
     /**
@@ -152,9 +149,8 @@ final class JetcdCluster implements AutoCloseable {
      * may have been applied, or may be lost and fail only after a delay.
      */
     static void untilDone(String what, Supplier<CompletableFuture<?>> call) {
-        LocalCluster.await(
+        Await.until(
                 what,
-                PATIENCE,
                 () ->
                         call.get()
                                 .orTimeout(1, TimeUnit.SECONDS)

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.pdtoolkit.tests.etcd.JetcdCluster.PATIENCE;
 import static org.pdtoolkit.tests.etcd.JetcdCluster.bytes;
 import static org.pdtoolkit.tests.etcd.JetcdCluster.get;
 import static org.pdtoolkit.tests.etcd.JetcdCluster.refusal;
@@ -56,7 +55,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.pdtoolkit.tests.process.LocalCluster;
+import org.pdtoolkit.tests.support.Await;
 
 /**
  * Tests keys, transactions, leases, watches, locks and elections with jetcd. The last test uses all
@@ -119,7 +118,7 @@ class JetcdTest {
             try (CloseableClient renewer =
                     leases.keepAlive(id, Observers.observer(renewals::add))) {
                 assertNotNull(renewer);
-                assertEquals(TTL, renewals.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS).getTTL());
+                assertEquals(TTL, renewals.poll(Await.SECONDS, TimeUnit.SECONDS).getTTL());
             }
             get(leases.revoke(id));
             assertEquals(0, get(kv.get(key)).getCount());
@@ -227,9 +226,8 @@ class JetcdTest {
     private static void awaitKeys(Client client, String prefix, int count) throws Exception {
         KV kv = client.getKVClient();
         GetOption all = GetOption.builder().isPrefix(true).withCountOnly(true).build();
-        LocalCluster.await(
+        Await.until(
                 count + " keys under " + prefix,
-                PATIENCE,
                 () -> kv.get(bytes(prefix), all).join().getCount() == count);
     }
 
@@ -264,7 +262,7 @@ class JetcdTest {
             }
             seen.add(watch(survivors, from + 1));
             for (List<String> events : seen) {
-                LocalCluster.await("all events", PATIENCE, () -> events.size() >= written.size());
+                Await.until("all events", () -> events.size() >= written.size());
                 assertEquals(written, events);
             }
             waiting.assertSurvived();

@@ -1,6 +1,5 @@
 package org.pdtoolkit.tests.etcd;
 
-import static org.pdtoolkit.tests.etcd.JetcdCluster.PATIENCE;
 import static org.pdtoolkit.tests.etcd.JetcdCluster.bytes;
 import static org.pdtoolkit.tests.etcd.JetcdCluster.get;
 
@@ -15,6 +14,7 @@ import io.grpc.MethodDescriptor;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.pdtoolkit.tests.support.Await;
 
 /**
  * Creates the users root and alice, and removes them on close. Alice may read and write keys under
@@ -109,6 +109,6 @@ final class JetcdUsers implements AutoCloseable {
     }
 
     private static void await(CompletableFuture<?> call) {
-        call.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+        call.orTimeout(Await.SECONDS, TimeUnit.SECONDS).join();
     }
 }

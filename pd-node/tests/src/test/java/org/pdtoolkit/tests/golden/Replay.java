@@ -20,7 +20,8 @@ import java.util.stream.Stream;
 import org.pdtoolkit.net.support.TransientErrors;
 import org.pdtoolkit.tests.golden.RecordingSet.Scenario;
 import org.pdtoolkit.tests.process.NodeProcess;
-import org.pdtoolkit.tests.process.Ports;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Ports;
 
 /** Replays one scenario on a new cluster by running the resource {@code play.py}. */
 record Replay(Scenario scenario, Tools tools, Deviations deviations) {
@@ -42,8 +43,9 @@ record Replay(Scenario scenario, Tools tools, Deviations deviations) {
             List.of("--sync-store-config=false", "--warm-up=false");
 
     /**
-     * The port ranges reserved by running scenarios, as a map from first port to end of range.
-     * Probing for free ports is not enough, because the port of a stopped node looks free.
+     * The port ranges reserved by running scenarios, as a map from first port to end of range. The
+     * scenarios together use more ports than {@link Ports} has, so it starts over while a long one
+     * still runs.
      */
     private static final Map<Integer, Integer> RESERVED = new HashMap<>();
 
@@ -184,20 +186,19 @@ record Replay(Scenario scenario, Tools tools, Deviations deviations) {
         return new Result(differences, skipped, problems);
     }
 
-    private static int reservePorts(int count) throws InterruptedException {
-        while (true) {
-            synchronized (RESERVED) {
-                int first = Ports.free(count);
-                if (RESERVED.entrySet().stream()
-                        .allMatch(
-                                range ->
-                                        first >= range.getValue()
-                                                || first + count <= range.getKey())) {
-                    RESERVED.put(first, first + count);
-                    return first;
-                }
+    private static int reservePorts(int count) {
+        return Await.value("free ports", () -> Ports.free(count), first -> reserve(first, count));
+    }
+
+    private static boolean reserve(int first, int count) {
+        synchronized (RESERVED) {
+            if (RESERVED.entrySet().stream()
+                    .anyMatch(
+                            range -> first < range.getValue() && first + count > range.getKey())) {
+                return false;
             }
-            Thread.sleep(10);
+            RESERVED.put(first, first + count);
+            return true;
         }
     }
 

@@ -2,16 +2,9 @@ package org.pdtoolkit.tests.golden;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
-import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -19,6 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.pdtoolkit.tests.process.Pdctl;
 
 /**
  * The client programs needed to replay a {@link RecordingSet}.
@@ -28,26 +22,8 @@ import java.util.stream.Stream;
  * @param unsupportedCases cases that fail with the installed etcdctl against any server
  */
 record Tools(List<String> client, Set<String> unsupportedCases) {
-    private static final Path PDCTL_JARS = Path.of("../../pdctl/target/dist/lib");
+
     private static final Pattern ETCDCTL_VERSION = Pattern.compile("etcdctl version: 3\\.(\\d+)");
-
-    private static final List<String> PDCTL_JVM_FLAGS =
-            List.of(
-                    "-Xmx256m",
-                    "-Xlog:disable",
-                    "-XX:+UseG1GC",
-                    "-XX:TieredStopAtLevel=1",
-                    "-XX:CompileThresholdScaling=10",
-                    "-XX:-UsePerfData",
-                    "-XX:+UnlockDiagnosticVMOptions",
-                    "-XX:ArchiveRelocationMode=0");
-
-    /**
-     * pdctl commands that are run to build its class-data archive. They load most of the classes
-     * that the recorded commands need.
-     */
-    private static final List<String> TRAINING_COMMANDS =
-            List.of("region --jq .count", "store", "config show", "log info", "help", "store x");
 
     /** Minor version of the oldest etcdctl whose output has the recorded format. */
     private static final int ETCDCTL_MINOR = 6;
@@ -62,7 +38,11 @@ record Tools(List<String> client, Set<String> unsupportedCases) {
         assumeTrue(
                 output("python3", "-c", "import grpc, google.protobuf").isPresent(),
                 "the Python packages in .ci/requirements.txt are not installed");
-        return new Tools(set == RecordingSet.CTL ? pdctl() : List.of(), Set.of());
+        if (set != RecordingSet.CTL) {
+            return new Tools(List.of(), Set.of());
+        }
+        Pdctl.assumePackaged();
+        return new Tools(Pdctl.command(), Set.of());
     }
 
     private static Tools etcdctl() throws IOException, InterruptedException {
@@ -90,51 +70,6 @@ record Tools(List<String> client, Set<String> unsupportedCases) {
     private static Stream<String> caseIds(String line) {
         String[] words = line.split(" ");
         return Stream.of(words).skip(1).map(number -> words[0] + "-" + number);
-    }
-
-    /**
-     * Returns the command line that runs pdctl. The replay starts pdctl more than 800 times, so a
-     * class-data archive is used to speed up startup, if one can be created.
-     */
-    private static List<String> pdctl() throws IOException, InterruptedException {
-        Path jars = PDCTL_JARS.toAbsolutePath().normalize();
-        assumeTrue(Files.isDirectory(jars), "pdctl is not packaged: " + jars);
-        Path folder = Files.createDirectories(Replay.OUTPUT);
-        Path classes = folder.resolve("pdctl.classes");
-        String archive = "-XX:SharedArchiveFile=" + folder.resolve("pdctl.jsa");
-        Path script = Files.write(folder.resolve("pdctl.txt"), TRAINING_COMMANDS);
-        HttpServer server =
-                HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), 0);
-        server.createContext("/", Tools::respondWithEmptyObject);
-        server.start();
-        try {
-            List<String> training = pdctl(jars, "-XX:DumpLoadedClassList=" + classes);
-            training.addAll(List.of("-u", "http://127.0.0.1:" + server.getAddress().getPort()));
-            training.addAll(List.of("--continue-on-error", "--file", script.toString()));
-            output(training.toArray(String[]::new));
-        } finally {
-            server.stop(0);
-        }
-        output(
-                pdctl(jars, "-Xshare:dump", "-XX:SharedClassListFile=" + classes, archive)
-                        .toArray(String[]::new));
-        return pdctl(jars, archive);
-    }
-
-    private static List<String> pdctl(Path jars, String... jvmFlags) {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(PDCTL_JVM_FLAGS);
-        command.addAll(List.of(jvmFlags));
-        command.addAll(List.of("-cp", jars + File.separator + "*", "org.pdtoolkit.ctl.Main"));
-        return command;
-    }
-
-    private static void respondWithEmptyObject(HttpExchange exchange) throws IOException {
-        try (exchange) {
-            exchange.sendResponseHeaders(200, 2);
-            exchange.getResponseBody().write("{}".getBytes(StandardCharsets.UTF_8));
-        }
     }
 
     /** Returns the output of a command, or empty if the command is missing or fails. */

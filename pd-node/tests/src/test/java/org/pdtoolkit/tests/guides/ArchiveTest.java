@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.pdtoolkit.tests.process.Ports;
+import org.pdtoolkit.tests.support.Ports;
 
 /** Tests the release archive outside the checkout, as a user who is not root. */
 @Tag("slow")

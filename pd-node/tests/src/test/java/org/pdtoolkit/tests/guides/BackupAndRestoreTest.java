@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.process.PdEndpoints;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.pdpb.AllocIDRequest;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
@@ -141,7 +142,7 @@ class BackupAndRestoreTest {
     private static long allocateIds(GuideHost host, int count) {
         try (PdEndpoints endpoints = new PdEndpoints(host.clientUrls())) {
             endpoints.awaitQuietly(
-                    "a leader", GuideHost.PATIENCE, () -> endpoints.leaderUrl().isPresent());
+                    "a leader", Await.LIMIT, () -> endpoints.leaderUrl().isPresent());
             RequestHeader header =
                     RequestHeader.newBuilder().setClusterId(endpoints.clusterId()).build();
             long id =

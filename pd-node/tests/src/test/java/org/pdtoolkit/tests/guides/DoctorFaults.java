@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.tests.guides.Examination.Problem;
-import org.pdtoolkit.tests.process.LocalCluster;
+import org.pdtoolkit.tests.support.Await;
 
 /**
  * Seeds faults in one cluster of real processes. Doctor must find each, and after its advice has
@@ -48,9 +48,8 @@ abstract class DoctorFaults {
         lab.startMembers();
         assertEquals(List.of(), doctor.problems(), "right after the start of the members");
         lab.startStores();
-        LocalCluster.await(
+        Await.until(
                 "heartbeat of all regions",
-                GuideHost.PATIENCE,
                 () -> Integer.parseInt(lab.pdctl("region --jq .count")) >= 6);
         assertEquals(List.of(), doctor.problems(), "right after the start of the stores");
     }
@@ -82,10 +81,8 @@ abstract class DoctorFaults {
 
     /** Repeats a change, which is refused until the members have been connected for 5 s. */
     private void changeMembers(String words) {
-        LocalCluster.await(
-                "success of member " + words,
-                GuideHost.PATIENCE,
-                () -> lab.attempt("member " + words).exitCode() == 0);
+        Await.until(
+                "success of member " + words, () -> lab.attempt("member " + words).exitCode() == 0);
     }
 
     /** Seeds are pdctl commands, or a path to post to with its body. STORE is a store id. */

@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import org.pdtoolkit.tests.process.Pdctl;
+import org.pdtoolkit.tests.support.Await;
 
 /** Runs {@code pdctl doctor} on a {@link FaultyHost}, and follows its advice. */
 final class Examination {
@@ -19,7 +21,7 @@ final class Examination {
     /** The host's stores have zones that no rule uses, which these checks always report. */
     private static final Set<String> OF_THE_ZONES = Set.of("tolerance", "labels");
 
-    private static final long PAUSE_NANOS = 300_000_000;
+    private static final Duration PAUSE = Duration.ofMillis(300);
 
     private final FaultyHost lab;
 
@@ -37,7 +39,7 @@ final class Examination {
 
     /** Runs doctor once, checks its exit code, and returns the problems. */
     List<Problem> problems() {
-        FaultyHost.Output output = lab.attempt("doctor -o json");
+        Pdctl.Output output = lab.attempt("doctor -o json");
         assertFalse(output.out().isEmpty(), output::toString);
         List<Problem> problems = new ArrayList<>();
         try {
@@ -67,15 +69,7 @@ final class Examination {
 
     /** Repeats doctor until its problems meet a condition, and returns them. */
     List<Problem> await(String what, Predicate<List<Problem>> condition) {
-        long end = System.nanoTime() + GuideHost.PATIENCE.toNanos();
-        while (true) {
-            List<Problem> problems = problems();
-            if (condition.test(problems)) {
-                return problems;
-            }
-            assertFalse(System.nanoTime() - end > 0, () -> "expected " + what + " in " + problems);
-            LockSupport.parkNanos(PAUSE_NANOS);
-        }
+        return Await.value(what, PAUSE, this::problems, condition);
     }
 
     /**

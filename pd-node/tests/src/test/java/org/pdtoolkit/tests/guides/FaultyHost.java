@@ -7,14 +7,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.net.URI;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -39,29 +33,26 @@ import net.bytebuddy.dynamic.ClassFileLocator;
 import net.bytebuddy.pool.TypePool;
 import org.pdtoolkit.tests.process.NodeClasses;
 import org.pdtoolkit.tests.process.NodeProcess;
+import org.pdtoolkit.tests.process.Pdctl;
 import org.pdtoolkit.tests.process.WovenJar;
+import org.pdtoolkit.tests.support.Await;
 
 /**
  * A {@link GuideHost} with three members, with or without mutual TLS, and the means to seed faults
- * in them. Also runs pdctl inside the test's JVM, which is much cheaper than a process.
+ * in them. Runs pdctl inside the test's JVM.
  */
 final class FaultyHost implements AutoCloseable {
     static final ObjectMapper JSON = new ObjectMapper();
     static final Duration YEAR = Duration.ofDays(365);
     static final int QUOTA_BYTES = 4 << 20;
 
-    private static final String ENTRY = "org.pdtoolkit.ctl.Main";
-
     private final GuideHost host;
     private final Path directory;
     private final String scheme;
     private final X509Bundle authority;
     private final Map<String, String> environment = new HashMap<>();
-    private final URLClassLoader pdctl;
-    private final HttpClient http;
 
-    /** The exit code of pdctl and its two streams. */
-    record Output(int exitCode, String out, String err) {}
+    private final HttpClient http;
 
     FaultyHost(Path directory, boolean tls) throws Exception {
         this.directory = directory;
@@ -90,13 +81,7 @@ final class FaultyHost implements AutoCloseable {
             environment.put("KEY_PATH", host.local("/etc/pd-node/admin.key"));
         }
         http = client.build();
-        List<URL> jars = new ArrayList<>();
-        try (Stream<Path> files = Files.list(GuideHost.ROOT.resolve("pdctl/target/dist/lib"))) {
-            for (Path jar : files.toList()) {
-                jars.add(jar.toUri().toURL());
-            }
-        }
-        pdctl = new URLClassLoader(jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+
         installPrograms();
     }
 
@@ -264,39 +249,13 @@ final class FaultyHost implements AutoCloseable {
     }
 
     /** Runs one line of a pdctl script. */
-    Output attempt(String line) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        ByteArrayOutputStream err = new ByteArrayOutputStream();
-        InputStream in = new ByteArrayInputStream((line + "\n").getBytes(StandardCharsets.UTF_8));
-        try {
-            Object code =
-                    pdctl.loadClass(ENTRY)
-                            .getMethod(
-                                    "run",
-                                    String[].class,
-                                    InputStream.class,
-                                    OutputStream.class,
-                                    OutputStream.class,
-                                    Map.class)
-                            .invoke(
-                                    null,
-                                    new String[] {"--timeout", "30s"},
-                                    in,
-                                    out,
-                                    err,
-                                    environment);
-            return new Output(
-                    (Integer) code,
-                    out.toString(StandardCharsets.UTF_8),
-                    err.toString(StandardCharsets.UTF_8));
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("cannot run pdctl", e);
-        }
+    Pdctl.Output attempt(String line) {
+        return Pdctl.inProcess(environment, line);
     }
 
     /** Runs one line of a pdctl script, which must succeed, and returns its standard output. */
     String pdctl(String line) {
-        Output output = attempt(line);
+        Pdctl.Output output = attempt(line);
         assertEquals(0, output.exitCode(), () -> line + "\n" + output);
         return output.out().strip();
     }
@@ -323,7 +282,7 @@ final class FaultyHost implements AutoCloseable {
             throws IOException, InterruptedException {
         HttpRequest request =
                 HttpRequest.newBuilder(URI.create(url(1) + path))
-                        .timeout(GuideHost.PATIENCE)
+                        .timeout(Await.LIMIT)
                         .method(method, HttpRequest.BodyPublishers.ofString(body))
                         .build();
         return http.send(request, HttpResponse.BodyHandlers.ofString());
@@ -360,6 +319,5 @@ final class FaultyHost implements AutoCloseable {
     @Override
     public void close() throws IOException {
         host.close();
-        pdctl.close();
     }
 }

@@ -19,10 +19,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
+import org.pdtoolkit.tests.process.Pdctl;
+import org.pdtoolkit.tests.support.Await;
 
 /**
  * An operator's machine, on which the commands of a guide run against real processes.
@@ -46,8 +48,11 @@ import org.pdtoolkit.tests.process.NodeProcess;
  */
 public final class GuideHost implements AutoCloseable {
     public static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
-    public static final Duration PATIENCE = Duration.ofMinutes(4);
 
+    /** The timing of members in guides that stop or restart them, and so wait for elections. */
+    public static final String TIMING = "election-interval = \"3s\"\nlease = 20\n";
+
+    private static final Duration PAUSE = Duration.ofMillis(300);
     private static final List<String> STAND_INS =
             List.of("systemctl", "journalctl", "sudo", "ssh", "chown");
 
@@ -221,9 +226,8 @@ public final class GuideHost implements AutoCloseable {
         NodeProcess process = new NodeProcess("stores", arguments, log);
         stores.add(process);
         process.start();
-        LocalCluster.await(
+        Await.until(
                 "stores that have joined",
-                PATIENCE,
                 () -> {
                     assertTrue(process.isAlive(), process::output);
                     return process.output().contains(" have joined");
@@ -250,15 +254,35 @@ public final class GuideHost implements AutoCloseable {
 
     /** Repeats a Bash script until it succeeds, and returns its output. */
     public String await(String script) {
-        long end = System.nanoTime() + PATIENCE.toNanos();
-        while (System.nanoTime() - end < 0) {
-            Result result = attempt(script);
-            if (result.exitCode() == 0) {
-                return result.output();
-            }
-            attempt("sleep 0.5");
+        try {
+            return Await.value(
+                            script, PAUSE, () -> attempt(script), result -> result.exitCode() == 0)
+                    .output();
+        } catch (IllegalStateException e) {
+            throw new AssertionError(e.getMessage() + logs(), e);
         }
-        return run(script);
+    }
+
+    /**
+     * Repeats a line of a pdctl script in this JVM, whatever its exit code, until its standard
+     * output and error are accepted, and returns them. It reaches the members in plaintext.
+     */
+    public String awaitPdctl(String line, Predicate<String> accepted) {
+        Map<String, String> environment =
+                Map.of("HOME", path("").toString(), "PD_ADDR", String.join(",", clientUrls()));
+        return Await.value(
+                "the expected output of pdctl " + line,
+                PAUSE,
+                () -> {
+                    Pdctl.Output output = Pdctl.inProcess(environment, line);
+                    return output.out() + output.err();
+                },
+                accepted);
+    }
+
+    /** Waits until a pdctl command, such as one with {@code --jq}, prints the line {@code true}. */
+    public void awaitTrue(String line) {
+        awaitPdctl(line, output -> output.lines().anyMatch("true"::equals));
     }
 
     /** Runs a Bash script up to its first failing command. */
@@ -273,7 +297,7 @@ public final class GuideHost implements AutoCloseable {
             setVariables(builder.environment());
             Process process = builder.start();
             process.getOutputStream().close();
-            boolean exited = process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            boolean exited = process.waitFor(Await.SECONDS, TimeUnit.SECONDS);
             String text = new String(Files.readAllBytes(output), StandardCharsets.UTF_8);
             if (!exited) {
                 process.descendants().forEach(ProcessHandle::destroyForcibly);

@@ -22,9 +22,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.tests.check.TsoHistory;
-import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.PdEndpoints;
 import org.pdtoolkit.tests.process.TsoClient;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.etcdserverpb.Compare;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.LeaseGrantRequest;
@@ -93,7 +93,7 @@ final class MigrationLoad implements AutoCloseable {
                             startKeys.get(i * (startKeys.size() - 1) / (SAMPLE_KEYS - 1))));
         }
         endpoints = new PdEndpoints(urls, tls);
-        LocalCluster.await("a cluster id", GuideHost.PATIENCE, () -> endpoints.clusterId() != 0);
+        Await.until("a cluster id", () -> endpoints.clusterId() != 0);
         header = RequestHeader.newBuilder().setClusterId(endpoints.clusterId()).build();
         ManagedChannel channel = endpoints.channel(urls.get(0));
         lease =
@@ -266,9 +266,8 @@ final class MigrationLoad implements AutoCloseable {
         long id = lastId.get();
         long renewed = renewals.get();
         int routed = routedNanos.size();
-        LocalCluster.await(
+        Await.until(
                 "progress of all clients",
-                GuideHost.PATIENCE,
                 () -> {
                     assertEquals(List.of(), List.copyOf(failures));
                     return acknowledged.size() > transfers + 20
@@ -277,14 +276,14 @@ final class MigrationLoad implements AutoCloseable {
                             && routedNanos.size() > routed
                             && renewals.get() > renewed;
                 });
-        TsoClient.awaitMore(List.of(timestamps), 20, GuideHost.PATIENCE);
+        TsoClient.awaitMore(List.of(timestamps), 20, Await.LIMIT);
     }
 
     /** Stops the clients, checks their histories, and returns a summary. */
     String finish() {
         awaitProgress();
         long last = acknowledged.stream().mapToLong(Long::longValue).max().orElseThrow();
-        LocalCluster.await("the last event", GuideHost.PATIENCE, () -> watched.contains(last));
+        Await.until("the last event", () -> watched.contains(last));
         close();
         assertEquals(List.of(), List.copyOf(failures));
         assertEquals(
@@ -336,7 +335,7 @@ final class MigrationLoad implements AutoCloseable {
         endpoints.close();
         for (Thread thread : threads) {
             try {
-                thread.join(GuideHost.PATIENCE.toMillis());
+                thread.join(Await.LIMIT.toMillis());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

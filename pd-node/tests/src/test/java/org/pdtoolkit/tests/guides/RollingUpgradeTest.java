@@ -18,6 +18,7 @@ import org.pdtoolkit.tests.check.TsoHistory;
 import org.pdtoolkit.tests.process.KvWriter;
 import org.pdtoolkit.tests.process.PdEndpoints;
 import org.pdtoolkit.tests.process.TsoClient;
+import org.pdtoolkit.tests.support.Await;
 
 /**
  * Upgrades three members from an older release with {@code pd-rolling-restart}, under timestamp and
@@ -65,8 +66,7 @@ class RollingUpgradeTest {
                     second;
                     writer) {
                 writer.start();
-                TsoClient.awaitMore(
-                        List.of(first.start(), second.start()), 100, GuideHost.PATIENCE);
+                TsoClient.awaitMore(List.of(first.start(), second.start()), 100, Await.LIMIT);
                 host.run("pdctl member leader transfer pd1");
                 times[0] = System.nanoTime();
                 host.run(
@@ -76,7 +76,7 @@ class RollingUpgradeTest {
                 restartAll(host, current, false);
                 times[2] = System.nanoTime();
                 restartAll(host, old, true);
-                TsoClient.awaitMore(List.of(first, second), 100, GuideHost.PATIENCE);
+                TsoClient.awaitMore(List.of(first, second), 100, Await.LIMIT);
                 times[3] = System.nanoTime();
             }
             long planned = gapMillis(first, times[0], times[1]);

@@ -3,7 +3,6 @@ package org.pdtoolkit.tests.guides;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.pdtoolkit.tests.guides.GuideHost.PATIENCE;
 
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -20,10 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.check.TsoHistory;
 import org.pdtoolkit.tests.process.KvWriter;
-import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.PdEndpoints;
-import org.pdtoolkit.tests.process.Ports;
 import org.pdtoolkit.tests.process.TsoClient;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Ports;
 
 /**
  * Follows the guide from the release archive, outside the checkout: builds the example backend,
@@ -180,9 +179,8 @@ class StorageBackendGuideTest {
                 awaitProgress(writer, client);
             }
             assertEquals(List.of(), TsoHistory.violations(List.of(client.history())));
-            LocalCluster.await(
+            Await.until(
                     "a read of all keys from the example",
-                    PATIENCE,
                     () -> servesAllWrites(host, endpoints, writer));
         }
     }
@@ -206,8 +204,8 @@ class StorageBackendGuideTest {
 
     private static void awaitProgress(KvWriter writer, TsoClient client) {
         int before = writer.acknowledged();
-        TsoClient.awaitMore(List.of(client), 50, PATIENCE);
-        LocalCluster.await("writes", PATIENCE, () -> writer.acknowledged() > before + 20);
+        TsoClient.awaitMore(List.of(client), 50, Await.LIMIT);
+        Await.until("writes", () -> writer.acknowledged() > before + 20);
     }
 
     private static void assertTheInstallerKeepsPlugins(Shell shell) {

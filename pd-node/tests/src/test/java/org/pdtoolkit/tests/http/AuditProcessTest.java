@@ -13,7 +13,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,12 +25,12 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.net.support.Certificates;
 import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.JsonTree;
 
 /** Tests the audit log of real members, and checks their responses against the API description. */
 @Timeout(240)
 class AuditProcessTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     /**
      * The test cases, two lines each. The first line is a request with its body. The second is the
@@ -104,7 +103,7 @@ class AuditProcessTest {
                                 List.of("stores", "--pd", String.join(",", cluster.clientUrls())),
                                 run.resolve("stores"))) {
             cluster.start();
-            String leader = cluster.awaitLeader(PATIENCE);
+            String leader = cluster.awaitLeader(Await.LIMIT);
             String follower = leader.equals("pd2") ? "pd3" : "pd2";
             url = cluster.clientUrl(follower);
             stores.start();
@@ -259,9 +258,8 @@ class AuditProcessTest {
     }
 
     private void await(String path, String text) {
-        LocalCluster.await(
+        Await.until(
                 text + " at " + path,
-                PATIENCE,
                 () -> {
                     try {
                         return send("GET " + path).body().contains(text);
@@ -276,7 +274,7 @@ class AuditProcessTest {
         HttpRequest request =
                 HttpRequest.newBuilder(URI.create(url + words[1].replaceFirst("^v", "/pd/api/v")))
                         .version(HttpClient.Version.HTTP_1_1)
-                        .timeout(PATIENCE)
+                        .timeout(Await.LIMIT)
                         .header("X-Caller-User", "an%20operator")
                         .header("X-Forwarded-Certificate-Name", "forged")
                         .method(

@@ -13,7 +13,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -27,9 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.net.support.MetricText;
 import org.pdtoolkit.tests.process.EtcdSession;
-import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
-import org.pdtoolkit.tests.process.Ports;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.wire.etcdserverpb.LeaseGrantRequest;
 import org.pdtoolkit.wire.etcdserverpb.LeaseRevokeRequest;
 import org.pdtoolkit.wire.etcdserverpb.MemberAddRequest;
@@ -44,7 +43,6 @@ import org.pdtoolkit.wire.etcdserverpb.RangeRequest;
  */
 @Tag("slow")
 class MetricsProcessTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final ByteString KEY = ByteString.copyFromUtf8("key");
     private static final Pattern SELECTOR = Pattern.compile("(\\w+)\\{([^}]*)}");
     private static final Pattern MATCHER = Pattern.compile("(\\w+)=~?\"([^\"]*)\"");
@@ -115,8 +113,7 @@ class MetricsProcessTest {
     }
 
     private void await(int member, String series, DoublePredicate wanted) {
-        LocalCluster.await(
-                series + " of m" + member, PATIENCE, () -> wanted.test(value(member, series)));
+        Await.until(series + " of m" + member, () -> wanted.test(value(member, series)));
     }
 
     private long addLearner(EtcdSession etcd) {
@@ -189,9 +186,8 @@ class MetricsProcessTest {
                     etcd.cluster()
                             .memberRemove(MemberRemoveRequest.newBuilder().setID(id).build())
                             .hasHeader());
-            LocalCluster.await(
+            Await.until(
                     "no series of the removed member",
-                    PATIENCE,
                     () -> !scrape(0).contains(Long.toHexString(id)));
             // promtool exits with 3 for remarks on style, and with 1 for invalid input.
             for (String remark :
@@ -209,7 +205,7 @@ class MetricsProcessTest {
             MemberPromoteRequest promote =
                     MemberPromoteRequest.newBuilder().setID(addLearner(etcd)).build();
             NodeProcess second = start(1);
-            LocalCluster.await("a promotion", PATIENCE, () -> isPromoted(etcd, promote));
+            Await.until("a promotion", () -> isPromoted(etcd, promote));
             await(1, "etcd_server_is_learner", learner -> learner == 0);
             double slow = value(0, "etcd_server_slow_read_indexes_total");
             double failed = value(0, "etcd_server_read_indexes_failed_total");
@@ -249,8 +245,7 @@ class MetricsProcessTest {
 
         // Read the id, because it depends on the number of elections so far.
         Pattern store = Pattern.compile("store=\"(\\d+)\",type=\"store_up_count\"} 1");
-        LocalCluster.await(
-                "four stores", PATIENCE, () -> store.matcher(scrape(0)).results().count() == 4);
+        Await.until("four stores", () -> store.matcher(scrape(0)).results().count() == 4);
         String id = store.matcher(scrape(0)).results().findFirst().orElseThrow().group(1);
         HttpURLConnection delete =
                 (HttpURLConnection)
@@ -272,7 +267,7 @@ class MetricsProcessTest {
                 selector ->
                         selector.startsWith("up{")
                                 || ABSENT.contains(selector.substring(0, selector.indexOf('{'))));
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + Await.LIMIT.toNanos();
         while (!unmatched.isEmpty() && System.nanoTime() - end < 0) {
             Set<String> series = MetricText.read(scrape(0)).keySet();
             unmatched.removeIf(selector -> series.stream().anyMatch(one -> matches(selector, one)));

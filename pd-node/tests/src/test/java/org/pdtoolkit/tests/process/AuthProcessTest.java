@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.authpb.Permission;
 import org.pdtoolkit.wire.etcdserverpb.AlarmRequest;
 import org.pdtoolkit.wire.etcdserverpb.AlarmType;
@@ -33,7 +33,6 @@ import org.pdtoolkit.wire.etcdserverpb.TxnRequest;
 
 /** Users, roles, tokens, alarms and the quota on real processes. */
 class AuthProcessTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String DENIED = "PERMISSION_DENIED etcdserver: permission denied";
     private static final String NOBODY = "INVALID_ARGUMENT etcdserver: user name is empty";
     private static final String BAD_TOKEN = "UNAUTHENTICATED etcdserver: invalid auth token";
@@ -50,7 +49,7 @@ class AuthProcessTest {
         List<String> cheap = List.of("--bcrypt-cost=4");
         try (LocalCluster cluster = new LocalCluster(storages, directory, cheap)) {
             cluster.start();
-            String leader = cluster.awaitLeader(PATIENCE);
+            String leader = cluster.awaitLeader(Await.LIMIT);
             List<String> urls = cluster.clientUrls();
             enable(urls.get(0));
             String token = EtcdSession.login(urls.get(0), "alice", "secret");
@@ -58,13 +57,13 @@ class AuthProcessTest {
                 assertAliceMayDoWhatSheMay(url, token);
             }
             cluster.node(leader).kill();
-            String next = cluster.awaitLeader(PATIENCE);
+            String next = cluster.awaitLeader(Await.LIMIT);
             String url = cluster.clientUrl(next);
             try (EtcdSession alice = EtcdSession.withToken(url, token)) {
-                EtcdSession.untilServed(PATIENCE, () -> alice.kv().put(put("a/1", "2")));
+                EtcdSession.untilServed(Await.LIMIT, () -> alice.kv().put(put("a/1", "2")));
             }
             cluster.node(leader).start();
-            cluster.awaitAll(PATIENCE);
+            cluster.awaitAll(Await.LIMIT);
             String killed = cluster.clientUrl(leader);
             String root = EtcdSession.login(killed, "root", "top");
             try (EtcdSession session = EtcdSession.withToken(url, root)) {
@@ -80,15 +79,15 @@ class AuthProcessTest {
                 session.auth().authDisable(AuthDisableRequest.getDefaultInstance());
             }
             try (EtcdSession anyone = EtcdSession.withToken(killed, "whatever.7")) {
-                EtcdSession.untilServed(PATIENCE, () -> anyone.kv().put(put("z", "1")));
+                EtcdSession.untilServed(Await.LIMIT, () -> anyone.kv().put(put("z", "1")));
             }
-            cluster.awaitLeader(PATIENCE);
+            cluster.awaitLeader(Await.LIMIT);
         }
     }
 
     private static void enable(String url) {
         try (EtcdSession session = EtcdSession.anonymous(url)) {
-            EtcdSession.untilServed(PATIENCE, () -> session.auth().userAdd(user("root", "top")));
+            EtcdSession.untilServed(Await.LIMIT, () -> session.auth().userAdd(user("root", "top")));
             session.auth().userGrantRole(role("root", "root"));
             session.auth().userAdd(user("alice", "secret"));
             session.auth().roleAdd(AuthRoleAddRequest.newBuilder().setName("r").build());
@@ -146,7 +145,7 @@ class AuthProcessTest {
             cluster.start();
             String url = cluster.clientUrls().get(0);
             try (EtcdSession session = EtcdSession.anonymous(url)) {
-                EtcdSession.untilServed(PATIENCE, () -> session.auth().userAdd(user("u", "p")));
+                EtcdSession.untilServed(Await.LIMIT, () -> session.auth().userAdd(user("u", "p")));
                 String long1 = "n".repeat(100_000);
                 session.auth().userAdd(user(long1, "p"));
                 session.auth().userGet(AuthUserGetRequest.newBuilder().setName(long1).build());
@@ -259,13 +258,13 @@ class AuthProcessTest {
             try (EtcdSession session = EtcdSession.anonymous(cluster.clientUrls().get(0))) {
                 ByteString value = ByteString.copyFrom(new byte[500_000]);
                 PutRequest put = put("big", "").toBuilder().setValue(value).build();
-                EtcdSession.untilServed(PATIENCE, () -> session.kv().put(put));
+                EtcdSession.untilServed(Await.LIMIT, () -> session.kv().put(put));
                 String refusal = "OK";
                 for (int i = 0; i < 200 && refusal.equals("OK"); i++) {
                     refusal = EtcdSession.refusal(() -> session.kv().put(put));
                 }
                 assertEquals(FULL, refusal);
-                LocalCluster.await("the alarm", PATIENCE, () -> alarms(session) == 1);
+                Await.until("the alarm", () -> alarms(session) == 1);
                 assertEquals(FULL, EtcdSession.refusal(() -> session.kv().put(put("k", "v"))));
                 assertTrue(
                         session.maintenance()
@@ -281,7 +280,7 @@ class AuthProcessTest {
                                         .setRevision(revision)
                                         .setPhysical(true)
                                         .build());
-                LocalCluster.await("the end of the alarm", PATIENCE, () -> alarms(session) == 0);
+                Await.until("the end of the alarm", () -> alarms(session) == 0);
                 session.kv().put(put("k", "v"));
                 setByHandItStays(session);
             }

@@ -13,7 +13,6 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -21,13 +20,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Ports;
 
 /**
  * Operator mistakes and invalid client input produce a clear error and the right status, and lose
  * no data.
  */
 class BadInputTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int GARBAGE_CONNECTIONS = 10_000;
 
     @TempDir static Path shared;
@@ -41,7 +41,7 @@ class BadInputTest {
     static void start() {
         lone = new LocalCluster(List.of("file"), shared, List.of());
         lone.start();
-        lone.awaitLeader(PATIENCE);
+        lone.awaitLeader(Await.LIMIT);
     }
 
     @AfterAll
@@ -108,7 +108,7 @@ class BadInputTest {
     void aDataDirKeepsItsMemberWhateverTheFlagsSay() {
         try (LocalCluster cluster = new LocalCluster(List.of("file"), directory, List.of())) {
             cluster.start();
-            cluster.awaitLeader(PATIENCE);
+            cluster.awaitLeader(Await.LIMIT);
             NodeProcess node = cluster.nodes().get(0);
             node.stop();
             int port = Ports.free(2);
@@ -124,11 +124,11 @@ class BadInputTest {
                                             "--peer-urls=http://127.0.0.1:" + (port + 1),
                                             "--initial-cluster-token=other",
                                             "--initial-cluster-state=existing"))) {
-                LocalCluster.await("a leader", PATIENCE, () -> endpoints.leaderUrl().isPresent());
+                Await.until("a leader", () -> endpoints.leaderUrl().isPresent());
                 assertTrue(other.isAlive());
             }
             cluster.start();
-            cluster.awaitLeader(PATIENCE);
+            cluster.awaitLeader(Await.LIMIT);
         }
     }
 
@@ -137,12 +137,12 @@ class BadInputTest {
         URI client = URI.create(lone.clientUrls().get(0));
         SplittableRandom random = new SplittableRandom(7);
         try (TsoClient load = new TsoClient(lone.endpoints(), 1).start()) {
-            LocalCluster.await("timestamps", PATIENCE, () -> load.answered() > 100);
+            Await.until("timestamps", () -> load.answered() > 100);
             for (int i = 0; i < GARBAGE_CONNECTIONS; i++) {
                 garbage(client.getPort() + i % 2, random);
             }
             int before = load.answered();
-            LocalCluster.await("timestamps", PATIENCE, () -> load.answered() > before + 100);
+            Await.until("timestamps", () -> load.answered() > before + 100);
         }
         assertTrue(lone.nodes().get(0).isAlive());
         noStackTrace(lone.nodes().get(0));

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -16,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.tests.bench.FailoverBench;
 import org.pdtoolkit.tests.bench.FailoverBench.Plan;
+import org.pdtoolkit.tests.support.Await;
 
 /**
  * Tests a three-member cluster with restarts, kill -9, pauses, leader transfers and a member that
@@ -23,7 +23,6 @@ import org.pdtoolkit.tests.bench.FailoverBench.Plan;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ClusterProcessTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(240);
 
     /**
      * Flags that keep the Raft log short, so that a member that misses {@link #WRITES_BEHIND}
@@ -78,7 +77,7 @@ class ClusterProcessTest {
 
     /** Transfers leadership to the next member, so that every member is killed while it leads. */
     private void rotateLeader(int killed) {
-        cluster.transferLeader(cluster.nodes().get(killed).name(), PATIENCE);
+        cluster.transferLeader(cluster.nodes().get(killed).name(), Await.LIMIT);
     }
 
     private static void requireNothingLost(FailoverBench.Result result) {
@@ -90,24 +89,24 @@ class ClusterProcessTest {
     @ParameterizedTest(name = "from {0} to {1}")
     @CsvSource({"pd1, pd2", "pd2, pd1"})
     void aMemberThatFellFarBehindCatchesUpBySnapshot(String leader, String follower) {
-        cluster.transferLeader(leader, PATIENCE);
+        cluster.transferLeader(leader, Await.LIMIT);
         NodeProcess behind = cluster.node(follower);
         NodeProcess third = cluster.node("pd3");
 
         behind.kill();
         int snapshots = snapshots(behind);
         KvWriter writer = new KvWriter(cluster.endpoints()).start();
-        LocalCluster.await("writes", PATIENCE, () -> writer.acknowledged() >= WRITES_BEHIND);
+        Await.until("writes", () -> writer.acknowledged() >= WRITES_BEHIND);
         writer.close();
         behind.start();
-        LocalCluster.await("a snapshot installed", PATIENCE, () -> snapshots(behind) > snapshots);
+        Await.until("a snapshot installed", () -> snapshots(behind) > snapshots);
         // Kill the third member, so that every write needs the acknowledgement of the member that
         // has just caught up.
         third.kill();
-        cluster.awaitLeader(PATIENCE);
+        cluster.awaitLeader(Await.LIMIT);
         assertEquals(List.of(), writer.lost());
         third.start();
-        cluster.awaitAll(PATIENCE);
+        cluster.awaitAll(Await.LIMIT);
     }
 
     private static int snapshots(NodeProcess node) {

@@ -11,7 +11,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -21,6 +20,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.check.TsoHistory;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.etcdserverpb.PutRequest;
 import org.pdtoolkit.wire.etcdserverpb.RangeRequest;
 import org.pdtoolkit.wire.metapb.Peer;
@@ -39,7 +39,6 @@ import org.pdtoolkit.wire.pdpb.StoreStats;
  * change.
  */
 class ContainmentProcessTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final String API = "/pd/api/v1/";
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -92,7 +91,7 @@ class ContainmentProcessTest {
                                                         .setConfVer(1))
                                         .addPeers(Peer.newBuilder().setId(3).setStoreId(1)))
                         .build();
-        EtcdSession.untilServed(PATIENCE, () -> leader().bootstrap(request));
+        EtcdSession.untilServed(Await.LIMIT, () -> leader().bootstrap(request));
     }
 
     @AfterAll
@@ -103,7 +102,7 @@ class ContainmentProcessTest {
     }
 
     private static String leaderUrl() {
-        return cluster.clientUrl(cluster.awaitLeader(PATIENCE));
+        return cluster.clientUrl(cluster.awaitLeader(Await.LIMIT));
     }
 
     private static PDGrpc.PDBlockingStub leader() {
@@ -117,7 +116,7 @@ class ContainmentProcessTest {
 
     private static HttpRequest request(String url, String method, String body) {
         return HttpRequest.newBuilder(URI.create(url))
-                .timeout(PATIENCE)
+                .timeout(Await.LIMIT)
                 .method(method, HttpRequest.BodyPublishers.ofString(body))
                 .build();
     }
@@ -139,16 +138,15 @@ class ContainmentProcessTest {
     /** Sends a request, and retries while the leader is unavailable on a busy machine. */
     private static String ok(String method, String path) {
         String[] response = {""};
-        LocalCluster.await(
+        Await.until(
                 method + " " + path,
-                PATIENCE,
                 () -> (response[0] = send(leaderUrl() + path, method)).startsWith("200 "));
         return response[0];
     }
 
     private static void changeLeader() {
         cluster.transferLeader(
-                cluster.awaitLeader(PATIENCE).equals("pd1") ? "pd2" : "pd1", PATIENCE);
+                cluster.awaitLeader(Await.LIMIT).equals("pd1") ? "pd2" : "pd1", Await.LIMIT);
     }
 
     private static long count(EtcdSession etcd, String prefix) {
@@ -159,7 +157,7 @@ class ContainmentProcessTest {
                         .setCountOnly(true)
                         .build();
         long[] count = {0};
-        EtcdSession.untilServed(PATIENCE, () -> count[0] = etcd.kv().range(range).getCount());
+        EtcdSession.untilServed(Await.LIMIT, () -> count[0] = etcd.kv().range(range).getCount());
         return count[0];
     }
 
@@ -172,7 +170,7 @@ class ContainmentProcessTest {
                                 .setKey(key(path))
                                 .setValue(ByteString.copyFromUtf8("{\"truncated"))
                                 .build();
-                EtcdSession.untilServed(PATIENCE, () -> etcd.kv().put(put));
+                EtcdSession.untilServed(Await.LIMIT, () -> etcd.kv().put(put));
             }
         }
         changeLeader();
@@ -203,7 +201,7 @@ class ContainmentProcessTest {
 
     private static void assertServes() {
         try (TsoClient client = new TsoClient(cluster.endpoints(), 1).start()) {
-            TsoClient.awaitMore(List.of(client), 10, PATIENCE);
+            TsoClient.awaitMore(List.of(client), 10, Await.LIMIT);
         }
         GetRegionRequest region = GetRegionRequest.newBuilder().setHeader(header).build();
         StoreHeartbeatRequest heartbeat =
@@ -212,7 +210,7 @@ class ContainmentProcessTest {
                         .setStats(StoreStats.newBuilder().setStoreId(1))
                         .build();
         EtcdSession.untilServed(
-                PATIENCE,
+                Await.LIMIT,
                 () -> {
                     assertEquals(2, leader().getRegion(region).getRegion().getId());
                     assertFalse(leader().storeHeartbeat(heartbeat).getHeader().hasError());
@@ -238,22 +236,19 @@ class ContainmentProcessTest {
                         .mapToObj(ContainmentProcessTest::labelRule)
                         .collect(Collectors.joining(",", "{\"sets\":[", "]}"));
         try (TsoClient client = new TsoClient(cluster.endpoints(), 1).start()) {
-            LocalCluster.await("a change in progress", PATIENCE, () -> killLeaderDuring(body));
+            Await.until("a change in progress", () -> killLeaderDuring(body));
 
             String rules = ok("GET", API + "config/region-label/rules");
             assertEquals(PARTITIONS, rules.split("\"id\": \"p", -1).length - 1);
             try (EtcdSession etcd = EtcdSession.anonymous(leaderUrl())) {
-                LocalCluster.await(
-                        "an empty journal",
-                        PATIENCE,
-                        () -> count(etcd, "record_writer/journal/") == 0);
+                Await.until("an empty journal", () -> count(etcd, "record_writer/journal/") == 0);
                 assertEquals(PARTITIONS, count(etcd, "region_label/p"));
             }
-            TsoClient.awaitMore(List.of(client), 10, PATIENCE);
+            TsoClient.awaitMore(List.of(client), 10, Await.LIMIT);
             assertEquals(List.of(), TsoHistory.violations(List.of(client.history())));
         } finally {
             cluster.nodes().stream().filter(node -> !node.isAlive()).forEach(NodeProcess::start);
-            cluster.awaitAll(PATIENCE);
+            cluster.awaitAll(Await.LIMIT);
         }
     }
 
@@ -263,14 +258,13 @@ class ContainmentProcessTest {
      * @return false if the request failed before that, as it may when a busy leader steps down
      */
     private static boolean killLeaderDuring(String body) {
-        String leader = cluster.awaitLeader(PATIENCE);
+        String leader = cluster.awaitLeader(Await.LIMIT);
         String url = cluster.clientUrl(leader) + API + "config/region-label/rules";
         CompletableFuture<HttpResponse<String>> patch =
                 HTTP.sendAsync(request(url, "PATCH", body), HttpResponse.BodyHandlers.ofString());
         try (EtcdSession etcd = EtcdSession.anonymous(cluster.clientUrl(leader))) {
-            LocalCluster.await(
+            Await.until(
                     "the first applied batch",
-                    PATIENCE,
                     () -> patch.isDone() || count(etcd, "region_label/p") > 0);
             if (count(etcd, "region_label/p") == 0) {
                 return false;
@@ -283,7 +277,7 @@ class ContainmentProcessTest {
     @Test
     void aMemberIsNotReadyWithoutAQuorum() {
         String ready = cluster.clientUrl("pd1") + "/pd/api/v2/ready";
-        LocalCluster.await("ready", PATIENCE, () -> send(ready, "GET").startsWith("200 "));
+        Await.until("ready", () -> send(ready, "GET").startsWith("200 "));
         cluster.node("pd2").pause();
         cluster.node("pd3").pause();
         try {
@@ -294,6 +288,6 @@ class ContainmentProcessTest {
             cluster.node("pd2").resume();
             cluster.node("pd3").resume();
         }
-        LocalCluster.await("ready", PATIENCE, () -> send(ready, "GET").startsWith("200 "));
+        Await.until("ready", () -> send(ready, "GET").startsWith("200 "));
     }
 }

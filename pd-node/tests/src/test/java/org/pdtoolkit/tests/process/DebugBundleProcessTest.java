@@ -18,7 +18,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -30,7 +29,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -41,6 +39,8 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.net.support.Certificates;
 import org.pdtoolkit.net.support.TransientErrors;
 import org.pdtoolkit.net.tls.TlsFiles;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.wire.JsonTree;
 import org.pdtoolkit.wire.meta_storagepb.MetaStorageGrpc;
 import org.pdtoolkit.wire.meta_storagepb.PutRequest;
@@ -56,7 +56,6 @@ import org.pdtoolkit.wire.pdpb.StoreGlobalConfigRequest;
  */
 @Timeout(900)
 class DebugBundleProcessTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final Pattern PLACEHOLDER = Pattern.compile("<(?:(\\w+):)?([\\w-]+)>");
 
     /** The start of the keys of the simulated TiDB tables. */
@@ -147,15 +146,16 @@ class DebugBundleProcessTest {
         writeFiles();
         NodeProcess pd1 = member(1, "--initial-cluster=pd1=" + url(1), SLOW_ELECTION);
         failDiscovery();
-        await("the leader", () -> get("v1/leader"), body -> body.contains("client_urls"));
+        Await.value("the leader", () -> get("v1/leader"), body -> body.contains("client_urls"));
         NodeProcess stores = stores();
         plantInRequests();
         plantKeys();
         plantEtcdValues();
         addUsers();
         NodeProcess pd2 = member(2, "--join=" + url, SLOW_ELECTION);
-        await("pd2", () -> log("pd2"), log -> log.contains("ready to serve client requests"));
-        await("two voters", () -> etcd("cluster/member/list", ""), s -> !s.contains("isLearner"));
+        Await.value("pd2", () -> log("pd2"), log -> log.contains("ready to serve client requests"));
+        Await.value(
+                "two voters", () -> etcd("cluster/member/list", ""), s -> !s.contains("isLearner"));
         logIn();
 
         UnpackedBundle plain = collect("plain.zip", String::isEmpty);
@@ -269,7 +269,7 @@ class DebugBundleProcessTest {
     /** Makes pd2 log a failure to use a token URL. Nothing listens on that port of this test. */
     private void failDiscovery() {
         NodeProcess pd2 = member(2, fill("--discovery=" + url(4) + "/<discovery-url>"));
-        await(
+        Await.value(
                 "a failed discovery",
                 () -> log("pd2"),
                 log -> log.contains("service is unavailable"));
@@ -281,8 +281,9 @@ class DebugBundleProcessTest {
         flags.addAll(List.of("--heartbeat=1", "--region-heartbeat=2"));
         flags.addAll(tlsFlags("tikv"));
         NodeProcess stores = start(new NodeProcess("stores", flags, directory.resolve("stores")));
-        await("the last region", () -> get("v1/region/key/z"), s -> s.contains("\"leader\""));
-        await("the schedulers", () -> get("v1/schedulers"), s -> s.contains("balance-leader"));
+        Await.value("the last region", () -> get("v1/region/key/z"), s -> s.contains("\"leader\""));
+        Await.value(
+                "the schedulers", () -> get("v1/schedulers"), s -> s.contains("balance-leader"));
         return stores;
     }
 
@@ -292,8 +293,8 @@ class DebugBundleProcessTest {
         secrets.forEach(
                 (name, secret) -> {
                     if (!before.contains(name)) {
-                        await(name, () -> get("v1/audit"), audit -> audit.contains(secret));
-                        await(name, () -> log("pd1"), log -> log.contains(secret));
+                        Await.value(name, () -> get("v1/audit"), audit -> audit.contains(secret));
+                        Await.value(name, () -> log("pd1"), log -> log.contains(secret));
                     }
                 });
         String config = get("v1/config");
@@ -307,12 +308,12 @@ class DebugBundleProcessTest {
     private void plantKeys() {
         sendAll(KEY_REQUESTS);
         for (String name : List.of("split", "rule1", "label1")) {
-            await(
+            Await.value(
                     "a split at " + name,
                     () -> new UnpackedBundle(Map.of("", get("v1/history/events?kind=split"))),
                     events -> !events.find(keys.get(name)).isEmpty());
         }
-        await("a heat sample", () -> get("v1/history/heat"), s -> s.contains("\"74800000"));
+        Await.value("a heat sample", () -> get("v1/history/heat"), s -> s.contains("\"74800000"));
         keys.put("tables", TABLE_PREFIX);
     }
 
@@ -346,7 +347,7 @@ class DebugBundleProcessTest {
     }
 
     private static <S extends AbstractStub<S>> S bounded(S stub) {
-        return stub.withWaitForReady().withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return stub.withWaitForReady().withDeadlineAfter(Await.SECONDS, TimeUnit.SECONDS);
     }
 
     private void put(String key, String value) {
@@ -395,7 +396,7 @@ class DebugBundleProcessTest {
                         text.startsWith("0 ")
                                 && expected.test(text.replaceFirst("(?s).*?Saved [^\n]*", ""));
         String output =
-                await(
+                Await.value(
                         name,
                         () -> pdctl(words.toArray(String[]::new)),
                         done.or(text -> !TransientErrors.matches(text)));
@@ -512,7 +513,7 @@ class DebugBundleProcessTest {
     /** Restarts pd1 alone. With its data, it ignores the discovery flags. */
     private void assertCollectsWithoutAQuorum() throws IOException {
         member(1, "--discovery-endpoints=" + url(4), fill("--discovery-token=<discovery-token>"));
-        await("pd1", () -> get("v1/debug/options"), s -> s.contains("\"discovery-token\""));
+        Await.value("pd1", () -> get("v1/debug/options"), s -> s.contains("\"discovery-token\""));
         UnpackedBundle bundle =
                 collect(
                         "alone.zip",
@@ -599,23 +600,6 @@ class DebugBundleProcessTest {
         }
     }
 
-    private static <T> T await(String what, Supplier<T> read, Predicate<T> done) {
-        List<T> last = new ArrayList<>();
-        try {
-            LocalCluster.await(
-                    what,
-                    PATIENCE,
-                    () -> {
-                        last.clear();
-                        last.add(read.get());
-                        return done.test(last.get(0));
-                    });
-        } catch (IllegalStateException e) {
-            throw new AssertionError(e.getMessage() + "; last result: " + last, e);
-        }
-        return last.get(0);
-    }
-
     private void sendAll(String requests) {
         for (String line : fill(requests).lines().toList()) {
             String[] words = line.split(" ", 4);
@@ -644,7 +628,7 @@ class DebugBundleProcessTest {
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(URI.create(url + path))
                         .version(HttpClient.Version.HTTP_1_1)
-                        .timeout(PATIENCE)
+                        .timeout(Await.LIMIT)
                         .method(method, HttpRequest.BodyPublishers.ofString(body));
         if (authorization != null) {
             request.header("Authorization", authorization);

@@ -9,7 +9,6 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.tests.support.Await;
 
 /**
  * Runs each command with {@code --dry-run} and then for real. The dry run must change nothing, show
@@ -25,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 class DryRunProcessTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(240);
 
     /** Commands that print everything that the commands under test could change. */
     private static final List<String> STATE =
@@ -50,7 +49,7 @@ class DryRunProcessTest {
                         directory,
                         List.of("--election-interval=5s", "--lease=15"));
         cluster.start();
-        cluster.awaitLeader(PATIENCE);
+        cluster.awaitLeader(Await.LIMIT);
         List<String> arguments =
                 List.of(
                         "stores",
@@ -64,7 +63,7 @@ class DryRunProcessTest {
                         "--region-heartbeat=1");
         stores = new NodeProcess("stores", arguments, directory.resolve("stores.log"));
         stores.start();
-        LocalCluster.await("the stores", PATIENCE, () -> stores.output().contains("have joined"));
+        Await.until("the stores", () -> stores.output().contains("have joined"));
     }
 
     @AfterEach

@@ -26,6 +26,7 @@ import org.pdtoolkit.storage.Capability;
 import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageOption;
 import org.pdtoolkit.storage.StorageProvider;
+import org.pdtoolkit.tests.support.Ports;
 
 /** Tests the exit code of a failed start, and that systemd receives no READY before it. */
 @Tag("slow")

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.etcdserverpb.AlarmRequest;
 import org.pdtoolkit.wire.etcdserverpb.CompactionRequest;
 import org.pdtoolkit.wire.etcdserverpb.DeleteRangeRequest;
@@ -26,7 +27,6 @@ import org.pdtoolkit.wire.etcdserverpb.TxnRequest;
  * A node with default settings rejects writes before its heap is full, and can recover afterwards.
  */
 class FullHeapTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final String FULL =
             "RESOURCE_EXHAUSTED etcdserver: mvcc: database space exceeded";
     private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
@@ -61,15 +61,14 @@ class FullHeapTest {
         try (LocalCluster cluster = new LocalCluster(List.of("file"), directory, ALONE);
                 EtcdSession session = EtcdSession.anonymous(cluster.clientUrls().get(0))) {
             cluster.start();
-            EtcdSession.untilServed(PATIENCE, () -> session.kv().range(keys(1)));
+            EtcdSession.untilServed(Await.LIMIT, () -> session.kv().range(keys(1)));
             for (int i = 0; i < 1_000; i++) {
                 assertEquals("OK", put(session, 0, 8));
             }
             long full = bytesInUse(session);
             long revision = session.kv().range(keys(1)).getHeader().getRevision();
             session.kv().compact(CompactionRequest.newBuilder().setRevision(revision).build());
-            LocalCluster.await(
-                    "space", Duration.ofSeconds(30), () -> bytesInUse(session) < full / 10);
+            Await.until("space", Duration.ofSeconds(30), () -> bytesInUse(session) < full / 10);
         }
     }
 
@@ -94,17 +93,17 @@ class FullHeapTest {
             NodeProcess node = cluster.nodes().get(0);
             long written;
             try (EtcdSession session = EtcdSession.anonymous(cluster.clientUrls().get(0))) {
-                EtcdSession.untilServed(PATIENCE, () -> session.kv().range(keys(1)));
+                EtcdSession.untilServed(Await.LIMIT, () -> session.kv().range(keys(1)));
                 written = fill(session, valueBytes);
                 requireFullAndReadable(session, written);
             }
             assertEquals(0, node.stop());
             node.start();
             try (EtcdSession session = EtcdSession.anonymous(cluster.clientUrls().get(0))) {
-                EtcdSession.untilServed(PATIENCE, () -> session.kv().range(keys(1)));
+                EtcdSession.untilServed(Await.LIMIT, () -> session.kv().range(keys(1)));
                 requireFullAndReadable(session, written);
                 empty(session);
-                LocalCluster.await("the end of the alarm", PATIENCE, () -> alarms(session) == 0);
+                Await.until("the end of the alarm", () -> alarms(session) == 0);
                 assertEquals("OK", put(session, 0, valueBytes));
             }
             assertTrue(node.isAlive());
@@ -143,7 +142,7 @@ class FullHeapTest {
     }
 
     private static void requireFullAndReadable(EtcdSession session, long written) {
-        LocalCluster.await("the alarm", PATIENCE, () -> alarms(session) == 1);
+        Await.until("the alarm", () -> alarms(session) == 1);
         assertEquals(FULL, put(session, written, 1));
         assertEquals(written, session.kv().range(keys(1_000)).getCount());
     }
@@ -159,7 +158,7 @@ class FullHeapTest {
                         .getHeader()
                         .getRevision();
         session.kv()
-                .withDeadlineAfter(PATIENCE)
+                .withDeadlineAfter(Await.LIMIT)
                 .compact(
                         CompactionRequest.newBuilder()
                                 .setRevision(revision)

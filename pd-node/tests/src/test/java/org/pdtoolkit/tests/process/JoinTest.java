@@ -7,7 +7,6 @@ import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -17,6 +16,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
 import org.pdtoolkit.wire.etcdserverpb.Member;
 import org.pdtoolkit.wire.etcdserverpb.MemberAddRequest;
@@ -25,7 +26,6 @@ import org.pdtoolkit.wire.etcdserverpb.MemberRemoveRequest;
 
 /** Tests each case of PD's {@code --join} with real processes. */
 class JoinTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int END_SECONDS = 60;
     private static final int REMOVED = 11;
 
@@ -39,19 +39,15 @@ class JoinTest {
     void startTheFirst() {
         cluster = new LocalCluster(List.of("file"), directory, List.of());
         cluster.start();
-        cluster.awaitLeader(PATIENCE);
+        cluster.awaitLeader(Await.LIMIT);
         clientUrl = cluster.clientUrls().get(0);
-        await("the first member's name", () -> isVoter("pd1"));
+        Await.until("the first member's name", () -> isVoter("pd1"));
     }
 
     @AfterEach
     void stop() {
         joined.forEach(NodeProcess::close);
         cluster.close();
-    }
-
-    private static void await(String what, java.util.function.BooleanSupplier condition) {
-        LocalCluster.await(what, PATIENCE, condition);
     }
 
     private ClusterGrpc.ClusterBlockingStub members() {
@@ -97,7 +93,7 @@ class JoinTest {
 
     private void awaitVoter(NodeProcess node) {
         try {
-            await(node.name() + " among the voters", () -> isVoter(node.name()));
+            Await.until(node.name() + " among the voters", () -> isVoter(node.name()));
         } catch (IllegalStateException late) {
             throw new AssertionError(
                     late.getMessage()
@@ -131,7 +127,7 @@ class JoinTest {
                         .findFirst()
                         .orElseThrow()
                         .getID();
-        await("a cluster healthy enough", () -> removed(id));
+        Await.until("a cluster healthy enough", () -> removed(id));
     }
 
     private boolean removed(long id) {
@@ -205,7 +201,7 @@ class JoinTest {
         cluster.node("pd1").pause();
         NodeProcess node = member("pd2", port, clientUrl);
         node.start();
-        await("pd2's start", () -> node.output().contains(" starts: "));
+        Await.until("pd2's start", () -> node.output().contains(" starts: "));
         TimeUnit.SECONDS.sleep(5);
         cluster.node("pd1").resume();
         awaitVoter(node);
@@ -277,7 +273,8 @@ class JoinTest {
                         directory.resolve("again.log"));
         joined.add(again);
         again.start();
-        await("its leader", () -> !again.isAlive() || again.output().contains("raft leader: "));
+        Await.until(
+                "its leader", () -> !again.isAlive() || again.output().contains("raft leader: "));
         assertTrue(again.isAlive(), again.output());
     }
 

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.net.support.TransientErrors;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.authpb.Permission;
 import org.pdtoolkit.wire.etcdserverpb.AuthEnableRequest;
 import org.pdtoolkit.wire.etcdserverpb.AuthRoleAddRequest;
@@ -31,7 +31,6 @@ import org.pdtoolkit.wire.etcdserverpb.TxnRequest;
 /** Runs {@code pdctl kv get} against a member with roles and etcd's permissions. */
 @Timeout(600)
 class KvGetProcessTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final int KEYS = 100;
     private static final String ROLES =
             """
@@ -66,7 +65,7 @@ class KvGetProcessTest {
         List<String> flags = List.of("--config=" + config, "--bcrypt-cost=4");
         try (LocalCluster cluster = new LocalCluster(List.of("file"), directory, flags)) {
             cluster.start();
-            cluster.awaitLeader(PATIENCE);
+            cluster.awaitLeader(Await.LIMIT);
             try (EtcdSession session = EtcdSession.anonymous(cluster.clientUrls().get(0))) {
                 putKeys(session);
                 enableAuthentication(session);
@@ -104,9 +103,8 @@ class KvGetProcessTest {
         Path script = Files.writeString(directory.resolve("script"), text);
         String[] words = {"--timeout=1m", "--continue-on-error", "--file=" + script};
         AtomicReference<String> output = new AtomicReference<>();
-        LocalCluster.await(
+        Await.until(
                 "the script",
-                PATIENCE,
                 () -> {
                     output.set(Pdctl.run(cluster, words));
                     return !TransientErrors.matches(output.get());
@@ -123,7 +121,7 @@ class KvGetProcessTest {
                             .setValue(ByteString.copyFromUtf8("v" + i));
             puts.addSuccess(RequestOp.newBuilder().setRequestPut(put));
         }
-        EtcdSession.untilServed(PATIENCE, () -> session.kv().txn(puts.build()));
+        EtcdSession.untilServed(Await.LIMIT, () -> session.kv().txn(puts.build()));
     }
 
     /** Creates root, and two users whom etcd's permissions allow to read {@code /app/}. */
@@ -153,9 +151,8 @@ class KvGetProcessTest {
 
     /** Repeats a change after a time-out. The repeated call is refused if the first took effect. */
     private static void apply(Runnable change) {
-        LocalCluster.await(
+        Await.until(
                 "a change of the users",
-                PATIENCE,
                 () -> {
                     String result = EtcdSession.refusal(change);
                     return result.matches("OK|.*already exists|.*user name is empty");

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
@@ -15,12 +14,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.net.support.TransientErrors;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.JsonTree;
 
 /** Collects a bundle of a cluster whose region list is large for pdctl's heap. */
 @Timeout(600)
 class LargeBundleProcessTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final int REGIONS = 12_000;
 
     @TempDir private Path directory;
@@ -42,13 +41,12 @@ class LargeBundleProcessTest {
                                         "--write-mib=0"),
                                 directory.resolve("stores"))) {
             cluster.start();
-            cluster.awaitLeader(PATIENCE);
+            cluster.awaitLeader(Await.LIMIT);
             stores.start();
-            LocalCluster.await("all regions", PATIENCE, () -> regionCount(cluster) >= REGIONS);
+            Await.until("all regions", () -> regionCount(cluster) >= REGIONS);
             AtomicReference<String> saved = new AtomicReference<>();
-            LocalCluster.await(
+            Await.until(
                     "a bundle",
-                    PATIENCE,
                     () -> {
                         saved.set(
                                 run(

@@ -8,7 +8,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,10 +16,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.check.TsoHistory;
+import org.pdtoolkit.tests.support.Await;
 
 /** Tests local TSO under load, with real processes in three datacentres. */
 class LocalTsoProcessTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final List<String> DATACENTRES = List.of("dc-1", "dc-2", "dc-3");
 
     @TempDir Path directory;
@@ -49,11 +48,10 @@ class LocalTsoProcessTest {
         cluster = LocalCluster.ofDatacentres(places, directory);
         try {
             cluster.start();
-            cluster.awaitLeader(PATIENCE);
+            cluster.awaitLeader(Await.LIMIT);
             for (String each : DATACENTRES) {
-                LocalCluster.await(
+                Await.until(
                         "local allocator in " + each,
-                        PATIENCE,
                         () -> each.equals(places.get(allocator(each))));
             }
             clients.add(new TsoClient(cluster.endpoints(), 0).start());
@@ -95,7 +93,7 @@ class LocalTsoProcessTest {
         HttpResponse<String> ordered =
                 HttpClient.newHttpClient().send(order, HttpResponse.BodyHandlers.ofString());
         assertEquals(200, ordered.statusCode(), ordered.body());
-        LocalCluster.await("transfer to " + to, PATIENCE, () -> allocator(datacentre).equals(to));
+        Await.until("transfer to " + to, () -> allocator(datacentre).equals(to));
         awaitAnswers();
     }
 
@@ -106,24 +104,22 @@ class LocalTsoProcessTest {
                         .filter(node -> places.get(node.name()).equals(datacentre))
                         .toList();
         away.forEach(NodeProcess::pause);
-        LocalCluster.await(
+        Await.until(
                 "allocator in another datacentre",
-                PATIENCE,
                 () -> {
                     String name = allocator(datacentre);
                     return !name.isEmpty() && !places.get(name).equals(datacentre);
                 });
         awaitAnswers();
         away.forEach(NodeProcess::resume);
-        LocalCluster.await(
+        Await.until(
                 "allocator back in its datacentre",
-                PATIENCE,
                 () -> datacentre.equals(places.get(allocator(datacentre))));
         awaitAnswers();
     }
 
     private void awaitAnswers() {
-        TsoClient.awaitMore(clients, 100, PATIENCE);
+        TsoClient.awaitMore(clients, 100, Await.LIMIT);
     }
 
     private void check() {

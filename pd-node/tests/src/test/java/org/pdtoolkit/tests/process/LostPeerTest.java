@@ -13,13 +13,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Ports;
 
 /**
  * Tests members whose machine becomes unreachable without closing its connections, and then
  * returns.
  */
 class LostPeerTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final Duration NOTICED = Duration.ofSeconds(5);
     private static final Duration USED_AGAIN = Duration.ofSeconds(2);
 
@@ -38,8 +39,8 @@ class LostPeerTest {
                     nodes.add(member(i).in(cable.namespace(i / 3)));
                 }
                 nodes.forEach(NodeProcess::start);
-                awaitLines(nodes, "ready to serve client requests", 1, PATIENCE);
-                awaitLines(nodes, "peer connected:", 2, PATIENCE);
+                awaitLines(nodes, "ready to serve client requests", 1, Await.LIMIT);
+                awaitLines(nodes, "peer connected:", 2, Await.LIMIT);
                 cable.cut();
                 awaitLines(nodes.subList(0, 2), "peer lost:", 1, NOTICED);
                 awaitLines(nodes.subList(2, 3), "peer lost:", 2, NOTICED);
@@ -95,7 +96,7 @@ class LostPeerTest {
     private static void awaitLines(
             List<NodeProcess> nodes, String text, int count, Duration patience) {
         for (NodeProcess node : nodes) {
-            LocalCluster.await(
+            Await.until(
                     "line \"" + text + "\" for the " + count + ". time in " + node.name(),
                     patience,
                     () -> lines(node, text) >= count);
@@ -120,14 +121,14 @@ class LostPeerTest {
                 NodeProcess after = named("pd2", "127.0.0.3", port + 1, cluster)) {
             stays.start();
             before.start();
-            awaitLines(List.of(stays), "ready to serve client requests", 1, PATIENCE);
+            awaitLines(List.of(stays), "ready to serve client requests", 1, Await.LIMIT);
             before.kill();
             awaitLines(List.of(stays), "peer lost:", 1, NOTICED);
-            awaitLines(List.of(stays), "no quorum: 1 of 2 members", 1, PATIENCE);
+            awaitLines(List.of(stays), "no quorum: 1 of 2 members", 1, Await.LIMIT);
             Files.writeString(hosts(), "127.0.0.1 pd1.test localhost\n127.0.0.3 pd2.test\n");
             long moved = System.nanoTime();
             after.start();
-            awaitLines(List.of(stays), "peer connected:", 2, PATIENCE);
+            awaitLines(List.of(stays), "peer connected:", 2, Await.LIMIT);
             Duration took = Duration.ofNanos(System.nanoTime() - moved);
             assertTrue(took.toSeconds() < 20, "found after " + took);
         }

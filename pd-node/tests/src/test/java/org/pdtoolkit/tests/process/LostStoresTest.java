@@ -11,7 +11,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.metapb.Peer;
 import org.pdtoolkit.wire.metapb.PeerRole;
 import org.pdtoolkit.wire.metapb.Store;
@@ -34,7 +34,6 @@ import org.pdtoolkit.wire.pdpb.ScanRegionsRequest;
 
 /** Tests unsafe recovery with pdctl after most stores are permanently lost. */
 class LostStoresTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final int REGIONS = 3;
     private static final long PAUSE_NANOS = 200_000_000;
 
@@ -47,7 +46,7 @@ class LostStoresTest {
         Pdctl.assumePackaged();
         cluster = new LocalCluster(Collections.nCopies(members, "file"), directory, List.of());
         cluster.start();
-        cluster.awaitLeader(PATIENCE);
+        cluster.awaitLeader(Await.LIMIT);
         List<String> arguments =
                 List.of(
                         "stores",
@@ -62,7 +61,7 @@ class LostStoresTest {
         stores = new NodeProcess("stores", arguments, directory.resolve("stores.log"));
         stores.start();
         String joined = "all " + storeCount + " stores have joined";
-        LocalCluster.await(joined, PATIENCE, () -> stores.output().contains(joined));
+        Await.until(joined, () -> stores.output().contains(joined));
         assertEquals(storeCount, stores().split("\"Up\"", -1).length - 1, stores());
         assertTrue(regions().size() >= REGIONS, () -> "" + regions());
     }
@@ -78,14 +77,14 @@ class LostStoresTest {
     }
 
     private PDGrpc.PDBlockingStub leader() {
-        String url = cluster.clientUrl(cluster.awaitLeader(PATIENCE));
+        String url = cluster.clientUrl(cluster.awaitLeader(Await.LIMIT));
         return PDGrpc.newBlockingStub(cluster.endpoints().channel(url));
     }
 
     private RequestHeader header() {
         GetMembersResponse members =
                 cluster.endpoints()
-                        .members(cluster.clientUrl(cluster.awaitLeader(PATIENCE)))
+                        .members(cluster.clientUrl(cluster.awaitLeader(Await.LIMIT)))
                         .orElseThrow();
         return RequestHeader.newBuilder().setClusterId(members.getHeader().getClusterId()).build();
     }
@@ -171,9 +170,8 @@ class LostStoresTest {
      * failed stores still count as connected.
      */
     private void awaitDisconnected(int count) {
-        LocalCluster.await(
+        Await.until(
                 count + " disconnected stores",
-                PATIENCE,
                 () -> {
                     LockSupport.parkNanos(PAUSE_NANOS);
                     return stores().split("\"Disconnected\"", -1).length == 1 + count;
@@ -181,7 +179,7 @@ class LostStoresTest {
     }
 
     private String stores() {
-        String url = cluster.clientUrl(cluster.awaitLeader(PATIENCE)) + "/pd/api/v1/stores";
+        String url = cluster.clientUrl(cluster.awaitLeader(Await.LIMIT)) + "/pd/api/v1/stores";
         try (InputStream answer = URI.create(url).toURL().openStream()) {
             return new String(answer.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
@@ -195,9 +193,8 @@ class LostStoresTest {
     }
 
     private void awaitRecovery(String text) {
-        LocalCluster.await(
+        Await.until(
                 "\"" + text + "\" in the recovery progress",
-                PATIENCE,
                 () -> pdctl("unsafe", "remove-failed-stores", "show").contains(text));
     }
 
@@ -221,7 +218,7 @@ class LostStoresTest {
         }
         Files.delete(stopped(2));
         Files.delete(stopped(3));
-        LocalCluster.await("three replicas of each region", PATIENCE, () -> replicatedOn("1 2 3"));
+        Await.until("three replicas of each region", () -> replicatedOn("1 2 3"));
     }
 
     /**
@@ -238,8 +235,8 @@ class LostStoresTest {
         awaitDisconnected(2);
         removeFailedStores(lost);
         awaitRecovery("force leader on regions");
-        cluster.node(cluster.awaitLeader(PATIENCE)).kill();
-        cluster.awaitLeader(PATIENCE);
+        cluster.node(cluster.awaitLeader(Await.LIMIT)).kill();
+        cluster.awaitLeader(Await.LIMIT);
         awaitRecovery("No on-going recovery");
         Map<Long, Integer> left = numbers();
         assertTrue(
@@ -248,6 +245,6 @@ class LostStoresTest {
         removeFailedStores(lost);
         awaitRecovery("Unsafe recovery Finished");
         Files.delete(stopped(1));
-        LocalCluster.await("three replicas of each region", PATIENCE, () -> replicatedOn("1 3 4"));
+        Await.until("three replicas of each region", () -> replicatedOn("1 3 4"));
     }
 }

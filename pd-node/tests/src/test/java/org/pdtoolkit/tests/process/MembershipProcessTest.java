@@ -27,6 +27,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.check.TsoHistory;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
 import org.pdtoolkit.wire.etcdserverpb.Member;
 import org.pdtoolkit.wire.etcdserverpb.MemberAddRequest;
@@ -37,7 +39,6 @@ import org.pdtoolkit.wire.etcdserverpb.MemberPromoteRequest;
  * Adds and removes members under load. No acknowledged write may be lost and no timestamp repeated.
  */
 class MembershipProcessTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final Duration STEADY = Duration.ofSeconds(4);
     private static final int CALL_SECONDS = 5;
     private static final int END_SECONDS = 30;
@@ -80,7 +81,8 @@ class MembershipProcessTest {
         String leader = leader().orElseThrow();
         remove(leader);
         assertEquals(REMOVED, nodes.get(leader).await(END_SECONDS), nodes.get(leader).output());
-        await("another leader", () -> leader().filter(name -> !name.equals(leader)).isPresent());
+        Await.until(
+                "another leader", () -> leader().filter(name -> !name.equals(leader)).isPresent());
         awaitLoad("a new leader");
         String follower =
                 list().stream()
@@ -98,7 +100,7 @@ class MembershipProcessTest {
         assertEquals(
                 List.of(),
                 TsoHistory.violations(clients.stream().map(TsoClient::history).toList()));
-        await("a leader to read from", () -> leader().isPresent());
+        Await.until("a leader to read from", () -> leader().isPresent());
         assertEquals(List.of(), writer.lost());
     }
 
@@ -116,12 +118,12 @@ class MembershipProcessTest {
         ports.keySet().stream()
                 .limit(FOUNDERS)
                 .forEach(name -> node(name, "file", "--initial-cluster=" + founders).start());
-        await("a leader", () -> leader().isPresent());
+        Await.until("a leader", () -> leader().isPresent());
         writer = new KvWriter(endpoints).start();
         for (int i = 0; i < CLIENTS; i++) {
             clients.add(new TsoClient(endpoints, i).start());
         }
-        await("the names of the initial members", () -> started() == FOUNDERS);
+        Await.until("the names of the initial members", () -> started() == FOUNDERS);
         awaitLoad("three members");
     }
 
@@ -130,7 +132,7 @@ class MembershipProcessTest {
         String url = clientUrl(node.name());
         endpoints.awaitQuietly(
                 "start of " + node.name(),
-                PATIENCE,
+                Await.LIMIT,
                 () -> !node.isAlive() || endpoints.members(url).isPresent());
         startedNanos = System.nanoTime();
     }
@@ -142,19 +144,19 @@ class MembershipProcessTest {
     private void awaitSteadyLinks() {
         endpoints.awaitQuietly(
                 "steady links",
-                PATIENCE,
+                Await.LIMIT,
                 () -> System.nanoTime() - startedNanos > STEADY.toNanos());
     }
 
     private void join(String name) {
         start(node(name, "h2", "--join=" + clientUrl("pd1")));
-        await(name + " among the members", () -> named(name).isPresent());
+        Await.until(name + " among the members", () -> named(name).isPresent());
     }
 
     /** Adds a learner with etcd's procedure, and promotes it once it has caught up. */
     private void addLearner(String name) {
         awaitSteadyLinks();
-        await("a cluster healthy enough", () -> answered(() -> add(name)));
+        Await.until("a cluster healthy enough", () -> answered(() -> add(name)));
         long id =
                 list().stream()
                         .filter(m -> m.getPeerURLsList().contains(peerUrl(name)))
@@ -170,8 +172,8 @@ class MembershipProcessTest {
                         .map(m -> (m.getID() == id ? name : m.getName()) + "=" + m.getPeerURLs(0))
                         .collect(Collectors.joining(","));
         start(node(name, "file", "--initial-cluster=" + all, "--initial-cluster-state=existing"));
-        await(name + " in sync", () -> answered(() -> promote(id)));
-        await(
+        Await.until(name + " in sync", () -> answered(() -> promote(id)));
+        Await.until(
                 name + " among the voters",
                 () -> named(name).filter(m -> !m.getIsLearner()).isPresent());
     }
@@ -194,15 +196,11 @@ class MembershipProcessTest {
 
     // ---- steps
 
-    private static void await(String what, java.util.function.BooleanSupplier condition) {
-        LocalCluster.await(what, PATIENCE, condition);
-    }
-
     /** Waits until every client has a response to a request that was sent after this call. */
     private void awaitLoad(String with) {
         int writes = writer.acknowledged() + 50;
-        TsoClient.awaitMore(clients, 50, PATIENCE);
-        await("writes with " + with, () -> writer.acknowledged() >= writes);
+        TsoClient.awaitMore(clients, 50, Await.LIMIT);
+        Await.until("writes with " + with, () -> writer.acknowledged() >= writes);
     }
 
     private String clientUrl(String name) {
@@ -256,7 +254,7 @@ class MembershipProcessTest {
 
     private ClusterGrpc.ClusterBlockingStub members() {
         List<String> url = new ArrayList<>();
-        await(
+        Await.until(
                 "a PD leader",
                 () -> {
                     endpoints.leaderUrl().ifPresent(url::add);
@@ -269,7 +267,7 @@ class MembershipProcessTest {
     private List<Member> list() {
         MemberListRequest request = MemberListRequest.newBuilder().setLinearizable(true).build();
         List<Member> list = new ArrayList<>();
-        await(
+        Await.until(
                 "the list of members",
                 () -> answered(() -> list.addAll(members().memberList(request).getMembersList())));
         return list;
@@ -311,7 +309,7 @@ class MembershipProcessTest {
      * enough.
      */
     private void remove(String name) {
-        await("a removal of " + name, () -> removed(name));
+        Await.until("a removal of " + name, () -> removed(name));
         assertTrue(named(name).isEmpty());
     }
 

@@ -13,7 +13,6 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
@@ -23,11 +22,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.tests.check.TsoHistory;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tools.storage.StorageCommand;
 
 /** Runs {@code pd-node storage} as a process on the data directories of real nodes. */
 class OfflineToolTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int TOOL_SECONDS = 60;
     private static final int IN_USE = 4;
 
@@ -42,7 +41,7 @@ class OfflineToolTest {
     static void writeSomething(@TempDir Path shared) {
         try (LocalCluster cluster = new LocalCluster(List.of("file"), shared, List.of())) {
             cluster.start();
-            cluster.awaitLeader(PATIENCE);
+            cluster.awaitLeader(Await.LIMIT);
             write(cluster, 300);
             assertEquals(0, cluster.node("pd1").stop());
         }
@@ -95,7 +94,7 @@ class OfflineToolTest {
         Path data = directory.resolve("pd1").resolve("data");
         try (LocalCluster cluster = new LocalCluster(List.of(original), directory, flags)) {
             cluster.start();
-            cluster.awaitLeader(PATIENCE);
+            cluster.awaitLeader(Await.LIMIT);
             long clusterId = cluster.endpoints().clusterId();
             KvWriter writer = write(cluster, 200);
             TsoHistory before = timestamps(cluster, 0);
@@ -111,7 +110,7 @@ class OfflineToolTest {
             try (NodeProcess node =
                     new NodeProcess("pd1", arguments, directory.resolve("copy.log"))) {
                 node.start();
-                cluster.awaitLeader(PATIENCE);
+                cluster.awaitLeader(Await.LIMIT);
                 assertEquals(clusterId, cluster.endpoints().clusterId());
                 assertEquals(List.of(), writer.lost());
                 TsoHistory after = timestamps(cluster, 1);
@@ -150,7 +149,7 @@ class OfflineToolTest {
     private static KvWriter write(LocalCluster cluster, int count) {
         KvWriter writer = new KvWriter(cluster.endpoints()).start();
         try {
-            LocalCluster.await("writes", PATIENCE, () -> writer.acknowledged() >= count);
+            Await.until("writes", () -> writer.acknowledged() >= count);
         } finally {
             writer.close();
         }
@@ -160,7 +159,7 @@ class OfflineToolTest {
     private static TsoHistory timestamps(LocalCluster cluster, long seed) {
         TsoClient client = new TsoClient(cluster.endpoints(), seed).start();
         try {
-            LocalCluster.await("timestamps", PATIENCE, () -> client.answered() >= 100);
+            Await.until("timestamps", () -> client.answered() >= 100);
         } finally {
             client.close();
         }
@@ -186,8 +185,7 @@ class OfflineToolTest {
             try (OutputStream out = Files.newOutputStream(pipe)) {
                 out.write(stream, 0, stream.length - 1);
                 Path unfinished = directory.resolve("copy.importing").resolve("data");
-                LocalCluster.await(
-                        "an import in progress", PATIENCE, () -> Files.exists(unfinished));
+                Await.until("an import in progress", () -> Files.exists(unfinished));
                 String running = run(IN_USE, "import", export, "--data-dir", copy, "--to", backend);
                 assertTrue(running.contains("another import"), running);
                 assertTrue(

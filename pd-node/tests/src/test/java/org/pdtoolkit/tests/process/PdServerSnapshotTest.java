@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.JsonTree;
 import org.pdtoolkit.wire.metapb.Peer;
 import org.pdtoolkit.wire.metapb.Region;
@@ -34,7 +35,6 @@ import org.pdtoolkit.wire.pdpb.PDGrpc;
 @Tag("long")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class PdServerSnapshotTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final String JOBS = "v1/scheduler-config/balance-range-scheduler/list";
     private static final String MIDDLEWARE = "v1/service-middleware/config";
     private static final String LIMIT = "{\"merge-schedule-limit\":3}";
@@ -87,7 +87,7 @@ class PdServerSnapshotTest {
     private void bootstrap() {
         awaitOk("v1/leader");
         try (PdEndpoints endpoints = new PdEndpoints(List.of(url))) {
-            LocalCluster.await("a leader", PATIENCE, () -> endpoints.leaderUrl().isPresent());
+            Await.until("a leader", () -> endpoints.leaderUrl().isPresent());
             BootstrapRequest.Builder request =
                     BootstrapRequest.newBuilder()
                             .setStore(
@@ -125,13 +125,11 @@ class PdServerSnapshotTest {
 
     private void assertMoved(Map<String, Object> expected) {
         // pd-server starts its schedulers only once the stores have reported enough regions.
-        LocalCluster.await(
+        Await.until(
                 "the schedulers",
-                PATIENCE,
                 () -> isOk(JOBS) && get("v1/schedulers").toString().contains("evict-slow-store"));
         // pd-node loads these settings every few seconds.
-        LocalCluster.await(
-                MIDDLEWARE, PATIENCE, () -> get(MIDDLEWARE).equals(expected.get(MIDDLEWARE)));
+        Await.until(MIDDLEWARE, () -> get(MIDDLEWARE).equals(expected.get(MIDDLEWARE)));
         Map<String, Object> found = state();
         expected.forEach((name, value) -> assertEquals(value, found.get(name), name));
         String refusal = send("POST", "v1/config", LIMIT).body();
@@ -152,7 +150,7 @@ class PdServerSnapshotTest {
     }
 
     private void awaitOk(String path) {
-        LocalCluster.await(path, PATIENCE, () -> isOk(path));
+        Await.until(path, () -> isOk(path));
     }
 
     private boolean isOk(String path) {

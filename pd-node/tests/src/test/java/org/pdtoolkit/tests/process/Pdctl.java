@@ -1,24 +1,49 @@
 package org.pdtoolkit.tests.process;
 
-import java.io.File;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 
-/** Runs pdctl as a shell would. */
-final class Pdctl {
+/**
+ * Runs pdctl for the tests: as a process through its launcher, which uses the class-data archive
+ * that scripts/test creates, or in this JVM, which is much cheaper and suits polling.
+ */
+public final class Pdctl {
+    private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
+
     /** Maven packages pdctl before this module's tests run. */
-    private static final Path LIB = Path.of("../../pdctl/target/dist/lib").toAbsolutePath();
+    private static final Path LIB = ROOT.resolve("pdctl/target/dist/lib");
+
+    private static Method entry;
+
+    /** The exit code of pdctl and its two streams. */
+    public record Output(int exitCode, String out, String err) {}
 
     private Pdctl() {}
 
-    static void assumePackaged() {
+    public static void assumePackaged() {
         Assumptions.assumeTrue(Files.isDirectory(LIB), "pdctl is not packaged: " + LIB);
+    }
+
+    /** Returns the command line that starts pdctl on the JVM of the tests. */
+    public static List<String> command() {
+        return List.of(
+                "env",
+                "JAVA_HOME=" + System.getProperty("java.home"),
+                ROOT.resolve("scripts/pdctl").toString());
     }
 
     /**
@@ -32,15 +57,7 @@ final class Pdctl {
 
     /** Runs pdctl with additional environment variables, and adds no address to the words. */
     static String run(Map<String, String> environment, List<String> words) {
-        List<String> command =
-                new ArrayList<>(
-                        List.of(
-                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                                "-XX:TieredStopAtLevel=1",
-                                "-XX:+UseSerialGC",
-                                "-cp",
-                                LIB.normalize() + File.separator + "*",
-                                "org.pdtoolkit.ctl.Main"));
+        List<String> command = new ArrayList<>(command());
         command.addAll(words);
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().putAll(environment);
@@ -55,5 +72,45 @@ final class Pdctl {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);
         }
+    }
+
+    /** Runs one line of a pdctl script in this JVM, with only the given environment variables. */
+    public static Output inProcess(Map<String, String> environment, String line) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        InputStream in = new ByteArrayInputStream((line + "\n").getBytes(StandardCharsets.UTF_8));
+        String[] flags = {"--timeout", "30s"};
+        try {
+            return new Output(
+                    (Integer) entry().invoke(null, flags, in, out, err, environment),
+                    out.toString(StandardCharsets.UTF_8),
+                    err.toString(StandardCharsets.UTF_8));
+        } catch (ReflectiveOperationException | IOException e) {
+            throw new IllegalStateException("cannot run pdctl " + line, e);
+        }
+    }
+
+    /** Loads pdctl once, apart from the class path of the tests. */
+    private static synchronized Method entry() throws ReflectiveOperationException, IOException {
+        if (entry == null) {
+            List<URL> jars = new ArrayList<>();
+            try (Stream<Path> files = Files.list(LIB)) {
+                for (Path jar : files.toList()) {
+                    jars.add(jar.toUri().toURL());
+                }
+            }
+            entry =
+                    new URLClassLoader(
+                                    jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())
+                            .loadClass("org.pdtoolkit.ctl.Main")
+                            .getMethod(
+                                    "run",
+                                    String[].class,
+                                    InputStream.class,
+                                    OutputStream.class,
+                                    OutputStream.class,
+                                    Map.class);
+        }
+        return entry;
     }
 }

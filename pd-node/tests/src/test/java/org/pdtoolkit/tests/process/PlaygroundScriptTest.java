@@ -18,6 +18,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Ports;
 
 /** Tests how {@code scripts/playground} manages stores, with shell scripts as fake stores. */
 class PlaygroundScriptTest {
@@ -47,7 +49,7 @@ class PlaygroundScriptTest {
         pretended.add(process);
         Files.writeString(directory.resolve(name + "/pid"), process.pid() + "\n");
         // Wait for the exec; until then the process is still named bash.
-        LocalCluster.await(
+        Await.until(
                 "a process with that name",
                 Duration.ofSeconds(20),
                 () -> command(process.pid()).startsWith(title));
@@ -232,7 +234,7 @@ class PlaygroundScriptTest {
         startFakeMember("while :; do sleep 1; done");
         Process start = begin();
         Path pid = directory.resolve("stores/pid");
-        LocalCluster.await("the stores", Duration.ofSeconds(20), () -> Files.exists(pid));
+        Await.until("the stores", Duration.ofSeconds(20), () -> Files.exists(pid));
         // Use the process handle, because Process.destroy() would also close the output stream.
         start.toHandle().destroy();
         ScriptResult said = end(start);
@@ -318,7 +320,7 @@ class PlaygroundScriptTest {
 
     /** Waits until tikv1 has been started {@code starts} times, then serves its status port. */
     private HttpServer serveStatusAtStart(int starts) throws IOException {
-        LocalCluster.await("tikv1", Duration.ofSeconds(60), () -> tikvLog().size() >= starts);
+        Await.until("tikv1", Duration.ofSeconds(60), () -> tikvLog().size() >= starts);
         return serve(basePort + 3);
     }
 

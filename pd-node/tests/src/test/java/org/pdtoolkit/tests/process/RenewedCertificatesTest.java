@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.net.support.Certificates;
 import org.pdtoolkit.net.tls.TlsFiles;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.PutRequest;
 
@@ -43,7 +44,6 @@ import org.pdtoolkit.wire.etcdserverpb.PutRequest;
  */
 class RenewedCertificatesTest {
     private static final long PAUSE_NANOS = 40_000_000;
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final Duration GONE = Duration.ofSeconds(10);
     private static final int CALL_SECONDS = 15;
 
@@ -100,7 +100,7 @@ class RenewedCertificatesTest {
                         name -> List.of(),
                         Optional.of(files))) {
             cluster.start();
-            EtcdSession.untilServed(PATIENCE, () -> put(cluster.clientUrls().get(0)));
+            EtcdSession.untilServed(Await.LIMIT, () -> put(cluster.clientUrls().get(0)));
             for (String url : cluster.clientUrls()) {
                 clients.add(start(() -> writeOverOneConnection(url)));
                 clients.add(start(() -> writeOverNewConnections(url)));
@@ -123,7 +123,7 @@ class RenewedCertificatesTest {
                 }
             }
             trust(files, newAuthority);
-            LocalCluster.await(
+            Await.until(
                     "refusal of the old authority",
                     GONE,
                     () -> cluster.clientUrls().stream().allMatch(url -> refuses(url, outdated)));
@@ -173,7 +173,7 @@ class RenewedCertificatesTest {
 
     private void awaitMoreWrites() {
         int wanted = written.get() + 60;
-        LocalCluster.await("more writes", PATIENCE, () -> written.get() >= wanted);
+        Await.until("more writes", () -> written.get() >= wanted);
     }
 
     /** Runs a client that keeps one connection open. */

@@ -5,20 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.net.support.TransientErrors;
 import org.pdtoolkit.tests.check.TsoHistory;
+import org.pdtoolkit.tests.support.Await;
 
 /**
  * The one cluster of real processes in the default test run: three members on both backends,
  * simulated stores, pdctl, and a kill -9 of the leader under load.
  */
 class SmokeTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(240);
     private static final int REGIONS = 6;
 
     @TempDir Path directory;
@@ -29,10 +28,9 @@ class SmokeTest {
                         new LocalCluster(List.of("file", "h2", "file"), directory, List.of());
                 NodeProcess stores = stores(cluster)) {
             cluster.start();
-            cluster.awaitLeader(PATIENCE);
+            cluster.awaitLeader(Await.LIMIT);
             stores.start();
-            LocalCluster.await(
-                    "the stores", PATIENCE, () -> stores.output().contains("have joined"));
+            Await.until("the stores", () -> stores.output().contains("have joined"));
             pdctl(cluster, "config", "set", "leader-schedule-limit", "7");
 
             NodeProcess killed = killLeaderUnderLoad(cluster);
@@ -49,9 +47,8 @@ class SmokeTest {
                             ".schedule.\"leader-schedule-limit\""));
             assertEquals("3", pdctl(cluster, "store", "--jq", ".count"));
             String withLeader = "[.regions[] | select(.leader.id > 0)] | length >= " + REGIONS;
-            LocalCluster.await(
+            Await.until(
                     "heartbeats of all regions at the new leader",
-                    PATIENCE,
                     () -> pdctl(cluster, "region", "--jq", withLeader).equals("true"));
 
             killed.start();
@@ -83,7 +80,7 @@ class SmokeTest {
             writer.start();
             client.start();
             awaitProgress(writer, client);
-            leader = cluster.node(cluster.awaitLeader(PATIENCE));
+            leader = cluster.node(cluster.awaitLeader(Await.LIMIT));
             leader.kill();
             awaitProgress(writer, client);
         }
@@ -94,16 +91,16 @@ class SmokeTest {
 
     private static void awaitProgress(KvWriter writer, TsoClient client) {
         int before = writer.acknowledged();
-        TsoClient.awaitMore(List.of(client), 50, PATIENCE);
-        LocalCluster.await("writes", PATIENCE, () -> writer.acknowledged() > before + 20);
+        TsoClient.awaitMore(List.of(client), 50, Await.LIMIT);
+        Await.until("writes", () -> writer.acknowledged() > before + 20);
     }
 
     /** Runs pdctl, which must succeed, and returns the last line of its output without quotes. */
     private static String pdctl(LocalCluster cluster, String... words) {
         AtomicReference<String> last = new AtomicReference<>();
-        LocalCluster.await(
+        Await.until(
                 "response to " + String.join(" ", words),
-                PATIENCE,
+                Await.LIMIT,
                 () -> {
                     last.set(Pdctl.run(cluster, words));
                     return last.get().startsWith("0 ") || !TransientErrors.matches(last.get());

@@ -13,7 +13,6 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -22,6 +21,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.authpb.Permission;
 import org.pdtoolkit.wire.etcdserverpb.AuthEnableRequest;
 import org.pdtoolkit.wire.etcdserverpb.AuthRoleAddRequest;
@@ -45,7 +45,6 @@ import org.pdtoolkit.wire.mvccpb.KeyValue;
 
 /** Runs {@code pd-node snapshot} as a process, to save and restore clusters of real processes. */
 class SnapshotProcessTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int TOOL_SECONDS = 60;
     private static final int WRITES = 300;
     private static final long LEASE = 77;
@@ -112,9 +111,8 @@ class SnapshotProcessTest {
     private static void start(LocalCluster cluster) {
         cluster.start();
         for (NodeProcess node : cluster.nodes()) {
-            LocalCluster.await(
+            Await.until(
                     "member " + node.name() + " ready",
-                    PATIENCE,
                     () -> node.output().contains("ready to serve client requests"));
         }
     }
@@ -170,9 +168,8 @@ class SnapshotProcessTest {
                         });
         int before;
         try (EtcdSession session = login(follower(cluster), "root", "top")) {
-            LocalCluster.await(
+            Await.until(
                     "writes",
-                    PATIENCE,
                     () -> acknowledged.get() >= WRITES || writer.isCompletedExceptionally());
             before = acknowledged.get();
             // A snapshot holds only applied entries. This linearizable read waits until the member
@@ -186,7 +183,7 @@ class SnapshotProcessTest {
             }
         }
         int after = acknowledged.get();
-        LocalCluster.await("writes after it", PATIENCE, () -> acknowledged.get() > after);
+        Await.until("writes after it", () -> acknowledged.get() > after);
         enough.set(true);
         writer.get();
         return before;

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -12,12 +11,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.pdpb.GetMembersResponse;
 import org.pdtoolkit.wire.pdpb.Member;
 
 /** Bootstraps and restarts clusters with sizes other than three. */
 class StaticClusterTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(240);
 
     @TempDir Path directory;
 
@@ -37,13 +36,13 @@ class StaticClusterTest {
 
     /** Restarts all members: cluster and members must keep their ids, names and URLs. */
     static void restart(LocalCluster cluster) {
-        cluster.awaitLeader(PATIENCE);
+        cluster.awaitLeader(Await.LIMIT);
         Set<Member> before = published(cluster);
         long id = cluster.endpoints().clusterId();
         assertNotEquals(0, id);
         cluster.nodes().forEach(node -> assertEquals(0, node.stop(), node.output()));
         cluster.start();
-        cluster.awaitLeader(PATIENCE);
+        cluster.awaitLeader(Await.LIMIT);
         assertEquals(before, published(cluster));
         assertEquals(id, cluster.endpoints().clusterId());
     }
@@ -53,9 +52,8 @@ class StaticClusterTest {
         int size = cluster.nodes().size();
         String url = cluster.clientUrls().get(0);
         Set<Member> members = new HashSet<>();
-        LocalCluster.await(
+        Await.until(
                 "all members published",
-                PATIENCE,
                 () -> {
                     members.clear();
                     cluster.endpoints()

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.net.support.NotifyListener;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Ports;
 
 /**
  * Tests a node's systemd notifications, with this class acting as systemd. Also checks the unit
@@ -27,7 +28,6 @@ import org.pdtoolkit.net.support.NotifyListener;
  */
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
 class SystemdTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Path ROOT = Path.of("..", "..").toAbsolutePath().normalize();
     private static final Path UNIT = ROOT.resolve("scripts/systemd/pd-node@.service");
     private static final String WATCHDOG_MICROS = "4000000";
@@ -68,22 +68,22 @@ class SystemdTest {
         int port = Ports.free(2);
         try (NodeProcess node = node(port, "pd1=http://127.0.0.1:" + (port + 1))) {
             node.start();
-            systemd.await("READY=1", PATIENCE);
-            systemd.await("STATUS=leader", PATIENCE);
-            systemd.await("WATCHDOG=1", PATIENCE);
+            systemd.await("READY=1", Await.LIMIT);
+            systemd.await("STATUS=leader", Await.LIMIT);
+            systemd.await("WATCHDOG=1", Await.LIMIT);
 
             assertEquals(0, node.stop());
 
-            systemd.await("STOPPING=1", PATIENCE);
+            systemd.await("STOPPING=1", Await.LIMIT);
             systemd.clear();
 
             node.start();
-            systemd.await("READY=1", PATIENCE);
+            systemd.await("READY=1", Await.LIMIT);
             node.kill();
             systemd.clear();
 
             node.start();
-            systemd.await("READY=1", PATIENCE);
+            systemd.await("READY=1", Await.LIMIT);
             assertEquals(0, node.stop());
         }
     }
@@ -101,8 +101,8 @@ class SystemdTest {
         try (NodeProcess node = node(port, cluster)) {
             node.start();
 
-            systemd.await("READY=1", PATIENCE);
-            systemd.await("STATUS=waiting for a leader: 1 of 3 members are connected", PATIENCE);
+            systemd.await("READY=1", Await.LIMIT);
+            systemd.await("STATUS=waiting for a leader: 1 of 3 members are connected", Await.LIMIT);
             assertEquals(0, node.stop());
         }
     }
@@ -112,7 +112,7 @@ class SystemdTest {
         int port = Ports.free(2);
         try (NodeProcess node = node(port, "pd1=http://127.0.0.1:" + (port + 1))) {
             node.start();
-            systemd.await("READY=1", PATIENCE);
+            systemd.await("READY=1", Await.LIMIT);
 
             Files.writeString(config, "lease = 5\n[log]\nlevel = \"debug\"\n");
             reload(node);
@@ -135,8 +135,8 @@ class SystemdTest {
     private void reload(NodeProcess node) {
         systemd.clear();
         node.hangUp();
-        assertTrue(systemd.await("MONOTONIC_USEC=", PATIENCE).matches("MONOTONIC_USEC=\\d+"));
-        systemd.await("READY=1", PATIENCE);
+        assertTrue(systemd.await("MONOTONIC_USEC=", Await.LIMIT).matches("MONOTONIC_USEC=\\d+"));
+        systemd.await("READY=1", Await.LIMIT);
         List<String> heard = systemd.received();
         assertTrue(heard.indexOf("RELOADING=1") < heard.lastIndexOf("READY=1"), heard.toString());
     }

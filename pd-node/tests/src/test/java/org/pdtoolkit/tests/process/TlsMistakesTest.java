@@ -1,6 +1,5 @@
 package org.pdtoolkit.tests.process;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.pkitesting.X509Bundle;
@@ -8,12 +7,11 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -24,11 +22,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.net.support.CertificateMistake;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFiles;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Ports;
 
 /** Tests that pdctl and the logs of both members name the cause of each TLS mistake. */
 @Tag("long")
 class TlsMistakesTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
 
     @TempDir static Path directory;
     private static X509Bundle authority;
@@ -82,23 +81,19 @@ class TlsMistakesTest {
     }
 
     private static void awaitLog(NodeProcess node, String pattern) {
-        LocalCluster.await(
+        Await.until(
                 "a log line that matches " + pattern,
-                PATIENCE,
                 () -> node.output().lines().anyMatch(line -> line.matches(".*" + pattern + ".*")));
     }
 
     /** Sends a write, which must be reported as not sent rather than as possibly applied. */
     private static void assertPdctlSays(String address, List<String> flags, String message)
             throws Exception {
-        List<String> command =
-                new ArrayList<>(List.of("../../scripts/pdctl", "--timeout=60s", "-u", address));
+        List<String> command = new ArrayList<>(List.of("--timeout=60s", "-u", address));
         command.addAll(flags);
         command.addAll(List.of("keyspace", "update-config", "a", "--update", "b=1"));
-        Process pdctl = new ProcessBuilder(command).redirectErrorStream(true).start();
-        pdctl.getOutputStream().close();
-        String output = new String(pdctl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(4, pdctl.waitFor(), output);
+        String output = Pdctl.run(Map.of(), command);
+        assertTrue(output.startsWith("4 "), output);
         assertTrue(output.contains(message), output);
     }
 

@@ -8,20 +8,20 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.net.support.Certificates;
 import org.pdtoolkit.net.tls.TlsFiles;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Ports;
 
 /**
  * Tests that the client port and the peer port each use TLS only if their URL is https. Configuring
  * a certificate alone does not enable TLS.
  */
 class TlsPerUrlTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @TempDir Path directory;
 
@@ -45,9 +45,8 @@ class TlsPerUrlTest {
                         "--cacert=" + papers.authority().orElseThrow());
         try (NodeProcess node = new NodeProcess("m1", flags, directory.resolve("log"))) {
             node.start();
-            LocalCluster.await(
+            Await.until(
                     "ready member; its output: " + node.output(),
-                    PATIENCE,
                     () -> node.output().contains("ready to serve client requests"));
             assertAnswers(certificates, clientUrl + "/version", "\"etcdserver\":");
             assertAnswers(certificates, peerUrl + "/members", peerUrl);
@@ -66,7 +65,7 @@ class TlsPerUrlTest {
         HttpClient client =
                 HttpClient.newBuilder().sslContext(certificates.clientContext()).build();
         return client.send(
-                HttpRequest.newBuilder(URI.create(url)).timeout(PATIENCE).build(),
+                HttpRequest.newBuilder(URI.create(url)).timeout(Await.LIMIT).build(),
                 HttpResponse.BodyHandlers.ofString());
     }
 }

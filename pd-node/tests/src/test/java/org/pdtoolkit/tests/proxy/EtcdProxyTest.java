@@ -35,7 +35,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -48,7 +47,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.process.EtcdSession;
 import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
-import org.pdtoolkit.tests.process.Ports;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
 import org.pdtoolkit.wire.etcdserverpb.MaintenanceGrpc;
 import org.pdtoolkit.wire.etcdserverpb.Member;
@@ -112,10 +112,6 @@ class EtcdProxyTest {
         proxy.close();
         joined.forEach(NodeProcess::close);
         cluster.close();
-    }
-
-    private static void await(String what, BooleanSupplier condition) {
-        LocalCluster.await(what, ProxyProcess.PATIENCE, condition);
     }
 
     private static ByteSequence bytes(String text) {
@@ -187,7 +183,7 @@ class EtcdProxyTest {
             Watch.Watcher watcher = watch(readOnly, "r/", from, seen);
             try (watcher) {
                 get(client.getKVClient().put(bytes("r/1"), bytes("1")));
-                await("two events", () -> seen.size() == 2);
+                Await.until("two events", () -> seen.size() == 2);
             }
             assertEquals(2, get(readOnly.getKVClient().get(bytes("r/"), prefix())).getCount());
             assertEquals(3, get(readOnly.getClusterClient().listMember()).getMembers().size());
@@ -243,11 +239,11 @@ class EtcdProxyTest {
                 killUnderLoad(other, load);
             }
             int before = kept.get();
-            await("lease kept alive", () -> kept.get() > before);
+            Await.until("lease kept alive", () -> kept.get() > before);
             assertTrue(get(leases.timeToLive(lease, LeaseOption.DEFAULT)).getTTL() > 0);
             load.close();
             String last = "load/last@" + putAtLast(kv, "load/last");
-            await("event of the last write", () -> events.contains(last));
+            Await.until("event of the last write", () -> events.contains(last));
             seen.addAll(events);
         }
         List<String> all =
@@ -295,8 +291,7 @@ class EtcdProxyTest {
         node.kill();
         load.awaitMore(50);
         node.start();
-        cluster.endpoints()
-                .awaitQuietly(node.name() + " back", ProxyProcess.PATIENCE, () -> answers(url));
+        cluster.endpoints().awaitQuietly(node.name() + " back", Await.LIMIT, () -> answers(url));
         load.awaitMore(10);
         return url;
     }
@@ -343,7 +338,7 @@ class EtcdProxyTest {
                         directory.resolve(name).resolve("log"));
         joined.add(node);
         node.start();
-        await(name + " serving; its output: " + node.output(), () -> answers(url));
+        Await.until(name + " serving; its output: " + node.output(), () -> answers(url));
         return url;
     }
 

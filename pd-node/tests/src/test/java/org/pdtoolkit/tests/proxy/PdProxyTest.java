@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.process.EtcdSession;
 import org.pdtoolkit.tests.process.LocalCluster;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.pdpb.AllocIDRequest;
 import org.pdtoolkit.wire.pdpb.GetMembersRequest;
 import org.pdtoolkit.wire.pdpb.GetMembersResponse;
@@ -54,7 +55,7 @@ class PdProxyTest {
         String endpoints = "--endpoints=" + String.join(",", cluster.clientUrls());
         proxy = ProxyProcess.plain("proxy", directory, "--proxy=on", endpoints).start();
         reader = ProxyProcess.plain("reader", directory, "--proxy=readonly", endpoints).start();
-        cluster.awaitLeader(ProxyProcess.PATIENCE);
+        cluster.awaitLeader(Await.LIMIT);
         leader = cluster.endpoints().leaderUrl().orElseThrow();
         proxy.awaitEndpoints(Set.copyOf(cluster.clientUrls()));
         reader.awaitEndpoints(Set.copyOf(cluster.clientUrls()));
@@ -87,7 +88,7 @@ class PdProxyTest {
     void grpcCallsAreForwarded() {
         GetMembersResponse members =
                 PDGrpc.newBlockingStub(cluster.endpoints().channel(proxy.url()))
-                        .withDeadlineAfter(ProxyProcess.PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                        .withDeadlineAfter(Await.SECONDS, TimeUnit.SECONDS)
                         .getMembers(GetMembersRequest.getDefaultInstance());
         assertEquals(3, members.getMembersCount());
         assertEquals(leader, members.getLeader().getClientUrls(0));

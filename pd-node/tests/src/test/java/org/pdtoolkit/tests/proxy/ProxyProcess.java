@@ -7,19 +7,17 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
-import org.pdtoolkit.tests.process.Ports;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Ports;
 
 /** A proxy-mode node in a separate process, with an HTTP client for it. Thread-safe. */
 final class ProxyProcess implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final NodeProcess process;
     private final String url;
@@ -52,9 +50,8 @@ final class ProxyProcess implements AutoCloseable {
     /** Starts the proxy and waits until its port is open. */
     ProxyProcess start() {
         process.start();
-        LocalCluster.await(
+        Await.until(
                 "open proxy port; its output: " + process.output(),
-                PATIENCE,
                 () -> {
                     try {
                         return get("/v2/config/local/proxy").statusCode() == 200;
@@ -67,10 +64,7 @@ final class ProxyProcess implements AutoCloseable {
 
     /** Waits until the proxy forwards to exactly these URLs. */
     ProxyProcess awaitEndpoints(Set<String> urls) {
-        LocalCluster.await(
-                "list of " + urls + ", it is " + endpoints(),
-                PATIENCE,
-                () -> endpoints().equals(urls));
+        Await.until("list of " + urls + ", it is " + endpoints(), () -> endpoints().equals(urls));
         return this;
     }
 
@@ -106,7 +100,7 @@ final class ProxyProcess implements AutoCloseable {
     HttpResponse<String> send(HttpRequest.Builder request) {
         try {
             return http.send(
-                    request.timeout(PATIENCE).build(), HttpResponse.BodyHandlers.ofString());
+                    request.timeout(Await.LIMIT).build(), HttpResponse.BodyHandlers.ofString());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {

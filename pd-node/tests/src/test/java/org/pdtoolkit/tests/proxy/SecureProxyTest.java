@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.net.support.Certificates;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.tests.process.LocalCluster;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.RangeRequest;
 
@@ -158,10 +159,7 @@ class SecureProxyTest {
         for (String members : List.of(byPeerUrl(), "--endpoints=" + clientUrl())) {
             String name = "mistaken-" + members.substring(2, members.indexOf('='));
             try (ProxyProcess proxy = proxy(name, "http", papers, other, members).start()) {
-                LocalCluster.await(
-                        "reason",
-                        ProxyProcess.PATIENCE,
-                        () -> proxy.process().output().contains(UNTRUSTED));
+                Await.until("reason", () -> proxy.process().output().contains(UNTRUSTED));
                 assertEquals(Set.of(), proxy.endpoints());
                 assertEquals(503, proxy.get("/version").statusCode());
                 StatusRuntimeException refused = refusal(proxy.url());

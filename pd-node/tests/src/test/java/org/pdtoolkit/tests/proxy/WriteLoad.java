@@ -11,8 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.PdEndpoints;
+import org.pdtoolkit.tests.support.Await;
 
 /**
  * Writes through a proxy over gRPC and HTTP, and records which writes were acknowledged. A failed
@@ -95,9 +95,8 @@ final class WriteLoad implements AutoCloseable {
     void awaitMore(int writes) {
         long grpcBefore = count("grpc");
         long httpBefore = count("http");
-        LocalCluster.await(
+        Await.until(
                 "more writes",
-                ProxyProcess.PATIENCE,
                 () -> count("grpc") >= grpcBefore + writes && count("http") >= httpBefore + writes);
     }
 

@@ -15,6 +15,7 @@ import java.util.function.BiConsumer;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.net.support.RawHttp;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.JsonTree;
 import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
 import org.pdtoolkit.wire.etcdserverpb.CompactionRequest;
@@ -270,7 +271,7 @@ final class Fixture {
         RawRpc.call(
                         cluster.channel(leader),
                         "pdpb.PD/" + method,
-                        CallOptions.DEFAULT.withDeadlineAfter(SmallCluster.PATIENCE),
+                        CallOptions.DEFAULT.withDeadlineAfter(Await.LIMIT),
                         new Metadata(),
                         requests.stream().map(Message::toByteArray).toList())
                 .end()

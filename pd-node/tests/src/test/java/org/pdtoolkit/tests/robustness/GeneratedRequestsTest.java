@@ -2,7 +2,6 @@ package org.pdtoolkit.tests.robustness;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.pdtoolkit.tests.robustness.SmallCluster.PATIENCE;
 
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -26,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.JsonTree;
 
 /**
@@ -262,11 +262,10 @@ class GeneratedRequestsTest {
     /** Makes the leader resign, or kills it, and returns its process once another member leads. */
     private NodeProcess changeLeader(boolean resign) {
         LocalCluster members = cluster.members();
-        NodeProcess former = members.node(members.awaitLeader(PATIENCE));
+        NodeProcess former = members.node(members.awaitLeader(Await.LIMIT));
         if (resign) {
-            LocalCluster.await(
+            Await.until(
                     "resignation",
-                    PATIENCE,
                     () ->
                             SmallCluster.http(members.clientUrl(former.name()), "POST", RESIGN, "")
                                             .status()
@@ -274,9 +273,8 @@ class GeneratedRequestsTest {
         } else {
             former.kill();
         }
-        LocalCluster.await(
+        Await.until(
                 "new leader",
-                PATIENCE,
                 () -> members.leader().filter(name -> !name.equals(former.name())).isPresent());
         return former;
     }

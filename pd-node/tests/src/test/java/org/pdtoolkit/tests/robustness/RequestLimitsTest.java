@@ -2,7 +2,6 @@ package org.pdtoolkit.tests.robustness;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.pdtoolkit.tests.robustness.SmallCluster.PATIENCE;
 import static org.pdtoolkit.tests.robustness.SmallCluster.http;
 
 import com.google.protobuf.ByteString;
@@ -30,9 +29,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.net.support.RawHttp;
-import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
-import org.pdtoolkit.tests.process.Ports;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.wire.pdpb.QueryRegionRequest;
 
 /** Tests the limits in LIMITS.md on a leader, a follower and a proxy with heaps of 256 MiB. */
@@ -60,7 +59,7 @@ class RequestLimitsTest {
                 new NodeProcess(
                         "proxy", flags, directory.resolve("proxy.log"), SmallCluster.JVM_FLAGS);
         proxy.start();
-        LocalCluster.await("proxy", PATIENCE, RequestLimitsTest::proxyForwards);
+        Await.until("proxy", RequestLimitsTest::proxyForwards);
     }
 
     private static boolean proxyForwards() {
@@ -252,7 +251,7 @@ class RequestLimitsTest {
 
     private static Status call(String url, String method, byte[] message, String encoding) {
         CallOptions options =
-                CallOptions.DEFAULT.withCompression(encoding).withDeadlineAfter(PATIENCE);
+                CallOptions.DEFAULT.withCompression(encoding).withDeadlineAfter(Await.LIMIT);
         return RawRpc.call(cluster.channel(url), method, options, new Metadata(), List.of(message))
                 .end()
                 .join();

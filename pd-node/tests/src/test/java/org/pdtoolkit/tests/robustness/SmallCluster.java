@@ -11,7 +11,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -21,6 +20,7 @@ import java.util.regex.Pattern;
 import org.pdtoolkit.net.support.RawHttp;
 import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.metapb.Peer;
 import org.pdtoolkit.wire.metapb.Region;
 import org.pdtoolkit.wire.metapb.RegionEpoch;
@@ -32,7 +32,6 @@ import org.pdtoolkit.wire.pdpb.RequestHeader;
 
 /** A bootstrapped cluster whose members have a heap of 256 MiB and exit when it is full. */
 final class SmallCluster implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(120);
     static final List<String> JVM_FLAGS =
             List.of(
                     "-Xmx256m",
@@ -109,9 +108,8 @@ final class SmallCluster implements AutoCloseable {
 
     /** Waits until every member responds; fails at once if one has exited. */
     void awaitAll() {
-        LocalCluster.await(
+        Await.until(
                 "response of every member",
-                PATIENCE,
                 () -> {
                     members.nodes().forEach(SmallCluster::assertAlive);
                     return members.clientUrls().stream()
@@ -128,7 +126,7 @@ final class SmallCluster implements AutoCloseable {
     }
 
     String leaderUrl() {
-        return members.clientUrl(members.awaitLeader(PATIENCE));
+        return members.clientUrl(members.awaitLeader(Await.LIMIT));
     }
 
     String followerUrl() {
@@ -156,7 +154,7 @@ final class SmallCluster implements AutoCloseable {
         InetSocketAddress address = address(url);
         try (Socket socket = new Socket(address.getAddress(), address.getPort())) {
             RawHttp http = new RawHttp(socket);
-            socket.setSoTimeout((int) PATIENCE.toMillis());
+            socket.setSoTimeout(Await.MILLIS);
             http.send(method, target, Map.of("Connection", "close"), body);
             return http.answer();
         } catch (IOException e) {

@@ -15,6 +15,7 @@ import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.process.PdEndpoints;
 import org.pdtoolkit.tests.process.TsoClient;
+import org.pdtoolkit.tests.support.Await;
 
 /**
  * Measures the gaps between the timestamps that one client receives, and how much of each gap was
@@ -51,13 +52,13 @@ final class TimestampWatch implements AutoCloseable {
         // Use separate connections, as a real client does.
         endpoints = new PdEndpoints(cluster.clientUrls());
         client = new TsoClient(endpoints, 1).start();
-        TsoClient.awaitMore(List.of(client), 1, SmallCluster.PATIENCE);
+        TsoClient.awaitMore(List.of(client), 1, Await.LIMIT);
         thread.start();
     }
 
     /** Waits for further timestamps, then returns and clears the recorded gaps. */
     List<Gap> takeGaps() {
-        TsoClient.awaitMore(List.of(client), 20, SmallCluster.PATIENCE);
+        TsoClient.awaitMore(List.of(client), 20, Await.LIMIT);
         List<Gap> taken = List.copyOf(gaps);
         gaps.removeAll(taken);
         return taken;

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.pdtoolkit.tests.process.LocalCluster;
+import org.pdtoolkit.tests.support.Await;
 
 /** Calls the HTTP API of the current leader, and retries while there is none. */
 final class PdApi {
@@ -37,7 +38,7 @@ final class PdApi {
     /** Returns the body of the first response with status 200. */
     String call(String method, String path, String body) {
         AtomicReference<String> response = new AtomicReference<>();
-        LocalCluster.await(
+        Await.until(
                 "status 200 for " + method + " " + path,
                 RETRY_TIMEOUT,
                 () -> {

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
+import org.pdtoolkit.tests.support.Await;
 
 /**
  * Runs bank transfers on real TiKV stores while members are killed, paused and lose the leadership,
@@ -43,7 +44,6 @@ import org.pdtoolkit.tests.process.NodeProcess;
 @Tag("long")
 class RealTikvTest {
     private static final Duration DURATION = Duration.ofMinutes(Long.getLong("tikv.minutes", 5));
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final Duration STORE_CHANGE_TIMEOUT = Duration.ofMinutes(8);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
     private static final int REPLICAS = 3;
@@ -133,13 +133,13 @@ class RealTikvTest {
         log("-Dtikv.seed=" + seed + " -Dtikv.minutes=" + DURATION.toMinutes() + " in " + directory);
         cluster = new LocalCluster(List.of("file", "h2", "file"), directory, List.of());
         cluster.start();
-        cluster.awaitAll(PATIENCE);
+        cluster.awaitAll(Await.LIMIT);
         pd = new PdApi(cluster);
         pd.call("POST", "/config", SCHEDULE);
         for (int i = 0; i < REPLICAS; i++) {
             addStore();
         }
-        LocalCluster.await("three replicas", PATIENCE, this::isFullyReplicated);
+        Await.until("three replicas", this::isFullyReplicated);
         load = new BankLoad(cluster.clientUrls());
         load.start();
     }
@@ -153,9 +153,8 @@ class RealTikvTest {
 
     private void start(TikvProcess store) {
         store.start();
-        LocalCluster.await(
+        Await.until(
                 "response from " + store.statusUrl(),
-                PATIENCE,
                 () -> {
                     store.check();
                     return pd.send("GET", store.statusUrl(), "").isPresent();
@@ -215,7 +214,7 @@ class RealTikvTest {
     }
 
     private void inject(Fault fault) {
-        NodeProcess leader = cluster.node(cluster.awaitLeader(PATIENCE));
+        NodeProcess leader = cluster.node(cluster.awaitLeader(Await.LIMIT));
         List<NodeProcess> followers = new ArrayList<>(cluster.nodes());
         followers.remove(leader);
         NodeProcess follower = followers.get(random.nextInt(followers.size()));
@@ -235,9 +234,9 @@ class RealTikvTest {
                 LockSupport.parkNanos(outage.toNanos());
                 target.resume();
             }
-            case TRANSFER_LEADER -> cluster.transferLeader(target.name(), PATIENCE);
+            case TRANSFER_LEADER -> cluster.transferLeader(target.name(), Await.LIMIT);
         }
-        cluster.awaitAll(PATIENCE);
+        cluster.awaitAll(Await.LIMIT);
     }
 
     /** Creates empty regions after the accounts, for PD to merge. */
@@ -253,9 +252,8 @@ class RealTikvTest {
     }
 
     private void await(String what, BooleanSupplier condition) {
-        LocalCluster.await(
+        Await.until(
                 what,
-                PATIENCE,
                 () -> {
                     poll();
                     return condition.getAsBoolean();

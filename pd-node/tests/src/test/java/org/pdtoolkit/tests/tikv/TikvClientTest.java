@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -24,11 +23,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
+import org.pdtoolkit.tests.support.Await;
 
 /** Runs TiKV's unmodified Java client against three members with simulated stores. */
 class TikvClientTest {
     private static final long PAUSE_NANOS = 2_000_000;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int REGIONS = 12;
 
     private static LocalCluster cluster;
@@ -39,7 +38,7 @@ class TikvClientTest {
     static void start(@TempDir Path directory) {
         cluster = new LocalCluster(List.of("file", "h2", "file"), directory, List.of());
         cluster.start();
-        cluster.awaitLeader(PATIENCE);
+        cluster.awaitLeader(Await.LIMIT);
         stores =
                 new NodeProcess(
                         "stores",
@@ -53,7 +52,7 @@ class TikvClientTest {
                         directory.resolve("stores.log"));
         stores.start();
         client = new TikvClient(cluster.clientUrls());
-        LocalCluster.await("regions", PATIENCE, TikvClientTest::allRegionsAreThere);
+        Await.until("regions", TikvClientTest::allRegionsAreThere);
     }
 
     private static boolean allRegionsAreThere() {
@@ -139,14 +138,13 @@ class TikvClientTest {
         try {
             for (int i = 0; i < 2; i++) {
                 awaitMore(answers);
-                String old = cluster.awaitLeader(PATIENCE);
+                String old = cluster.awaitLeader(Await.LIMIT);
                 cluster.node(old).kill();
-                assertNotEquals(old, cluster.awaitLeader(PATIENCE));
+                assertNotEquals(old, cluster.awaitLeader(Await.LIMIT));
                 awaitMore(answers);
                 cluster.node(old).start();
-                LocalCluster.await(
+                Await.until(
                         old + " back",
-                        PATIENCE,
                         () -> cluster.endpoints().members(cluster.clientUrl(old)).isPresent());
             }
         } finally {
@@ -166,6 +164,6 @@ class TikvClientTest {
 
     private static void awaitMore(AtomicInteger answers) {
         int before = answers.get();
-        LocalCluster.await("more answers", PATIENCE, () -> answers.get() > before + 50);
+        Await.until("more answers", () -> answers.get() > before + 50);
     }
 }

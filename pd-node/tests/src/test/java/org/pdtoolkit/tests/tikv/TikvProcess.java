@@ -5,7 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.pdtoolkit.tests.process.Ports;
+import org.pdtoolkit.tests.support.Ports;
 
 /** One tikv-server on loopback, with the playground's configuration and small regions. */
 final class TikvProcess implements AutoCloseable {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.pdtoolkit.net.grpc.MemberChannels;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpReply;
-import org.pdtoolkit.net.support.Ports;
+import org.pdtoolkit.net.support.ClientPorts;
 import org.pdtoolkit.wire.metapb.Store;
 import org.pdtoolkit.wire.pdpb.AllocIDRequest;
 import org.pdtoolkit.wire.pdpb.AllocIDResponse;
@@ -115,7 +115,7 @@ class ClusterBootstrapTest {
     private final FailoverPd leader = new FailoverPd();
 
     private SimCluster found() {
-        try (ClientPort port = Ports.open(List.of(leader), call -> NO_PAGE)) {
+        try (ClientPort port = ClientPorts.open(List.of(leader), call -> NO_PAGE)) {
             leader.url = "http://127.0.0.1:" + port.addresses().get(0).getPort();
             MemberChannels channels = new MemberChannels(Optional.empty());
             try (PdSession pd = new PdSession(List.of(leader.url), channels, Runnable::run)) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.pdtoolkit.net.grpc.MemberChannels;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpReply;
-import org.pdtoolkit.net.support.Ports;
+import org.pdtoolkit.net.support.ClientPorts;
 import org.pdtoolkit.wire.pdpb.Error;
 import org.pdtoolkit.wire.pdpb.ErrorType;
 import org.pdtoolkit.wire.pdpb.GetGCSafePointRequest;
@@ -87,7 +87,7 @@ class PdSessionTest {
     void logsErrorsAndFailsOnLowerSafePointUnlessRestarted() throws InterruptedException {
         MemberChannels channels = new MemberChannels(Optional.empty());
         try (ClientPort port =
-                Ports.open(
+                ClientPorts.open(
                         List.of(leader),
                         call -> CompletableFuture.completedStage(HttpReply.empty(404)))) {
             leader.url = "http://127.0.0.1:" + port.addresses().get(0).getPort();

@@ -16,7 +16,7 @@ import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.net.grpc.MemberChannels;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpReply;
-import org.pdtoolkit.net.support.Ports;
+import org.pdtoolkit.net.support.ClientPorts;
 import org.pdtoolkit.wire.pdpb.GetMembersRequest;
 import org.pdtoolkit.wire.pdpb.GetMembersResponse;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
@@ -29,7 +29,7 @@ class RegionSyncClientTest {
     private final AtomicInteger streams = new AtomicInteger();
     private final ScriptedPlacement placement = new ScriptedPlacement();
     private final ClientPort port =
-            Ports.open(
+            ClientPorts.open(
                     List.of(new RefusingLeader()),
                     call -> CompletableFuture.completedFuture(HttpReply.empty(404)));
     private final String url = "http://127.0.0.1:" + port.addresses().get(0).getPort();

@@ -24,7 +24,7 @@ import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.net.grpc.MemberChannels;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpReply;
-import org.pdtoolkit.net.support.Ports;
+import org.pdtoolkit.net.support.ClientPorts;
 import org.pdtoolkit.pdapi.grpc.PdCallsOf;
 import org.pdtoolkit.placement.PdDatacentres.Registration;
 import org.pdtoolkit.placement.PdDatacentres.SyncResult;
@@ -48,10 +48,10 @@ class AllocatorCallsTest {
     void open() {
         timer = Executors.newSingleThreadScheduledExecutor();
         port =
-                Ports.open(
+                ClientPorts.open(
                         PdCallsOf.services(placement, 1, timer, new TsoCounters()).services(),
                         call -> CompletableFuture.completedFuture(HttpReply.empty(404)));
-        channel = Ports.channel(port);
+        channel = ClientPorts.channel(port);
     }
 
     @AfterEach

@@ -31,7 +31,7 @@ import org.pdtoolkit.net.observe.MetricRegistry;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.port.PortLimits;
-import org.pdtoolkit.net.support.Ports;
+import org.pdtoolkit.net.support.ClientPorts;
 import org.pdtoolkit.pdapi.grpc.PdCallsOf;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
@@ -54,10 +54,10 @@ class TsoStreamTest {
     void open() {
         timer = Executors.newSingleThreadScheduledExecutor();
         port =
-                Ports.open(
+                ClientPorts.open(
                         PdCallsOf.services(placement, 1, timer, counters).services(),
                         call -> CompletableFuture.completedFuture(HttpReply.empty(404)));
-        channel = Ports.channel(port);
+        channel = ClientPorts.channel(port);
     }
 
     @AfterEach
@@ -392,13 +392,13 @@ class TsoStreamTest {
                     return placement.nextTimestamp(count);
                 };
         ClientPort narrow =
-                Ports.open(
+                ClientPorts.open(
                         Optional.empty(),
                         PdCallsOf.services(placement, 1, timer, counters).services(),
                         call -> CompletableFuture.completedFuture(HttpReply.empty(404)),
                         oneLoop(PortLimits.defaults()));
-        ManagedChannel busy = Ports.channel(narrow);
-        ManagedChannel other = Ports.channel(narrow);
+        ManagedChannel busy = ClientPorts.channel(narrow);
+        ManagedChannel other = ClientPorts.channel(narrow);
         try {
             Client one = new Client();
             StreamObserver<TsoRequest> sender = PDGrpc.newStub(other).tso(one);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpReply;
-import org.pdtoolkit.net.support.Ports;
+import org.pdtoolkit.net.support.ClientPorts;
 import org.pdtoolkit.net.work.AdapterTimer;
 import org.pdtoolkit.pdapi.grpc.LeaderChange;
 import org.pdtoolkit.pdapi.grpc.PdServices;
@@ -69,7 +69,7 @@ class TsoTuningTest {
                                         timer,
                                         new TsoCounters(),
                                         tuning))) {
-            ManagedChannel channel = Ports.channel(port);
+            ManagedChannel channel = ClientPorts.channel(port);
             try {
                 BlockingClientCall<TsoRequest, TsoResponse> call =
                         PDGrpc.newBlockingV2Stub(channel).tso();
@@ -93,7 +93,7 @@ class TsoTuningTest {
                                                         ServerInterceptors.intercept(
                                                                 service, new ResponseCounter()))
                                 .toList();
-        return Ports.open(
+        return ClientPorts.open(
                 services, call -> CompletableFuture.completedFuture(HttpReply.empty(404)));
     }
 

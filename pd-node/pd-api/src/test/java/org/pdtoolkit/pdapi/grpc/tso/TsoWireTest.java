@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpReply;
-import org.pdtoolkit.net.support.Ports;
+import org.pdtoolkit.net.support.ClientPorts;
 import org.pdtoolkit.net.support.RawCall;
 import org.pdtoolkit.pdapi.grpc.PdCallsOf;
 import org.pdtoolkit.placement.PlacementError;
@@ -48,7 +48,7 @@ class TsoWireTest {
     void open() throws Exception {
         timer = Executors.newSingleThreadScheduledExecutor();
         port =
-                Ports.open(
+                ClientPorts.open(
                         PdCallsOf.services(placement, 1, timer, counters).services(),
                         call -> CompletableFuture.completedFuture(HttpReply.empty(404)));
         call = new RawCall(port, PDGrpc.getTsoMethod().getFullMethodName());

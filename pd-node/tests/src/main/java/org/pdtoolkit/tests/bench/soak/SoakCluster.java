@@ -24,7 +24,8 @@ import java.util.function.BooleanSupplier;
 import org.pdtoolkit.tests.process.DelayProxy;
 import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.PdEndpoints;
-import org.pdtoolkit.tests.process.Ports;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
 import org.pdtoolkit.wire.pdpb.ResponseHeader;
@@ -222,7 +223,7 @@ final class SoakCluster implements AutoCloseable {
 
     /** Polls a condition a few times per second. */
     void await(String what, BooleanSupplier condition) {
-        LocalCluster.await(
+        Await.until(
                 what,
                 PATIENCE,
                 () -> {

@@ -12,7 +12,6 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -30,6 +29,7 @@ import org.pdtoolkit.tests.process.NodeClasses;
 import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.process.TsoClient;
 import org.pdtoolkit.tests.process.crash.CrashPoint.Scenario;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
 import org.pdtoolkit.wire.etcdserverpb.CompactionRequest;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
@@ -41,7 +41,6 @@ import org.pdtoolkit.wire.etcdserverpb.PutRequest;
 
 /** Crashes one member of a cluster under load at each {@link CrashPoint} in turn. */
 class CrashPointTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(240);
 
     /** A member that misses this many writes needs a snapshot. */
     private static final int WRITES_BEHIND = 150;
@@ -82,7 +81,7 @@ class CrashPointTest {
                             return flags;
                         })) {
             cluster.start();
-            cluster.awaitLeader(PATIENCE);
+            cluster.awaitLeader(Await.LIMIT);
             KvWriter writer = new KvWriter(cluster.endpoints()).start();
             TsoClient client = new TsoClient(cluster.endpoints(), 0).start();
             try {
@@ -95,19 +94,19 @@ class CrashPointTest {
                 writer.close();
                 client.close();
             }
-            cluster.awaitLeader(PATIENCE);
+            cluster.awaitLeader(Await.LIMIT);
             assertEquals(List.of(), writer.lost());
             assertEquals(List.of(), TsoHistory.violations(List.of(client.history())));
             // Wait for the last crashed member to finish restarting; until then it would not handle
             // SIGTERM gracefully.
-            cluster.awaitAll(PATIENCE);
+            cluster.awaitAll(Await.LIMIT);
             cluster.nodes().forEach(node -> assertEquals(0, node.stop(), node.output()));
         }
     }
 
     /** Repeats {@code work} against the members in turn, until {@code victim} has crashed. */
     private static void until(NodeProcess victim, LocalCluster cluster, Consumer<Channel> work) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + Await.LIMIT.toNanos();
         for (int turn = 0; victim.isAlive() && System.nanoTime() < deadline; turn++) {
             String url = cluster.clientUrls().get(turn % cluster.clientUrls().size());
             try {
@@ -161,7 +160,7 @@ class CrashPointTest {
 
     private void crash(LocalCluster cluster, KvWriter writer, TsoClient client, CrashPoint point) {
         awaitProgress(cluster, writer, client);
-        String leader = cluster.awaitLeader(PATIENCE);
+        String leader = cluster.awaitLeader(Await.LIMIT);
         List<NodeProcess> others = new ArrayList<>(cluster.nodes());
         others.removeIf(node -> node.name().equals(leader));
         NodeProcess first = cluster.node(leader);
@@ -201,7 +200,7 @@ class CrashPointTest {
                 victim.start();
             }
         }
-        LocalCluster.await("crash at " + point, PATIENCE, () -> !victim.isAlive());
+        Await.until("crash at " + point, () -> !victim.isAlive());
         assertEquals(Crash.EXIT_CODE, victim.await(1), point + ": " + victim.output());
         disarm(victim);
         cluster.nodes().stream().filter(node -> !node.isAlive()).forEach(NodeProcess::start);
@@ -210,17 +209,16 @@ class CrashPointTest {
     private static void fallBehind(NodeProcess member, KvWriter writer) {
         member.kill();
         int goal = writer.acknowledged() + WRITES_BEHIND;
-        LocalCluster.await("writes", PATIENCE, () -> writer.acknowledged() >= goal);
+        Await.until("writes", () -> writer.acknowledged() >= goal);
     }
 
     /** Waits until all members are up and both clients make progress. */
     private static void awaitProgress(LocalCluster cluster, KvWriter writer, TsoClient client) {
-        cluster.awaitAll(PATIENCE);
+        cluster.awaitAll(Await.LIMIT);
         int writes = writer.acknowledged() + 20;
         int timestamps = client.answered() + 20;
-        LocalCluster.await(
+        Await.until(
                 "progress, last error " + client.lastError(),
-                PATIENCE,
                 () -> writer.acknowledged() >= writes && client.answered() >= timestamps);
     }
 

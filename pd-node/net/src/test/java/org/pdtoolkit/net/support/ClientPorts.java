@@ -6,19 +6,17 @@ import io.grpc.netty.NettyChannelBuilder;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.pdtoolkit.member.peer.Loopback;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpHandler;
-import org.pdtoolkit.net.port.PortException;
 import org.pdtoolkit.net.port.PortLimits;
 import org.pdtoolkit.net.port.PortServices;
 import org.pdtoolkit.net.tls.TlsFiles;
+import org.pdtoolkit.tests.support.Ports;
 
-/** Opens client ports on free loopback addresses below the ephemeral range. */
-public final class Ports {
-    private static final int TRIES = 50;
+/** Opens client ports on free loopback addresses . */
+public final class ClientPorts {
 
-    private Ports() {}
+    private ClientPorts() {}
 
     public static ClientPort open(List<BindableService> services, HttpHandler http) {
         return open(Optional.empty(), services, http, PortLimits.defaults());
@@ -33,20 +31,12 @@ public final class Ports {
     }
 
     public static ClientPort open(Optional<TlsFiles> tls, PortServices content, PortLimits limits) {
-        for (int i = 1; ; i++) {
-            try {
-                return ClientPort.start(
-                        List.of(Loopback.candidate()),
-                        tls,
-                        content,
-                        limits,
-                        CompletableFuture.completedFuture(null));
-            } catch (PortException taken) {
-                if (i == TRIES || !taken.getMessage().contains("in use")) {
-                    throw taken;
-                }
-            }
-        }
+        return ClientPort.start(
+                List.of(Ports.address()),
+                tls,
+                content,
+                limits,
+                CompletableFuture.completedFuture(null));
     }
 
     /** Opens a plaintext gRPC channel to the port's first address. */
