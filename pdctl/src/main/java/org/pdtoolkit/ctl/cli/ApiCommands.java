@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.client.Response;
 import org.pdtoolkit.ctl.render.Table;
@@ -76,7 +77,7 @@ public final class ApiCommands {
         try {
             return call.client().get("get the " + what, path).body() + "\n";
         } catch (CtlException e) {
-            throw e.getMessage().contains("404 page not found")
+            throw e.is(Reason.MISSING_ROUTE)
                     ? new CtlException(
                             ExitCode.FAILED,
                             "this server does not record " + what,

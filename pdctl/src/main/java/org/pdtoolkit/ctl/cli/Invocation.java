@@ -8,6 +8,7 @@ import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.render.Output;
 import org.pdtoolkit.ctl.render.View;
@@ -95,7 +96,7 @@ public final class Invocation {
         try {
             return prediction.get();
         } catch (CtlException e) {
-            if (PdClient.isMissingRoute(e)) {
+            if (e.is(Reason.MISSING_ROUTE)) {
                 return List.of();
             }
             throw e;

@@ -6,8 +6,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.LeaderEvictions;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.Reason;
 
 /**
  * Polls a condition, through restarts and elections of PD.
@@ -79,11 +79,9 @@ public record Poller(PdClient client, Duration limit, Consumer<String> progress)
                     try {
                         return condition.get();
                     } catch (CtlException e) {
-                        boolean loading =
-                                e.getMessage().contains("returned [50")
-                                        || PdClient.isMissingRoute(e);
+                        boolean loading = e.hasStatus(500, 509) || e.is(Reason.MISSING_ROUTE);
                         if ((e.exit() == ExitCode.FAILED && loading)
-                                || e.getMessage().equals(LeaderEvictions.NOT_STARTED)) {
+                                || e.is(Reason.SCHEDULER_NOT_STARTED)) {
                             return e.getMessage();
                         }
                         throw e;

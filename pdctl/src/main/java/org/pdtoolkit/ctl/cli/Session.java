@@ -27,6 +27,9 @@ public final class Session {
         ExitCode run(Session session, String line);
 
         ExitCode run(Session session, String[] words);
+
+        /** Runs a command, and throws its {@link CtlException} instead of printing it. */
+        void execute(Session session, String[] words);
     }
 
     private final Runner runner;

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import org.pdtoolkit.ctl.client.BomText;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.render.Console;
 
 /** Reads and writes the files that commands take as {@code --in} and {@code --out}. */
@@ -34,7 +35,8 @@ public final class UserFiles {
         } catch (CharacterCodingException e) {
             throw CtlException.usage(name + " is not valid UTF-8", "save the file as UTF-8");
         } catch (NoSuchFileException e) {
-            throw CtlException.usage("no such file: " + name, "specify the input file with --in");
+            throw CtlException.usage("no such file: " + name, "specify the input file with --in")
+                    .because(Reason.MISSING_FILE);
         } catch (IOException | InvalidPathException e) {
             throw new CtlException(
                     ExitCode.USAGE,

@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 import org.pdtoolkit.ctl.cli.JsonFile.Value;
 import org.pdtoolkit.ctl.client.BomText;
 import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Reason;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
@@ -78,7 +79,7 @@ public final class YamlFile {
         try {
             return UserFiles.read(UserFiles.expandHome(call, file));
         } catch (CtlException e) {
-            throw e.hint().contains("--in") ? e.withHint("check the file name") : e;
+            throw e.is(Reason.MISSING_FILE) ? e.withHint("check the file name") : e;
         }
     }
 

@@ -87,6 +87,16 @@ public final class CommandRunner implements Session.Runner {
     @Override
     public ExitCode run(Session session, String[] words) {
         try {
+            execute(session, words);
+            return ExitCode.OK;
+        } catch (CtlException e) {
+            return ErrorReport.print(session, words, e);
+        }
+    }
+
+    @Override
+    public void execute(Session session, String[] words) {
+        try {
             ParsedCommand line = parse(Aliases.expanded(words, session.aliases()));
             for (String name : new String[] {"--file", "--interact", "--continue-on-error"}) {
                 if (line.has(name)) {
@@ -102,11 +112,10 @@ public final class CommandRunner implements Session.Runner {
             Settings settings = GlobalOptions.resolve(line, session);
             session.warnOfExposedSecrets(settings.connection());
             line.action().run(new Invocation(session, settings, line));
-            return ExitCode.OK;
         } catch (CtlException e) {
-            return ErrorReport.print(session, words, e);
+            throw e;
         } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
-            return ErrorReport.print(session, words, internalError(e));
+            throw internalError(e);
         }
     }
 

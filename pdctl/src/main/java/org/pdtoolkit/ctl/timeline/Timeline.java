@@ -20,6 +20,7 @@ import org.pdtoolkit.ctl.client.MemberRead;
 import org.pdtoolkit.ctl.client.MemberStates;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Probe;
+import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.TimeRange;
 import org.pdtoolkit.ctl.client.Times;
 
@@ -334,7 +335,7 @@ public final class Timeline {
     private static void addUnreadable(
             String what, CtlException failure, TimeRange period, List<Gap> gaps) {
         // pd-server lacks the route, and the gap for its whole history says so.
-        if (!PdClient.isMissingRoute(failure)) {
+        if (!failure.is(Reason.MISSING_ROUTE)) {
             gaps.add(new Gap(period, "", "the " + what + " (" + failure.getMessage() + ")"));
         }
     }

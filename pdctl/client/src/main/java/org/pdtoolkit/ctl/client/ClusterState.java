@@ -97,7 +97,7 @@ public record ClusterState(
         try {
             tree = reads.tree(STORES);
         } catch (CtlException e) {
-            if (e.getMessage().contains("ErrNotBootstrapped")) {
+            if (e.is(Reason.NOT_BOOTSTRAPPED)) {
                 return List.of();
             }
             throw e;

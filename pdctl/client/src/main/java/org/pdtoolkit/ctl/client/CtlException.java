@@ -1,7 +1,13 @@
 package org.pdtoolkit.ctl.client;
 
+import java.util.List;
+import java.util.Optional;
+
 /**
  * A command failure with a message, a hint and an exit code.
+ *
+ * <p>The message is only for display. To act on a failure, use {@link #is}, {@link #hasStatus} or
+ * {@link #transport}.
  *
  * <p>The exception has no stack trace, because users never see one. The cause is kept for {@code
  * --debug}.
@@ -11,7 +17,8 @@ public final class CtlException extends RuntimeException {
 
     private final ExitCode exit;
     private final String hint;
-    private final String serverCode;
+    private final transient List<RequestFailure> requests;
+    private final Reason reason;
 
     /**
      * Creates a failure.
@@ -20,20 +27,30 @@ public final class CtlException extends RuntimeException {
      * @param hint what to do next, or an empty string
      */
     public CtlException(ExitCode exit, String message, String hint, Throwable cause) {
-        this(exit, message, hint, cause, "");
-    }
-
-    /** Creates an exception for an error to which the server gave a code. */
-    public CtlException(
-            ExitCode exit, String message, String hint, Throwable cause, String serverCode) {
-        super(message, cause, false, false);
-        this.exit = exit;
-        this.hint = hint;
-        this.serverCode = serverCode;
+        this(exit, message, hint, cause, List.of(), null);
     }
 
     public CtlException(ExitCode exit, String message, String hint) {
         this(exit, message, hint, null);
+    }
+
+    /**
+     * Creates the failure of a request.
+     *
+     * @param requests the failure at each member that was tried, the most informative one first
+     */
+    CtlException(
+            ExitCode exit,
+            String message,
+            String hint,
+            Throwable cause,
+            List<RequestFailure> requests,
+            Reason reason) {
+        super(message, cause, false, false);
+        this.exit = exit;
+        this.hint = hint;
+        this.requests = requests;
+        this.reason = reason;
     }
 
     /**
@@ -50,7 +67,17 @@ public final class CtlException extends RuntimeException {
 
     /** Returns a copy with a more specific hint. */
     public CtlException withHint(String better) {
-        return new CtlException(exit, getMessage(), better, getCause(), serverCode);
+        return reworded(exit, getMessage(), better);
+    }
+
+    /** Returns a copy that is reported differently, but has the same causes. */
+    public CtlException reworded(ExitCode newExit, String message, String newHint) {
+        return new CtlException(newExit, message, newHint, getCause(), requests, reason);
+    }
+
+    /** Returns a copy with a reason that pdctl has detected itself. */
+    public CtlException because(Reason detected) {
+        return new CtlException(exit, getMessage(), hint, getCause(), requests, detected);
     }
 
     public ExitCode exit() {
@@ -62,8 +89,42 @@ public final class CtlException extends RuntimeException {
         return hint;
     }
 
+    /** Returns whether pdctl or any member that was tried gave this reason. */
+    public boolean is(Reason wanted) {
+        return reason == wanted
+                || requests.stream()
+                        .anyMatch(one -> ServerErrors.means(one.serverMessage(), wanted));
+    }
+
+    /** Returns whether a member returned an HTTP status from {@code first} to {@code last}. */
+    public boolean hasStatus(int first, int last) {
+        return requests.stream()
+                .anyMatch(one -> one.httpStatus() >= first && one.httpStatus() <= last);
+    }
+
+    /** Returns whether a member returned this gRPC status. */
+    public boolean hasStatus(GrpcStatus status) {
+        return requests.stream().anyMatch(one -> one.grpcStatus() == status);
+    }
+
+    /** Returns whether the server lacks the endpoint or the requested object. */
+    public boolean isMissing() {
+        return exit == ExitCode.NOT_FOUND || hasStatus(404, 404);
+    }
+
+    /** Returns why no response arrived; empty if one did, or if no request failed. */
+    public Optional<TransportFailure> transport() {
+        return requests.stream().findFirst().map(RequestFailure::transport);
+    }
+
     /** Returns pd-node's code for the error, such as {@code PD-1905}, or an empty string. */
     public String serverCode() {
-        return serverCode;
+        return requests.isEmpty() ? "" : requests.get(0).serverCode();
+    }
+
+    /** Returns the server's message for display, or the whole message if the server sent none. */
+    public String serverMessage() {
+        String said = requests.isEmpty() ? "" : requests.get(0).serverMessage();
+        return said.isEmpty() ? getMessage() : Failures.quoted(said);
     }
 }

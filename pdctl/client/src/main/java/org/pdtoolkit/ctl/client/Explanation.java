@@ -46,7 +46,7 @@ public record Explanation(List<Finding> findings) {
         try {
             return parse(client.get("get an explanation", PATH + kind + "/" + id).body());
         } catch (CtlException e) {
-            if (e.exit() == ExitCode.NOT_FOUND || e.getMessage().contains("404 page not found")) {
+            if (e.exit() == ExitCode.NOT_FOUND || e.is(Reason.MISSING_ROUTE)) {
                 return new Explanation(List.of());
             }
             throw e;

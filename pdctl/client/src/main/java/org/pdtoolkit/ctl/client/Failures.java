@@ -1,11 +1,11 @@
 package org.pdtoolkit.ctl.client;
 
+import static org.pdtoolkit.ctl.client.ServerErrors.means;
+
 import java.io.IOException;
-import java.net.ConnectException;
-import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;
-import java.net.UnknownHostException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,9 +24,11 @@ final class Failures {
             String why,
             String hint,
             Throwable cause,
-            String serverCode) {
-        Failure(ExitCode exit, Endpoint endpoint, String why, String hint, Throwable cause) {
-            this(exit, endpoint, why, hint, cause, "");
+            RequestFailure request) {
+        /** Returns the failure of a request that was meant for this member alone. */
+        CtlException toException() {
+            return new CtlException(
+                    exit, endpoint + " " + why, hint, cause, List.of(request), null);
         }
 
         /**
@@ -56,34 +58,41 @@ final class Failures {
         List<String> findings = new ArrayList<>();
         membersByWhy.forEach((why, members) -> findings.add(members + " " + why));
         String message = "cannot " + request.what() + ": " + String.join("; ", findings);
-        return new CtlException(best.exit(), message, best.hint(), best.cause(), best.serverCode());
+        List<RequestFailure> requests =
+                new ArrayList<>(failures.stream().map(Failure::request).toList());
+        Collections.swap(requests, 0, failures.indexOf(best));
+        return new CtlException(best.exit(), message, best.hint(), best.cause(), requests, null);
     }
 
     /**
      * Describes a request that was never sent because name lookup, connecting or the TLS handshake
      * failed.
      */
-    static Failure notSent(Endpoint endpoint, IOException cause) {
-        boolean timeout = cause instanceof SocketTimeoutException;
-        if (cause instanceof SSLException || timeout && reason(cause).startsWith("Read")) {
-            return tls(endpoint, cause);
+    static Failure notSent(Endpoint endpoint, Dialer.NotSentException exception) {
+        IOException cause = exception.getCause();
+        TransportFailure transport = TransportFailure.of(exception);
+        RequestFailure failure = RequestFailure.of(transport);
+        if (transport.inHandshake()) {
+            return tls(endpoint, cause, failure);
         }
-        String why;
-        if (cause instanceof UnknownHostException) {
-            why = "cannot be reached: unknown host name";
-        } else if (timeout) {
-            why = "cannot be reached: connection timed out";
-        } else if (cause instanceof NoRouteToHostException) {
-            why = "cannot be reached: no route to host";
-        } else if (cause instanceof ConnectException) {
-            why = "cannot be reached: connection refused";
-        } else {
-            why = "cannot be reached: " + reason(cause);
-        }
-        return new Failure(ExitCode.CANNOT_CONNECT, endpoint, why, CHECK_ADDRESS, cause);
+        String why =
+                switch (transport.kind()) {
+                    case UNKNOWN_HOST -> "unknown host name";
+                    case TIMEOUT -> "connection timed out";
+                    case NO_ROUTE -> "no route to host";
+                    case REFUSED -> "connection refused";
+                    case TLS, OTHER -> reason(cause);
+                };
+        return new Failure(
+                ExitCode.CANNOT_CONNECT,
+                endpoint,
+                "cannot be reached: " + why,
+                CHECK_ADDRESS,
+                cause,
+                failure);
     }
 
-    private static Failure tls(Endpoint endpoint, IOException cause) {
+    private static Failure tls(Endpoint endpoint, IOException cause, RequestFailure failure) {
         String text = reason(cause);
         String why = text;
         String hint = "check that the server uses TLS, then check --cacert, --cert and --key";
@@ -101,11 +110,17 @@ final class Failures {
             hint = "pass a client certificate that PD trusts with --cert and --key";
         }
         return new Failure(
-                ExitCode.CANNOT_CONNECT, endpoint, "failed the TLS handshake: " + why, hint, cause);
+                ExitCode.CANNOT_CONNECT,
+                endpoint,
+                "failed the TLS handshake: " + why,
+                hint,
+                cause,
+                failure);
     }
 
     /** Describes a request that was sent but got no complete response. */
     static Failure noResponse(Request request, Endpoint endpoint, IOException cause) {
+        RequestFailure failure = RequestFailure.of(TransportFailure.of(cause));
         boolean timeout = cause instanceof SocketTimeoutException;
         String why = timeout ? "timed out" : "did not return a complete response: " + reason(cause);
         if (!request.isRead()) {
@@ -115,17 +130,18 @@ final class Failures {
                     why + "; the request was sent and may have taken effect",
                     "check whether it took effect before you retry, for example with"
                             + " 'pdctl member'",
-                    cause);
+                    cause,
+                    failure);
         }
         if (timeout) {
             String hint = "raise --timeout, or try another member with -u";
-            return new Failure(ExitCode.UNKNOWN_OUTCOME, endpoint, why, hint, cause);
+            return new Failure(ExitCode.UNKNOWN_OUTCOME, endpoint, why, hint, cause, failure);
         }
         if (cause instanceof SSLException) {
-            return tls(endpoint, cause);
+            return tls(endpoint, cause, failure);
         }
         String hint = "check that this is a PD client URL; use https:// if the server requires TLS";
-        return new Failure(ExitCode.CANNOT_CONNECT, endpoint, why, hint, cause);
+        return new Failure(ExitCode.CANNOT_CONNECT, endpoint, why, hint, cause, failure);
     }
 
     /** Describes an HTTP error response. */
@@ -133,11 +149,13 @@ final class Failures {
         String said = answer.message();
         String why = "returned [" + answer.status() + "]";
         if (!said.isEmpty()) {
-            why += " " + shortened(ServerErrors.readable(said));
+            why += " " + quoted(said);
         }
         ExitCode exit = exitOf(answer.status(), said);
         String hint = answer.error().hintOr(hintOf(exit, answer.status(), said));
-        return new Failure(exit, answer.from(), why, hint, null, answer.error().code());
+        RequestFailure failure =
+                new RequestFailure(answer.status(), null, null, answer.error().code(), said);
+        return new Failure(exit, answer.from(), why, hint, null, failure);
     }
 
     /** Describes a gRPC call that ended with a status other than OK. */
@@ -150,36 +168,28 @@ final class Failures {
         String why =
                 "returned gRPC status "
                         + status
-                        + (message.isEmpty()
-                                ? ""
-                                : ": " + shortened(ServerErrors.readable(message)));
+                        + (message.isEmpty() ? "" : ": " + quoted(message));
+        RequestFailure failure = new RequestFailure(0, status, null, error.code(), message);
         if (status == GrpcStatus.UNIMPLEMENTED) {
             String hint = "this server does not implement " + method + "; use a newer PD version";
-            return new Failure(
-                    ExitCode.FAILED, endpoint, why, error.hintOr(hint), null, error.code());
+            return new Failure(ExitCode.FAILED, endpoint, why, error.hintOr(hint), null, failure);
         }
         ExitCode exit = exitOf(status.httpStatus(), message);
         String hint = error.hintOr(hintOf(exit, status.httpStatus(), message));
-        return new Failure(exit, endpoint, why, hint, null, error.code());
+        return new Failure(exit, endpoint, why, hint, null, failure);
     }
 
     private static ExitCode exitOf(int status, String said) {
-        if (isPlainToTls(said)) {
+        if (means(said, Reason.TLS_REQUIRED)) {
             return ExitCode.CANNOT_CONNECT;
         }
-        if (status == 503
-                || said.contains("ErrRedirect")
-                || said.contains("ErrLeaderNil")
-                || said.contains("ErrServerNotStarted")
-                || said.contains("etcdserver: no leader")
-                || said.contains("not leader")) {
+        if (status == 503 || means(said, Reason.NO_LEADER)) {
             return ExitCode.NO_LEADER;
         }
-        if (said.contains("etcdserver: request timed out")
-                || said.contains("context deadline exceeded")) {
+        if (means(said, Reason.SERVER_TIMEOUT)) {
             return ExitCode.UNKNOWN_OUTCOME;
         }
-        if (ServerErrors.isNotFound(said)) {
+        if (means(said, Reason.MISSING_OBJECT)) {
             return ExitCode.NOT_FOUND;
         }
         if (isUnsafeChange(said)) {
@@ -188,7 +198,8 @@ final class Failures {
         return switch (status) {
             case 401, 403 -> ExitCode.PERMISSION;
             // "404 page not found" means that the endpoint is missing, not the requested object.
-            case 404, 410 -> isMissingEndpoint(said) ? ExitCode.FAILED : ExitCode.NOT_FOUND;
+            case 404, 410 ->
+                    means(said, Reason.MISSING_ROUTE) ? ExitCode.FAILED : ExitCode.NOT_FOUND;
             case 408, 504 -> ExitCode.UNKNOWN_OUTCOME;
             case 409, 412 -> ExitCode.REFUSED;
             default -> ExitCode.FAILED;
@@ -196,16 +207,16 @@ final class Failures {
     }
 
     private static String hintOf(ExitCode exit, int status, String said) {
-        if (isPlainToTls(said)) {
+        if (means(said, Reason.TLS_REQUIRED)) {
             return "the server requires TLS: use https:// instead of http://, and pass --cacert";
         }
-        if (isMissingEndpoint(said)) {
+        if (means(said, Reason.MISSING_ROUTE)) {
             return "check that this is a PD client URL, not a peer URL";
         }
         if (isUnsafeChange(said)) {
             return "the remaining members must have been connected for 5 s; check 'pdctl health'";
         }
-        if (said.contains("ErrNotBootstrapped")) {
+        if (means(said, Reason.NOT_BOOTSTRAPPED)) {
             return "the cluster is not bootstrapped yet; start a TiKV store that uses this PD";
         }
         if (status == 429) {
@@ -227,20 +238,12 @@ final class Failures {
 
     /** Returns whether etcd rejected a membership change because it could lose the quorum. */
     private static boolean isUnsafeChange(String said) {
-        return said.contains("etcdserver: re-configuration failed")
-                || said.contains("etcdserver: unhealthy cluster");
+        return means(said, Reason.TOO_FEW_STARTED_MEMBERS) || means(said, Reason.UNHEALTHY_CLUSTER);
     }
 
-    /**
-     * Returns whether the message is the one that a Go HTTP server sends when it gets a plaintext
-     * request on a TLS port.
-     */
-    private static boolean isPlainToTls(String said) {
-        return said.contains("HTTP request to an HTTPS server");
-    }
-
-    private static boolean isMissingEndpoint(String said) {
-        return said.startsWith("404 page not found");
+    /** Returns a server's message as pdctl shows it. */
+    static String quoted(String said) {
+        return shortened(ServerErrors.readable(said));
     }
 
     private static String reason(IOException cause) {

@@ -124,7 +124,7 @@ public final class GrpcCall {
                     .statusMessage();
         } catch (Dialer.NotSentException e) {
             Cancellation.check();
-            throw Failures.report(request, List.of(Failures.notSent(endpoint, e.getCause())));
+            throw Failures.report(request, List.of(Failures.notSent(endpoint, e)));
         } catch (IOException e) {
             Cancellation.check();
             throw Failures.report(request, List.of(Failures.noResponse(request, endpoint, e)));
@@ -132,11 +132,19 @@ public final class GrpcCall {
     }
 
     /**
-     * Returns the code and hint of the last call that ended with the status OK. PD's calls report
-     * some errors in the header of such a response.
+     * Returns the exception for an error in the header of the last response. PD's calls report some
+     * errors that way, with the status OK.
      */
-    ErrorDetails lastError() {
-        return lastError;
+    public CtlException headerError(String what, String message, String hint) {
+        RequestFailure failure =
+                new RequestFailure(0, GrpcStatus.OK, null, lastError.code(), message);
+        return new CtlException(
+                ExitCode.FAILED,
+                "cannot " + what + ": " + message,
+                lastError.hintOr(hint),
+                null,
+                List.of(failure),
+                null);
     }
 
     /** Returns the response of a unary call, or {@code null} if there is a stream reader. */
@@ -163,10 +171,10 @@ public final class GrpcCall {
                 String text = reply.statusMessage();
                 failures.add(
                         Failures.grpcStatus(endpoint, method, reply.status(), text, reply.error()));
-                next |= text.contains("rpc not supported for learner");
+                next |= ServerErrors.means(text, Reason.SENT_TO_LEARNER);
             } catch (Dialer.NotSentException e) {
                 Cancellation.check();
-                failures.add(Failures.notSent(endpoint, e.getCause()));
+                failures.add(Failures.notSent(endpoint, e));
                 next = true;
             } catch (IOException e) {
                 Cancellation.check();

@@ -24,9 +24,6 @@ public final class LeaderEvictions {
     /** The scheduler to which users add stores. */
     public static final String MANUAL = "evict-leader-scheduler";
 
-    /** The message of a temporary failure of {@link #manual}. */
-    public static final String NOT_STARTED = "the new PD leader has not started " + MANUAL + " yet";
-
     private static final String API = "/pd/api/v1/";
 
     private static final List<Field> FIELDS =
@@ -73,8 +70,9 @@ public final class LeaderEvictions {
      * Returns the stores of {@link #MANUAL}. Unlike {@link #read}, never takes a failure for an
      * empty list.
      *
-     * @throws CtlException with {@link #NOT_STARTED} while a new leader of pd-server has not
-     *     started the scheduler. Adding a store then would replace the stored list
+     * @throws CtlException with {@link Reason#SCHEDULER_NOT_STARTED} while a new leader of
+     *     pd-server has not started the scheduler. Adding a store then would replace the stored
+     *     list
      */
     public static Set<Long> manual(PdClient client) {
         if (Json.parse(client.get("get the schedulers", API + "schedulers").body())
@@ -94,9 +92,11 @@ public final class LeaderEvictions {
             if (Json.text(stored, "type").equals("evict-leader")
                     && !Json.text(stored, "disable").equals("true")) {
                 throw new CtlException(
-                        ExitCode.REFUSED,
-                        NOT_STARTED,
-                        "try again when the regions have reported, usually within two minutes");
+                                ExitCode.REFUSED,
+                                "the new PD leader has not started " + MANUAL + " yet",
+                                "try again when the regions have reported, usually within two"
+                                        + " minutes")
+                        .because(Reason.SCHEDULER_NOT_STARTED);
             }
         }
         return Set.of();

@@ -22,13 +22,10 @@ public final class LeaderRpc {
         ProtoMessage response = call.ask(what, leader, "pdpb.PD/" + method, request);
         ProtoMessage error = response.message(1).message(2);
         if (error.number(1) != 0) {
-            throw new CtlException(
-                    ExitCode.FAILED,
-                    "cannot " + what + ": " + error.text(2),
-                    call.lastError()
-                            .hintOr("check that the cluster is bootstrapped: pdctl cluster status"),
-                    null,
-                    call.lastError().code());
+            throw call.headerError(
+                    what,
+                    error.text(2),
+                    "check that the cluster is bootstrapped: pdctl cluster status");
         }
         return response;
     }

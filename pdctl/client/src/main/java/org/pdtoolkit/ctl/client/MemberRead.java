@@ -61,6 +61,6 @@ public record MemberRead<T>(String member, T value, CtlException failure) {
 
     /** Returns whether the member lacks the route, as pd-server and older releases do. */
     public boolean unsupported() {
-        return failure != null && PdClient.isMissingRoute(failure);
+        return failure != null && failure.is(Reason.MISSING_ROUTE);
     }
 }

@@ -184,16 +184,18 @@ public record MemberStates(
         for (MemberReport other : found.reports()) {
             if (member.addresses().contains(other.source())) {
                 return new CtlException(
-                        ExitCode.CANNOT_CONNECT,
-                        other.source()
-                                + " is served by another member, with id "
-                                + other.identity().memberId(),
-                        "check advertise-client-urls and the data directory of " + label);
+                                ExitCode.CANNOT_CONNECT,
+                                other.source()
+                                        + " is served by another member, with id "
+                                        + other.identity().memberId(),
+                                "check advertise-client-urls and the data directory of " + label)
+                        .because(Reason.OTHER_MEMBER);
             }
         }
         for (NoResponse silence : found.silent()) {
             if (member.addresses().contains(silence.url())) {
-                return new CtlException(ExitCode.CANNOT_CONNECT, silence.message(), silence.hint());
+                return silence.failure()
+                        .reworded(ExitCode.CANNOT_CONNECT, silence.message(), silence.hint());
             }
         }
         String why = member.name().isEmpty() ? "has never started" : "has no usable client URL";

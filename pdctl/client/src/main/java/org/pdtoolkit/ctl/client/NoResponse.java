@@ -1,13 +1,9 @@
 package org.pdtoolkit.ctl.client;
 
-import java.io.IOException;
-import java.net.ConnectException;
-import java.net.SocketTimeoutException;
 import java.util.Optional;
-import javax.net.ssl.SSLException;
 
 /** An address at which no member identified itself, and what that proves. */
-public record NoResponse(String url, Evidence evidence, String message, String hint) {
+public record NoResponse(String url, Evidence evidence, CtlException failure) {
     /** What the failure proves about the member, from the strongest to the weakest claim. */
     public enum Evidence {
         /** The host refuses the connection, so no member listens there. */
@@ -18,29 +14,37 @@ public record NoResponse(String url, Evidence evidence, String message, String h
         RUNNING
     }
 
+    public NoResponse(String url, Evidence evidence, String message, String hint) {
+        this(url, evidence, new CtlException(ExitCode.CANNOT_CONNECT, message, hint));
+    }
+
     static NoResponse of(Endpoint endpoint, CtlException failure) {
-        Throwable cause = failure.getCause();
-        Evidence evidence = Evidence.UNKNOWN;
-        if (cause instanceof ConnectException) {
-            evidence = Evidence.NOT_RUNNING;
-        } else if (cause instanceof SSLException
-                || failure.getMessage().contains("TLS handshake")
-                || failure.exit() == ExitCode.UNKNOWN_OUTCOME
-                || cause instanceof SocketTimeoutException
-                        && !failure.getMessage().contains("cannot be reached")) {
-            evidence = Evidence.RUNNING;
-        }
-        return new NoResponse(endpoint.base(), evidence, failure.getMessage(), failure.hint());
+        Evidence evidence =
+                failure.transport().map(NoResponse::evidenceOf).orElse(Evidence.UNKNOWN);
+        return new NoResponse(endpoint.base(), evidence, failure);
+    }
+
+    private static Evidence evidenceOf(TransportFailure failure) {
+        return switch (failure.kind()) {
+            case REFUSED -> Evidence.NOT_RUNNING;
+            case TLS, TIMEOUT ->
+                    failure.sent() || failure.inHandshake() ? Evidence.RUNNING : Evidence.UNKNOWN;
+            // A proxy in front of a stopped member also accepts connections and closes them.
+            case NO_ROUTE, UNKNOWN_HOST, OTHER -> Evidence.UNKNOWN;
+        };
+    }
+
+    public String message() {
+        return failure.getMessage();
+    }
+
+    public String hint() {
+        return failure.hint();
     }
 
     /** Returns evidence of a running member if its peer port accepts a TCP connection. */
     public static Optional<NoResponse> ofPeerPort(Endpoint peer, Connection connection) {
-        Endpoint plain = new Endpoint("http://" + peer.authority(), true);
-        long deadline = System.nanoTime() + connection.timeout().toNanos();
-        try {
-            new Dialer(connection).open(plain, deadline).close();
-        } catch (IOException e) {
-            Cancellation.check();
+        if (!Probe.accepts(peer, connection)) {
             return Optional.empty();
         }
         String message = "the peer URL " + peer + " accepts connections";

@@ -176,7 +176,7 @@ public final class Outages {
         try {
             return Json.parse(client.get(what, API + path).body());
         } catch (CtlException e) {
-            if (PdClient.isMissingRoute(e)) {
+            if (e.is(Reason.MISSING_ROUTE)) {
                 return null;
             }
             throw e;

@@ -172,7 +172,7 @@ public final class PdClient {
         try {
             answer = call(new Request(write.what(), "GET", DRY_RUN, Json.compact(described)));
         } catch (CtlException e) {
-            if (isMissingRoute(e)) {
+            if (e.is(Reason.MISSING_ROUTE)) {
                 return null;
             }
             throw e;
@@ -271,7 +271,7 @@ public final class PdClient {
                 next = request.isRead() && answer.status() >= 500 && known;
             } catch (Dialer.NotSentException e) {
                 Cancellation.check();
-                failure = Failures.notSent(endpoint, e.getCause());
+                failure = Failures.notSent(endpoint, e);
                 next = true;
             } catch (IOException | RuntimeException e) {
                 // Check for cancellation first. Ctrl-C closes the socket in the middle of a read,
@@ -289,11 +289,6 @@ public final class PdClient {
             }
         }
         return null;
-    }
-
-    /** Returns whether a request failed because the server does not have the endpoint. */
-    public static boolean isMissingRoute(CtlException failure) {
-        return failure.getMessage().contains("404 page not found");
     }
 
     /** Returns the number of successful writes so far. */

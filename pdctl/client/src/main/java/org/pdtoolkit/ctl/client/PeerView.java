@@ -61,7 +61,7 @@ public record PeerView(String id, boolean hasLeader, List<Peer> peers) {
         try {
             json = Json.parse(client.getLocal("get the peer connections", PATH).body());
         } catch (CtlException e) {
-            if (PdClient.isMissingRoute(e) || e.exit() == ExitCode.NOT_FOUND) {
+            if (e.is(Reason.MISSING_ROUTE) || e.exit() == ExitCode.NOT_FOUND) {
                 return Optional.empty();
             }
             throw e;

@@ -39,13 +39,25 @@ public record Probe(long offsetMillis, long errorMillis, Instant certificateExpi
                     ? measure(endpoint, connection, nanosMax)
                     : connection.transport().probe(endpoint, nanosMax);
         } catch (Dialer.NotSentException e) {
-            failure = Failures.notSent(endpoint, e.getCause());
+            failure = Failures.notSent(endpoint, e);
         } catch (IOException e) {
             failure = Failures.noResponse(PING, endpoint, e);
         }
         Cancellation.check();
-        throw new CtlException(
-                failure.exit(), endpoint + " " + failure.why(), failure.hint(), failure.cause());
+        throw failure.toException();
+    }
+
+    /** Returns whether an address accepts a TCP connection. Sends nothing. */
+    public static boolean accepts(Endpoint address, Connection connection) {
+        Endpoint plain = new Endpoint("http://" + address.authority(), true);
+        long deadline = System.nanoTime() + connection.timeout().toNanos();
+        try {
+            new Dialer(connection).open(plain, deadline).close();
+            return true;
+        } catch (IOException e) {
+            Cancellation.check();
+            return false;
+        }
     }
 
     static Probe measure(Endpoint endpoint, Connection connection, long nanosMax)

@@ -129,8 +129,7 @@ public record SchedulingPause(
         try {
             return Json.parse(client.get("get " + what, API + path).body());
         } catch (CtlException e) {
-            if (e.exit() == ExitCode.NOT_FOUND
-                    || e.getMessage().matches("(?s).*(\\[404]|ErrNotBootstrapped).*")) {
+            if (e.isMissing() || e.is(Reason.NOT_BOOTSTRAPPED)) {
                 return null;
             }
             throw e;

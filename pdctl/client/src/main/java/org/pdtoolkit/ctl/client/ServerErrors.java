@@ -3,7 +3,7 @@ package org.pdtoolkit.ctl.client;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Interprets the text of PD's error responses. */
+/** Interprets the text of PD's and etcd's error responses. No other class depends on that text. */
 final class ServerErrors {
     private static final Pattern CODE = Pattern.compile("\\[PD:\\w+:(Err\\w+)]");
 
@@ -32,10 +32,42 @@ final class ServerErrors {
     private static final Pattern BAD_LABEL =
             Pattern.compile("(.*) does not match format \"?\\^(\\[\\$]\\?)?\\[.*");
 
+    /** Matches the errors of Go's decoders, which do not say what is expected. */
+    private static final Pattern UNDECODABLE =
+            Pattern.compile("unmarshal|, but got |invalid syntax|\\btime: |invalid duration");
+
     private ServerErrors() {}
 
-    static boolean isNotFound(String said) {
-        return MISSING.matcher(said).find();
+    /** Returns whether a server's message gives the reason. */
+    static boolean means(String said, Reason reason) {
+        return switch (reason) {
+            case MISSING_ROUTE -> said.contains("404 page not found");
+            case MISSING_OBJECT -> MISSING.matcher(said).find();
+            case NOT_BOOTSTRAPPED -> said.contains("ErrNotBootstrapped");
+            case NO_LEADER ->
+                    said.contains("ErrRedirect")
+                            || said.contains("ErrLeaderNil")
+                            || said.contains("ErrServerNotStarted")
+                            || said.contains("etcdserver: no leader")
+                            || said.contains("not leader");
+            case SERVER_TIMEOUT ->
+                    said.contains("etcdserver: request timed out")
+                            || said.contains("context deadline exceeded");
+            case TLS_REQUIRED -> said.contains("HTTP request to an HTTPS server");
+            case UNHEALTHY_CLUSTER -> said.contains("etcdserver: unhealthy cluster");
+            case TOO_FEW_STARTED_MEMBERS -> said.contains("etcdserver: re-configuration failed");
+            case TOO_MANY_LEARNERS -> said.contains("too many learner members");
+            case LEARNER_BEHIND -> said.contains("in sync with leader");
+            case SENT_TO_LEARNER -> said.contains("rpc not supported for learner");
+            case REVISION_COMPACTED -> said.contains("has been compacted");
+            case REVISION_UNAVAILABLE -> said.contains("mvcc: required revision");
+            case NO_OPERATOR -> said.contains("ErrOperatorNotFound");
+            case UNKNOWN_SETTING -> said.matches(".*config (item|prefix) .* not found.*");
+            case TEMPORARY_SETTING -> said.contains("need to clean up TTL first");
+            case UNDECODABLE -> UNDECODABLE.matcher(readable(said)).find();
+            case WHOLE_NUMBER_EXPECTED -> said.matches(".*(type u?int|a whole number).*");
+            case SCHEDULER_NOT_STARTED, OTHER_MEMBER, MISSING_FILE -> false;
+        };
     }
 
     /**
@@ -106,7 +138,7 @@ final class ServerErrors {
         boolean aboutExistence =
                 status == 404
                         || status == 410
-                        || isNotFound(said)
+                        || means(said, Reason.MISSING_OBJECT)
                         || said.matches("(?i).*(not found|exist).*");
         return aboutExistence ? ListCommandHints.hint(said) : "";
     }

@@ -24,7 +24,7 @@ record ServerMaintenance(PdClient client) implements StoreMaintenance {
         try {
             list = Json.parse(client.get("get the stores in maintenance", PATH).body());
         } catch (CtlException e) {
-            if (!PdClient.isMissingRoute(e)) {
+            if (!e.is(Reason.MISSING_ROUTE)) {
                 throw e;
             }
             throw new CtlException(

@@ -31,7 +31,7 @@ public enum ServerProgram {
                 client.getLocal("identify the server", route);
                 return PD_NODE;
             } catch (CtlException e) {
-                if (PdClient.isMissingRoute(e)) {
+                if (e.is(Reason.MISSING_ROUTE)) {
                     continue;
                 }
                 // Only pd-node gives its errors a code.

@@ -39,7 +39,7 @@ public sealed interface StoreMaintenance permits ServerMaintenance, EvictionMain
             client.get("get the stores in maintenance", ServerMaintenance.PATH);
             return server;
         } catch (CtlException e) {
-            if (PdClient.isMissingRoute(e)) {
+            if (e.is(Reason.MISSING_ROUTE)) {
                 return new EvictionMaintenance(client);
             }
             throw e;

@@ -84,7 +84,7 @@ public record TemporarySettings(List<Entry> entries, CtlException failure) {
         try {
             body = client.get(WHAT, PATH).body();
         } catch (CtlException e) {
-            if (!PdClient.isMissingRoute(e)) {
+            if (!e.is(Reason.MISSING_ROUTE)) {
                 throw e;
             }
             return ServerProgram.of(client) == ServerProgram.PD_SERVER

@@ -49,6 +49,13 @@ public record TransportFailure(Kind kind, boolean sent, String message) {
         return cause instanceof SSLException ? Kind.TLS : Kind.OTHER;
     }
 
+    /** Returns whether the host accepted the connection, but the TLS handshake failed or hung. */
+    public boolean inHandshake() {
+        // The JDK tells a read timeout from a connect timeout only by its message, which is also
+        // all that a bundle stores.
+        return kind == Kind.TLS || kind == Kind.TIMEOUT && !sent && message.startsWith("Read");
+    }
+
     /** Returns an exception that the clients treat like the original one. */
     public IOException toException() {
         IOException cause =

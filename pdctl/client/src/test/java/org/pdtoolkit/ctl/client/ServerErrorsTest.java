@@ -45,7 +45,7 @@ class ServerErrorsTest {
     void hintsOnlyWhereTheMessageIsIncomplete(String said, boolean notFound, String hint) {
         String given = ServerErrors.hint(500, said);
 
-        assertEquals(notFound, ServerErrors.isNotFound(said));
+        assertEquals(notFound, ServerErrors.means(said, Reason.MISSING_OBJECT));
         assertTrue(hint == null ? given.isEmpty() : given.contains(hint), given);
     }
 }

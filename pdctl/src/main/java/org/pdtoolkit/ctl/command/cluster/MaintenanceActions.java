@@ -16,6 +16,7 @@ import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.MemberStates;
 import org.pdtoolkit.ctl.client.Probe;
 import org.pdtoolkit.ctl.client.ProtoMessage;
+import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.SchedulingPause;
 
 /** The subcommands of {@code maintenance} that resolve findings of {@code doctor}. */
@@ -180,7 +181,7 @@ final class MaintenanceActions {
         try {
             grpc.change("compact", method, new ProtoMessage().with(1, revision).with(2, 1));
         } catch (CtlException e) {
-            if (!e.getMessage().contains("has been compacted")) {
+            if (!e.is(Reason.REVISION_COMPACTED)) {
                 throw e;
             }
         }

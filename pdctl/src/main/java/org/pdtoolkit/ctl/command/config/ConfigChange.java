@@ -15,7 +15,7 @@ import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.command.config.SettingValues.Setting;
 
 /** {@code config set} and {@code config delete}. */
@@ -66,10 +66,10 @@ final class ConfigChange {
         try {
             post(call, key, value);
         } catch (CtlException e) {
-            if (e.getMessage().contains("need to clean up TTL first")) {
+            if (e.is(Reason.TEMPORARY_SETTING)) {
                 throw TemporaryCommands.explainRefusal(call, key, e);
             }
-            boolean unknown = e.getMessage().matches(".*config (item|prefix) .* not found.*");
+            boolean unknown = e.is(Reason.UNKNOWN_SETTING);
             if (!unknown && !SettingValues.isUndecodable(e)) {
                 throw e;
             }
@@ -104,7 +104,7 @@ final class ConfigChange {
             return SettingValues.flatten(
                     "", Json.parse(call.client().get("get the configuration", path).body()));
         } catch (CtlException e) {
-            if (PdClient.isMissingRoute(e)) {
+            if (e.is(Reason.MISSING_ROUTE)) {
                 return List.of();
             }
             throw e;

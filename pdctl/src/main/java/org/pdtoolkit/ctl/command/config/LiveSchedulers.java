@@ -16,6 +16,7 @@ import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
+import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.schedule.option.Feature;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
@@ -109,7 +110,7 @@ final class LiveSchedulers {
             return ClusterConfig.parse(client.get("get the settings of " + name, path).body());
         } catch (CtlException e) {
             // Older versions of PD have no endpoint for a scheduler without settings.
-            if (PdClient.isMissingRoute(e)) {
+            if (e.is(Reason.MISSING_ROUTE)) {
                 return null;
             }
             throw e;

@@ -12,7 +12,7 @@ import org.pdtoolkit.ctl.cli.Effect;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.client.Response;
 import org.pdtoolkit.ctl.render.Table;
@@ -58,7 +58,7 @@ final class RuleChanges {
                 bundles.forEach(this::addBundle);
             }
         } catch (CtlException e) {
-            if (!PdClient.isMissingRoute(e)) {
+            if (!e.is(Reason.MISSING_ROUTE)) {
                 throw e;
             }
             known = false;

@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import org.pdtoolkit.ctl.cli.ClosestMatch;
 import org.pdtoolkit.ctl.cli.Values;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.Reason;
 
 /**
  * Converts the values of {@code config set}, and says what a rejected value must look like. The
@@ -32,10 +32,6 @@ final class SettingValues {
                     "max-merge-region-size",
                     "max-movable-hot-peer-size",
                     "max-affinity-merge-region-size");
-
-    /** Matches the errors of Go's decoders, which do not say what is expected. */
-    private static final Pattern UNDECODABLE =
-            Pattern.compile("unmarshal|, but got |invalid syntax|\\btime: |invalid duration");
 
     static final String DURATION = "(\\d+(\\.\\d+)?(ns|µs|us|ms|s|m|h))+";
 
@@ -91,7 +87,7 @@ final class SettingValues {
 
     /** Returns whether PD rejected a request because a value has the wrong type or syntax. */
     static boolean isUndecodable(CtlException e) {
-        return e.exit() == ExitCode.FAILED && UNDECODABLE.matcher(e.getMessage()).find();
+        return e.exit() == ExitCode.FAILED && e.is(Reason.UNDECODABLE);
     }
 
     /** Returns all settings of a configuration, by dotted path and in PD's order. */
@@ -148,7 +144,7 @@ final class SettingValues {
         if (now instanceof Boolean || "true".equals(now) || "false".equals(now)) {
             expected = "true or false";
         } else if (now instanceof Json.Num) {
-            boolean whole = cause.getMessage().matches(".*(type u?int|a whole number).*");
+            boolean whole = cause.is(Reason.WHOLE_NUMBER_EXPECTED);
             expected =
                     isInMib(setting.path())
                             ? "a whole number of MiB, without a unit"

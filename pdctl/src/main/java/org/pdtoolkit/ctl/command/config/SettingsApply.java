@@ -178,14 +178,12 @@ final class SettingsApply {
                         ? "Every change was sent, but the result could not be read back."
                         : "Stopped after " + SettingsReport.count(applied.size(), "change") + ".");
         boolean partial = !applied.isEmpty() && cause.exit() != ExitCode.INTERRUPTED;
-        return new CtlException(
+        return cause.reworded(
                 partial ? ExitCode.PARTIAL : cause.exit(),
                 cause.getMessage(),
                 cause.hint().isEmpty() || !uncertain.isEmpty()
                         ? "run the command again; it applies only what still differs"
-                        : cause.hint(),
-                cause.getCause(),
-                cause.serverCode());
+                        : cause.hint());
     }
 
     private void show(String status, String pendingHeading, String verdict) {

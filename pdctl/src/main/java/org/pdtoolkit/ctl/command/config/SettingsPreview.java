@@ -109,8 +109,7 @@ final class SettingsPreview {
             chains |= report instanceof Map<?, ?> fields && fields.containsKey("forecast");
             return report != null;
         } catch (CtlException e) {
-            String reason =
-                    requireRejection(e).getMessage().replaceFirst("^.*? returned \\[\\d+] ", "");
+            String reason = requireRejection(e).serverMessage();
             Change culprit =
                     step.changes().stream()
                             .filter(one -> reason.contains(SettingValues.name(one.effect().name())))

@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.debug;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -13,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Session;
 import org.pdtoolkit.ctl.cli.Settings;
@@ -27,6 +27,7 @@ import org.pdtoolkit.ctl.client.MemberStates;
 import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.StoreLiveness;
 import org.pdtoolkit.ctl.client.Transport;
 import org.pdtoolkit.ctl.render.Console;
@@ -125,9 +126,6 @@ final class ClusterCollector {
 
     private int timeouts;
 
-    /** The result of a command, with the message of its error. */
-    private record Result(ExitCode exit, String error) {}
-
     ClusterCollector(Invocation call, Session.Runner runner, Contents contents, Progress progress) {
         this.runner = runner;
         this.contents = contents;
@@ -147,19 +145,18 @@ final class ClusterCollector {
         // Doctor runs first, and its responses are kept, so it finds the same under --bundle.
         progress.step("Running doctor");
         Spool.Output findings = contents.spool().create();
-        Result doctor = run(given, findings, "doctor");
+        CtlException doctor =
+                run(given, findings, "doctor")
+                        .orElse(CtlException.alreadyReported(ExitCode.FAILED));
         time = recorder.freeze();
         MemberStates states = MemberStates.read(given);
         Spool.Data report = findings.finish();
         if (report.size() > 0) {
             contents.add(new Contents.File(null, "doctor.json", Contents.Format.JSON, report));
         } else if (doctor.exit() == ExitCode.PERMISSION) {
-            throw new CtlException(
-                    doctor.exit(),
-                    doctor.error(),
-                    "use a certificate or user with the role operator");
+            throw doctor.withHint("use a certificate or user with the role operator");
         } else {
-            contents.missing("doctor's findings", doctor.error());
+            contents.missing("doctor's findings", describe(doctor));
         }
         members(states);
         findLeader(states);
@@ -274,10 +271,7 @@ final class ClusterCollector {
     private void command(String line) {
         if (leaderFailure == null) {
             progress.update(line);
-            Result result = run(leader, OutputStream.nullOutputStream(), line);
-            if (result.exit() != ExitCode.OK) {
-                failed(line, result.exit(), result.error());
-            }
+            run(leader, OutputStream.nullOutputStream(), line).ifPresent(e -> failed(line, e));
         }
     }
 
@@ -288,7 +282,7 @@ final class ClusterCollector {
                     try {
                         new PdClient(leader).read("read it", path, body -> {});
                     } catch (CtlException e) {
-                        if (e.exit() != ExitCode.REFUSED && !PdClient.isMissingRoute(e)) {
+                        if (e.exit() != ExitCode.REFUSED && !e.is(Reason.MISSING_ROUTE)) {
                             throw e;
                         }
                     }
@@ -302,41 +296,51 @@ final class ClusterCollector {
             }
         } catch (CtlException e) {
             Cancellation.check();
-            failed(part, e.exit(), e.getMessage());
+            failed(part, e);
         }
     }
 
-    private void failed(String part, ExitCode exit, String why) {
+    private void failed(String part, CtlException failure) {
+        ExitCode exit = failure.exit();
+        String why = describe(failure);
         boolean silent = exit == ExitCode.UNKNOWN_OUTCOME || exit == ExitCode.CANNOT_CONNECT;
         if (exit == ExitCode.NO_LEADER || silent && ++timeouts >= TIMEOUTS_MAX) {
             leaderFailure = why;
         }
-        if (why.contains("ErrNotBootstrapped")) {
+        if (failure.is(Reason.NOT_BOOTSTRAPPED)) {
             contents.missing("stores, regions and scheduling", "no store has joined yet");
-        } else if (why.contains("404 page not found")) {
+        } else if (failure.is(Reason.MISSING_ROUTE)) {
             contents.missing(part, "the server does not provide this");
         } else if (exit != ExitCode.NOT_FOUND) {
             contents.missing(part, why);
         }
     }
 
-    /** Runs a command with JSON output in a session of its own, without the user's aliases. */
-    private Result run(Connection connection, OutputStream out, String line) {
-        ByteArrayOutputStream notes = new ByteArrayOutputStream();
+    private static String describe(CtlException failure) {
+        return failure.getMessage().isEmpty() ? "the command failed" : failure.getMessage();
+    }
+
+    /**
+     * Runs a command with JSON output in a session of its own, without the user's aliases, and
+     * returns its failure.
+     */
+    private Optional<CtlException> run(Connection connection, OutputStream out, String line) {
         Console console =
-                new Console(InputStream.nullInputStream(), out, notes, Map.of(), Console.Tty.NONE);
-        ExitCode exit =
-                runner.run(
-                        new Session(runner, console, Settings.of(connection)), line + " -o json");
-        Cancellation.check();
-        String error =
-                notes.toString(StandardCharsets.UTF_8)
-                        .lines()
-                        .filter(note -> note.startsWith("{\"error\""))
-                        .map(note -> Json.text(Json.field(Json.parse(note), "error"), "message"))
-                        .findFirst()
-                        .orElse("the command failed");
-        return new Result(exit, error);
+                new Console(
+                        InputStream.nullInputStream(),
+                        out,
+                        OutputStream.nullOutputStream(),
+                        Map.of(),
+                        Console.Tty.NONE);
+        try {
+            runner.execute(
+                    new Session(runner, console, Settings.of(connection)),
+                    (line + " -o json").split(" "));
+            return Optional.empty();
+        } catch (CtlException e) {
+            Cancellation.check();
+            return Optional.of(e).filter(failure -> failure.exit() != ExitCode.OK);
+        }
     }
 
     /** Reads the regions in pages, because pd-server builds each response in memory. */

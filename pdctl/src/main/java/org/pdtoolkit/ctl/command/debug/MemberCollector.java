@@ -24,6 +24,7 @@ import org.pdtoolkit.ctl.client.MemberStates;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
+import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.client.ServerProgram;
 
@@ -96,7 +97,7 @@ final class MemberCollector {
         } catch (CtlException e) {
             Cancellation.check();
             String why = e.getMessage();
-            if (PdClient.isMissingRoute(e)) {
+            if (e.is(Reason.MISSING_ROUTE)) {
                 why = pdServer ? "pd-server does not provide this" : "needs pd-node 0.4.0 or later";
             }
             contents.missing(name + ": " + part, why);

@@ -213,16 +213,11 @@ final class ClusterView {
         try {
             return get(what, path);
         } catch (CtlException e) {
-            if (isMissing(e)) {
+            if (e.isMissing()) {
                 return null;
             }
             throw e;
         }
-    }
-
-    /** Returns whether a request failed because the server lacks the endpoint or the object. */
-    static boolean isMissing(CtlException e) {
-        return e.exit() == ExitCode.NOT_FOUND || e.getMessage().contains("[404]");
     }
 
     /** Returns the stores in maintenance, by id. */

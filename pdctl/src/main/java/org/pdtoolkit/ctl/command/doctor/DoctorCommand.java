@@ -5,6 +5,7 @@ import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.StoreLiveness;
 
 /** {@code doctor}: checks a cluster for common problems and recommends fixes. */
@@ -65,7 +66,7 @@ public final class DoctorCommand {
         try {
             stores = cluster.awaitStores(call);
         } catch (CtlException e) {
-            if (!e.getMessage().contains("ErrNotBootstrapped")) {
+            if (!e.is(Reason.NOT_BOOTSTRAPPED)) {
                 throw e;
             }
             report.ok("stores", "no store has joined yet");

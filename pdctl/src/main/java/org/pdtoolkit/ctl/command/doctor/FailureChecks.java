@@ -46,7 +46,7 @@ final class FailureChecks {
                 Object failures = Json.parse(entry.getValue().value());
                 invalidRecords(Json.list(failures, "invalid_records"));
                 internalErrors(entry.getKey().name(), Json.list(failures, "internal_errors"));
-            } else if (!ClusterView.isMissing(failure)) {
+            } else if (!failure.isMissing()) {
                 report.notChecked(ERRORS, failure);
             } else {
                 lacking = true;

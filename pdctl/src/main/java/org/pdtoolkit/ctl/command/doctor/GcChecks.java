@@ -11,6 +11,7 @@ import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.GcStates;
 import org.pdtoolkit.ctl.client.GrpcCall;
+import org.pdtoolkit.ctl.client.GrpcStatus;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.ProtoMessage;
@@ -48,7 +49,7 @@ final class GcChecks {
         } catch (CtlException e) {
             Cancellation.check();
             // A pd-server that lacks the call has no barriers besides the service safe points.
-            if (!e.getMessage().contains("UNIMPLEMENTED")) {
+            if (!e.hasStatus(GrpcStatus.UNIMPLEMENTED)) {
                 report.notChecked(CHECK, e);
             }
         }

@@ -6,6 +6,7 @@ import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.ctl.client.Reason;
 
 /** Checks for the maintenance lock and the restore markers, which a failed tool leaves behind. */
 final class MarkerChecks {
@@ -51,7 +52,7 @@ final class MarkerChecks {
                             .body();
             return Json.parse(body) instanceof List<?> list ? list : List.of();
         } catch (CtlException e) {
-            if (ClusterView.isMissing(e) || e.getMessage().contains("ErrNotBootstrapped")) {
+            if (e.isMissing() || e.is(Reason.NOT_BOOTSTRAPPED)) {
                 return List.of();
             }
             throw e;

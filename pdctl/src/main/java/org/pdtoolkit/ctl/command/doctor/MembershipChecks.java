@@ -16,7 +16,9 @@ import org.pdtoolkit.ctl.client.MemberStates;
 import org.pdtoolkit.ctl.client.MemberStates.Member;
 import org.pdtoolkit.ctl.client.MemberStates.Role;
 import org.pdtoolkit.ctl.client.Members;
+import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.ServerProgram;
+import org.pdtoolkit.ctl.client.TransportFailure;
 
 /** Checks which members respond, whether they form a quorum, and their roles and versions. */
 final class MembershipChecks {
@@ -106,9 +108,10 @@ final class MembershipChecks {
                         member.name()
                                 + " is running, but this machine cannot use its client URL;"
                                 + " check the network and the TLS settings in between");
-            } else if (failure.getMessage().contains("TLS")
-                            && !failure.getMessage().contains("timed out")
-                    || failure.getMessage().contains("another member")) {
+            } else if (failure.transport()
+                            .filter(one -> one.kind() == TransportFailure.Kind.TLS)
+                            .isPresent()
+                    || failure.is(Reason.OTHER_MEMBER)) {
                 report.failed(PORTS, finding, failure.hint());
             } else {
                 boolean unit = cluster.runs(ServerProgram.PD_NODE);

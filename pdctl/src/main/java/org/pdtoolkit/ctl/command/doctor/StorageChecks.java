@@ -175,8 +175,8 @@ final class StorageChecks {
                             .getLocal("get the alarms", "/health?serializable=true")
                             .body());
         } catch (CtlException e) {
-            if (ALARM.matcher(e.getMessage()).find()) {
-                return List.of(e.getMessage());
+            if (ALARM.matcher(e.serverMessage()).find()) {
+                return List.of(e.serverMessage());
             }
             throw e;
         }

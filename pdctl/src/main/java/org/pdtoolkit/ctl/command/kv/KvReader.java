@@ -8,6 +8,7 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.ProtoMessage;
+import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.command.kv.KvQuery.Content;
 
 /** Reads a range of keys with etcd's Range call, in pages that share one revision. */
@@ -96,8 +97,8 @@ final class KvReader {
             return e.withHint(
                     "check 'pdctl health'; " + KvCommand.SERIALIZABLE + " reads without a quorum");
         }
-        // etcd's errors for a compacted and for a future revision share these words.
-        if (e.getMessage().contains("mvcc: required revision")) {
+
+        if (e.is(Reason.REVISION_UNAVAILABLE)) {
             return e.withHint(
                     query.revision() == 0
                             ? "the revision of the first page is no longer available; retry"

@@ -12,6 +12,7 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.timeline.OperatorRecords;
 
 /**
@@ -69,7 +70,7 @@ final class EndedOperators {
         } catch (CtlException e) {
             // Treat two errors as "no finished operators": ErrOperatorNotFound, which PD returns
             // instead of an empty list, and a 404 from very old versions that lack the endpoint.
-            boolean none = e.getMessage().contains("ErrOperatorNotFound");
+            boolean none = e.is(Reason.NO_OPERATOR);
             if (!none && e.exit() != ExitCode.NOT_FOUND) {
                 throw e;
             }

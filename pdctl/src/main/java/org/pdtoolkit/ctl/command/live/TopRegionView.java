@@ -14,6 +14,7 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Explanation;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.TimeRange;
 import org.pdtoolkit.ctl.client.Times;
 import org.pdtoolkit.ctl.render.Colors;
@@ -70,7 +71,7 @@ final class TopRegionView implements TopView {
                     client.get("explain the region", Explanation.PATH + "region/" + id).body();
             return ExplanationView.of(body);
         } catch (CtlException e) {
-            throw PdClient.isMissingRoute(e)
+            throw e.is(Reason.MISSING_ROUTE)
                     ? new CtlException(e.exit(), "not available: only pd-node explains regions", "")
                     : e;
         }

@@ -14,6 +14,7 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.PeerView;
+import org.pdtoolkit.ctl.client.Reason;
 
 /** {@code wait}: blocks a script until the cluster reaches a given state. */
 public final class WaitCommand {
@@ -127,7 +128,7 @@ public final class WaitCommand {
                 throw e;
             }
             // An older pd-server has no such probe, and serves no request until it has caught up.
-            if (e.getMessage().contains("404 page not found")) {
+            if (e.is(Reason.MISSING_ROUTE)) {
                 return "";
             }
             return e.exit() == ExitCode.CANNOT_CONNECT

@@ -18,6 +18,7 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.PeerView;
 import org.pdtoolkit.ctl.client.ProtoMessage;
+import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.ServerProgram;
 
 /** {@code member add}: adds a member to the Raft group and prints how to start it. */
@@ -138,17 +139,14 @@ final class MemberAddition {
                 return Membership.Member.of(
                         new GrpcCall(client.connection()).change(what, METHOD, request).message(2));
             } catch (CtlException e) {
-                if (e.getMessage().contains("too many learner members")) {
-                    throw new CtlException(
+                if (e.is(Reason.TOO_MANY_LEARNERS)) {
+                    throw e.reworded(
                             ExitCode.REFUSED,
                             e.getMessage(),
                             "promote or delete the existing learner first; 'pdctl"
-                                    + " member list' shows it",
-                            null,
-                            e.serverCode());
+                                    + " member list' shows it");
                 }
-                if (!e.getMessage().contains("unhealthy cluster")
-                        || System.nanoTime() - start > SETTLE_NANOS) {
+                if (!e.is(Reason.UNHEALTHY_CLUSTER) || System.nanoTime() - start > SETTLE_NANOS) {
                     throw e;
                 }
             }

@@ -13,6 +13,7 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
+import org.pdtoolkit.ctl.client.Reason;
 
 /** {@code member promote}: makes a learner a voter, once it has started and caught up. */
 final class MemberPromotion {
@@ -91,7 +92,7 @@ final class MemberPromotion {
                             new ProtoMessage().with(1, Long.parseUnsignedLong(id)));
             return "";
         } catch (CtlException e) {
-            if (e.getMessage().contains("in sync with leader")) {
+            if (e.is(Reason.LEARNER_BEHIND)) {
                 return name + " has not caught up with the leader";
             }
             throw e;

@@ -20,6 +20,7 @@ import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.client.Members.Member;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.render.Table;
 
@@ -172,7 +173,7 @@ final class MemberReload {
     }
 
     private static Outcome failed(String name, CtlException cause) {
-        if (PdClient.isMissingRoute(cause)) {
+        if (cause.is(Reason.MISSING_ROUTE)) {
             String message = name + " cannot reload: it is a pd-server, or a pd-node before 0.4.0";
             String hint = "restart the member, or use 'systemctl reload' for an older pd-node";
             return new Outcome(

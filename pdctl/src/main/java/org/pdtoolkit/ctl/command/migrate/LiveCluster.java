@@ -14,6 +14,7 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.MemberStates;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
+import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.ServerProgram;
 
 /** Reads a running cluster of either program, and caches the responses. */
@@ -124,7 +125,8 @@ final class LiveCluster {
             return get(path);
         } catch (CtlException e) {
             if (e.exit() == ExitCode.NOT_FOUND
-                    || e.getMessage().matches("(?s).*(\\[40[456]]|ErrNotBootstrapped).*")) {
+                    || e.hasStatus(404, 406)
+                    || e.is(Reason.NOT_BOOTSTRAPPED)) {
                 return null;
             }
             throw e;

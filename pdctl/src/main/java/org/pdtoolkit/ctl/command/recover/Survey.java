@@ -23,6 +23,7 @@ import org.pdtoolkit.ctl.client.Metrics;
 import org.pdtoolkit.ctl.client.NoResponse;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.ServerProgram;
 import org.pdtoolkit.ctl.command.recover.Observations.Log;
 import org.pdtoolkit.ctl.command.recover.Observations.Observed;
@@ -108,7 +109,7 @@ final class Survey {
             if (e.exit() == ExitCode.PERMISSION) {
                 throw e;
             }
-            if (e.getMessage().contains("not bootstrapped") && neverBootstrapped(client)) {
+            if (e.is(Reason.NOT_BOOTSTRAPPED) && neverBootstrapped(client)) {
                 urls.forEach(url -> services.put(url, Service.EMPTY));
             } else {
                 failures.add(e.getMessage());

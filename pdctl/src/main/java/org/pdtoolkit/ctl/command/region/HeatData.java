@@ -12,6 +12,7 @@ import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.MemberRead;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.client.TimeRange;
 import org.pdtoolkit.ctl.timeline.Gap;
@@ -136,7 +137,7 @@ record HeatData(
                     new Request("get the load history", "GET", PATH + query, null).local(),
                     body -> response[0] = HeatResponse.parse(body));
         } catch (CtlException e) {
-            if (!PdClient.isMissingRoute(e)) {
+            if (!e.is(Reason.MISSING_ROUTE)) {
                 throw e;
             }
             return new HeatResponse(HotRegionSamples.read(client, period), null);

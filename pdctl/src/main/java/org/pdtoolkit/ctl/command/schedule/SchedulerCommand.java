@@ -20,7 +20,7 @@ import org.pdtoolkit.ctl.client.ClusterNames;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Response;
 import org.pdtoolkit.ctl.render.View;
 
@@ -239,7 +239,7 @@ public final class SchedulerCommand {
             call.client().delete("remove the store from the scheduler", path);
         } catch (CtlException e) {
             // The scheduler's routes end with the scheduler, which ends with its last store.
-            if (PdClient.isMissingRoute(e)) {
+            if (e.is(Reason.MISSING_ROUTE)) {
                 throw new CtlException(
                         ExitCode.NOT_FOUND,
                         name + " is not set on store " + store + ", or on any other store",
@@ -312,7 +312,7 @@ public final class SchedulerCommand {
             configure(call, name, action, words);
         } catch (CtlException e) {
             // A scheduler that is not running has no routes.
-            if (PdClient.isMissingRoute(e)) {
+            if (e.is(Reason.MISSING_ROUTE)) {
                 requireRunning(call, name);
             }
             throw e;

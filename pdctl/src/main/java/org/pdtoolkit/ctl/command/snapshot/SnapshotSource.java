@@ -59,12 +59,7 @@ record SnapshotSource(Endpoint endpoint, long revision, boolean stale) {
                             .filter(e -> e.exit() != ExitCode.CANNOT_CONNECT)
                             .findFirst()
                             .orElse(failures.get(0));
-            throw new CtlException(
-                    first.exit(),
-                    prefix + causes,
-                    first.hint(),
-                    first.getCause(),
-                    first.serverCode());
+            throw first.reworded(first.exit(), prefix + causes, first.hint());
         }
         throw new CtlException(
                 ExitCode.NO_LEADER,

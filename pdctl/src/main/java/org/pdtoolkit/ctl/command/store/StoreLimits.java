@@ -15,7 +15,7 @@ import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.Reason;
 
 /** {@code store limit}: shows and sets how many peers a store may add and remove per minute. */
 final class StoreLimits {
@@ -150,7 +150,7 @@ final class StoreLimits {
         try {
             stores = Json.parse(call.client().get("get the stores", StoreCommand.STORES).body());
         } catch (CtlException e) {
-            if (PdClient.isMissingRoute(e)) {
+            if (e.is(Reason.MISSING_ROUTE)) {
                 return;
             }
             throw e;

@@ -175,12 +175,7 @@ final class StoreRestartCommand {
             call.note(
                     (grouped ? "to continue one store at a time, run: " : "to continue, run: ")
                             + resumeCommand(call, !grouped));
-            throw new CtlException(
-                    partial ? ExitCode.PARTIAL : e.exit(),
-                    e.getMessage(),
-                    e.hint(),
-                    e.getCause(),
-                    e.serverCode());
+            throw e.reworded(partial ? ExitCode.PARTIAL : e.exit(), e.getMessage(), e.hint());
         }
     }
 
