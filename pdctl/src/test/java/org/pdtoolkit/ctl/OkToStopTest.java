@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.StoreLiveness;
+import org.pdtoolkit.ctl.model.StoreStatus;
 
 /**
  * Runs {@code store ok-to-stop} against a mock of pd-server, so pdctl computes the verdict. Stores
@@ -48,7 +48,7 @@ class OkToStopTest {
                                     id == 6 ? "engine" : "zone",
                                     labels.get(id - 1)));
         }
-        serve("GET " + StoreLiveness.PATH, "{'stores':" + all + "}");
+        serve("GET " + StoreStatus.PATH, "{'stores':" + all + "}");
     }
 
     private void serve(String request, String json) {

@@ -5,12 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -166,6 +172,44 @@ class RecoverTest {
         }
         assertPrints(2, "the member responds", recover("--lost=a,b"));
         assertPrints(2, "no such member", recover("--lost=b,x"));
+    }
+
+    /** The evidence comes from real sockets, so it does not depend on the wording of an error. */
+    @Tag("slow")
+    @ParameterizedTest
+    @CsvSource({"refused, true", "silent, false", "silent TLS, false", "no TLS, false"})
+    void forcesOnlyIfNothingAcceptsConnectionsAtALostMember(String kind, boolean forces)
+            throws IOException {
+        up("a", "5 60 60");
+        down("b");
+        try (ServerSocket socket = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            String scheme = kind.endsWith("TLS") ? "https" : "http";
+            listed(
+                    "c",
+                    kind.equals("refused")
+                            ? PdServer.unusedUrl()
+                            : scheme + "://127.0.0.1:" + socket.getLocalPort());
+            if (kind.equals("no TLS")) {
+                new Thread(() -> respondInPlainText(socket)).start();
+            }
+            Cli result = recover("--lost=b,c");
+            assertEquals(forces, result.out().contains(FORCE), result.out() + result.err());
+            assertPrints(
+                    6, forces ? "Make a the only member" : "a running member is not lost", result);
+        }
+    }
+
+    private static void respondInPlainText(ServerSocket server) {
+        while (!server.isClosed()) {
+            try (Socket client = server.accept()) {
+                client.getOutputStream()
+                        .write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+                client.getInputStream().transferTo(OutputStream.nullOutputStream());
+            } catch (IOException e) {
+                // The client has given up, or the test has closed the server.
+                continue;
+            }
+        }
     }
 
     @Test

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.StoreLiveness;
+import org.pdtoolkit.ctl.model.StoreStatus;
 
 /**
  * Checks that the output matches the published schema, and that no published field is removed. Run
@@ -55,7 +55,7 @@ class SchemaTest {
                 .on(API + "members", 200, Bodies.members("pd2").replaceFirst("\\{", "{" + LOCAL))
                 .on(API + "health", 200, health.formatted(pd.url()))
                 .on(API + "ping", 200, "")
-                .on("GET " + StoreLiveness.PATH, 200, "{\"stores\":[{\"store\":{\"id\":1}}]}")
+                .on("GET " + StoreStatus.PATH, 200, "{\"stores\":[{\"store\":{\"id\":1}}]}")
                 .on(API + "regions/key?key=&limit=10240", 200, "{\"regions\":[{\"id\":7}]}")
                 .on(API + "config/replication-mode", 200, "{}")
                 .on(API + "schedulers", 200, "[]")

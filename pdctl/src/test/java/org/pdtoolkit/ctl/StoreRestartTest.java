@@ -67,6 +67,18 @@ class StoreRestartTest {
         return counts.toString();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "store maintenance begin 1 --for 48h --wait 36h, 0",
+        "store maintenance begin 1 --for 169h, 2",
+        "store maintenance begin 1 --limit 36h, 0",
+        "store maintenance begin 1 --wait=36h, 0",
+        "store maintenance begin 1 --wait 0s, 2"
+    })
+    void aDurationMayExceedADay(String line, int exit) {
+        assertExit(exit, "", run(line));
+    }
+
     @Test
     void valuesReachTheCommandAsVariablesAndItsOutputStaysOutOfTheResult() {
         Cli done =
@@ -107,7 +119,8 @@ class StoreRestartTest {
 
     @Test
     void aCommandThatHangsIsEnded() {
-        assertExit(5, "still running at the --limit", restart("--limit 1ms", "exec sleep 600"));
+        assertExit(
+                5, "still running at the --wait limit", restart("--limit 1ms", "exec sleep 600"));
 
         assertEquals(Map.of(), pd.maintenance);
     }

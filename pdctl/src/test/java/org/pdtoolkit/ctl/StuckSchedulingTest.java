@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.pdtoolkit.ctl.client.StoreLiveness;
+import org.pdtoolkit.ctl.model.StoreStatus;
 
 /**
  * Tests {@code wait}, {@code top} and the store table with the responses of an original PD, which
@@ -61,7 +61,7 @@ class StuckSchedulingTest {
             all.append(id == 1 ? "" : ",").append(store);
         }
         pages.put("stores", "{\"stores\":[" + all + "]}");
-        pages.put(StoreLiveness.PATH.substring(API.length()), pages.get("stores"));
+        pages.put(StoreStatus.PATH.substring(API.length()), pages.get("stores"));
     }
 
     private Cli run(String line) {

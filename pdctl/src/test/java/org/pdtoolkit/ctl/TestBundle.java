@@ -16,7 +16,7 @@ import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ErrorDetails;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.client.Response;
-import org.pdtoolkit.ctl.client.StoreLiveness;
+import org.pdtoolkit.ctl.model.StoreStatus;
 
 /** Builds a bundle of a cluster with four stores. JSON is written with single quotes. */
 final class TestBundle {
@@ -36,7 +36,7 @@ final class TestBundle {
                         + "'last_heartbeat':1700000000000000000},'status':{'capacity':'1TiB'}}";
         on(API + "members", 200, Bodies.members("pd1"));
         on(
-                StoreLiveness.PATH,
+                StoreStatus.PATH,
                 200,
                 "{'stores':"
                         + IntStream.rangeClosed(1, 4).mapToObj(store::formatted).toList()

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.pdtoolkit.ctl.client.Times;
+import org.pdtoolkit.ctl.text.Times;
 import org.pdtoolkit.ctl.timeline.Timeline;
 
 /**

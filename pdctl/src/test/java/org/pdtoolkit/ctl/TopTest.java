@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.pdtoolkit.ctl.client.StoreLiveness;
+import org.pdtoolkit.ctl.model.StoreStatus;
 
 /** Tests the screen of {@code top}. */
 class TopTest {
@@ -66,7 +66,7 @@ class TopTest {
                         200,
                         "[\"merge-region {x} (kind:a, region:5(1, 2), z)\"]")
                 .on(API + "regions/count", gate, 200, "{\"count\":1234567}")
-                .on("GET " + StoreLiveness.PATH, 200, "{}")
+                .on("GET " + StoreStatus.PATH, 200, "{}")
                 .on(
                         API + "stores/fault-tolerance",
                         200,

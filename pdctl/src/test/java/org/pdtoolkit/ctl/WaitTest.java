@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.pdtoolkit.ctl.client.StoreLiveness;
+import org.pdtoolkit.ctl.model.StoreStatus;
 
 /** Tests the {@code wait} command. */
 class WaitTest {
@@ -35,7 +35,7 @@ class WaitTest {
     @Test
     void saysWhatIsMissingWhenTheTimeIsOver() {
         pd.on("GET /pd/api/v1/operators", 200, "[\"x\",\"y\"]")
-                .on("GET " + StoreLiveness.PATH, 200, "{}");
+                .on("GET " + StoreStatus.PATH, 200, "{}");
 
         Cli cli = Cli.run("-u", pd.url(), "wait", "idle", "--limit", "10ms");
 

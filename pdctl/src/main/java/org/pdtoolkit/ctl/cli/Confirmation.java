@@ -7,6 +7,8 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.client.Response;
+import org.pdtoolkit.ctl.preview.ChangePreview;
+import org.pdtoolkit.ctl.preview.PlacementRequests;
 import org.pdtoolkit.ctl.render.Console;
 import org.pdtoolkit.ctl.render.SafeText;
 
@@ -85,7 +87,7 @@ public final class Confirmation {
     /** Returns the preview. A failure to get it does not keep the user from confirming. */
     private static ChangePreview preview(Invocation call, List<Request> writes) {
         try {
-            return ChangePreview.of(call, writes);
+            return call.preview(writes);
         } catch (CtlException e) {
             Cancellation.check();
             if (e.exit() != ExitCode.UNKNOWN_OUTCOME && e.exit() != ExitCode.PERMISSION) {

@@ -12,7 +12,7 @@ import java.util.Set;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Members;
+import org.pdtoolkit.ctl.model.Members;
 
 /**
  * Finds the protected context of the cluster that a command reaches, however the command spells its

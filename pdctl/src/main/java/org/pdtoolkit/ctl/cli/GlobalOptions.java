@@ -10,6 +10,7 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.render.Console;
 import org.pdtoolkit.ctl.render.Format;
+import org.pdtoolkit.ctl.text.Durations;
 
 /**
  * Defines the global flags and resolves them against the environment and the configuration files.

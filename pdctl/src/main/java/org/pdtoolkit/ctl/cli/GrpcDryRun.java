@@ -4,6 +4,8 @@ import java.util.List;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Request;
+import org.pdtoolkit.ctl.preview.ChangePreview;
+import org.pdtoolkit.ctl.preview.DryRunView;
 
 /** Applies {@code --dry-run} to gRPC calls, which the server's dry run does not cover. */
 public final class GrpcDryRun {

@@ -10,6 +10,9 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Request;
+import org.pdtoolkit.ctl.preview.ChangePreview;
+import org.pdtoolkit.ctl.preview.DryRunView;
+import org.pdtoolkit.ctl.preview.Effect;
 import org.pdtoolkit.ctl.render.Output;
 import org.pdtoolkit.ctl.render.View;
 
@@ -111,8 +114,22 @@ public final class Invocation {
         }
     }
 
+    /** Returns the preview of requests that would be sent in this order. */
+    public ChangePreview preview(List<Request> writes) {
+        return preview(writes, List::of);
+    }
+
+    private ChangePreview preview(List<Request> writes, Supplier<List<Effect>> predicted) {
+        return ChangePreview.of(
+                ChangePreview.isSlow(writes) ? client(ChangePreview.TIMEOUT) : client(),
+                this::note,
+                session.assumedWrites(settings.connection()),
+                writes,
+                predicted);
+    }
+
     private void showDryRun(List<Request> writes) {
-        ChangePreview preview = ChangePreview.of(this, writes, this::predicted);
+        ChangePreview preview = preview(writes, this::predicted);
         show(new DryRunView(writes, preview));
         preview.unchecked().forEach(what -> note("not checked: " + what));
     }

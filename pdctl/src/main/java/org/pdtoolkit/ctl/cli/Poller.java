@@ -3,11 +3,13 @@ package org.pdtoolkit.ctl.cli;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
+import org.pdtoolkit.ctl.text.Durations;
 
 /**
  * Polls a condition, through restarts and elections of PD.
@@ -16,22 +18,57 @@ import org.pdtoolkit.ctl.client.Reason;
  * @param progress receives the reasons why the condition does not hold yet
  */
 public record Poller(PdClient client, Duration limit, Consumer<String> progress) {
-    public static final String LIMIT = "--limit";
+    public static final String WAIT = "--wait";
+
+    /** The other spelling of {@link #WAIT} in the commands that call {@link #withLimit}. */
+    private static final String LIMIT = "--limit";
+
+    private static final Duration WAIT_MAX = Duration.ofDays(365);
 
     private static final long PAUSE_MILLIS = 500;
 
     /** A reason that differs from the last only in its numbers is reported this often. */
     private static final Duration COUNT_INTERVAL = Duration.ofSeconds(5);
 
-    /** Adds the option {@code --limit} to a command. */
+    /** Adds the option {@code --wait} to a command that also accepts it as {@code --limit}. */
     public static CommandNode withLimit(CommandNode node, String description) {
-        return node.option(LIMIT, "TIME", description, List.of("1m", "10m", "1h"));
+        return node.add(
+                new CommandNode.Flag(
+                        List.of(WAIT, LIMIT),
+                        "TIME",
+                        description,
+                        List.of("1m", "10m", "1h"),
+                        false));
     }
 
-    /** Returns the value of {@code --limit}. */
+    /** Returns the value of {@code --wait} as typed, or {@code null}. */
+    public static String typedLimit(Invocation call) {
+        return call.option(WAIT) == null ? call.option(LIMIT) : call.option(WAIT);
+    }
+
+    /** Returns the value of {@code --wait}. */
     public static Duration limit(Invocation call, Duration byDefault) {
-        String limit = call.option(LIMIT);
-        return limit == null ? byDefault : Durations.parse(LIMIT, limit);
+        String limit = typedLimit(call);
+        return limit == null ? byDefault : Durations.parse(WAIT, limit, WAIT_MAX);
+    }
+
+    /**
+     * Reads a value until it is the wanted one or the time is over, and returns the last value.
+     * Reads at least once, and leaves failures and progress to the caller.
+     */
+    public static <T> T until(
+            PdClient client,
+            Duration limit,
+            long pauseMillis,
+            Supplier<T> read,
+            Predicate<T> wanted) {
+        long start = System.nanoTime();
+        T value = read.get();
+        while (!wanted.test(value) && System.nanoTime() - start < limit.toNanos()) {
+            client.pause(pauseMillis);
+            value = read.get();
+        }
+        return value;
     }
 
     /**
@@ -55,7 +92,7 @@ public record Poller(PdClient client, Duration limit, Consumer<String> progress)
                 throw new CtlException(
                         ExitCode.UNKNOWN_OUTCOME,
                         "timed out: " + missing,
-                        "run 'pdctl doctor' to find the cause, or raise --limit");
+                        "run 'pdctl doctor' to find the cause, or raise --wait");
             }
             boolean due = now - reportedAt >= COUNT_INTERVAL.toNanos();
             if (due ? !missing.equals(reported) : !wording(missing).equals(wording(reported))) {

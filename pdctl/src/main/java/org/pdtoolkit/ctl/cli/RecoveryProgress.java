@@ -8,6 +8,7 @@ import java.util.Optional;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.ctl.text.Words;
 
 /**
  * The stages of the latest unsafe recovery. The table counts each store's actions; the JSON lists
@@ -73,8 +74,7 @@ public record RecoveryProgress(String raw) implements View {
                 stores.forEach(
                         (store, actions) -> {
                             int count = actions instanceof List<?> list ? list.size() : 0;
-                            details.add(
-                                    store + ": " + count + (count == 1 ? " action" : " actions"));
+                            details.add(store + ": " + Words.count(count, "action"));
                         });
             }
             Json.list(stage, "details").forEach(detail -> details.add(String.valueOf(detail)));

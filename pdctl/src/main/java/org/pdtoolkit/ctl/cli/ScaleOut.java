@@ -4,8 +4,9 @@ import java.time.Duration;
 import java.util.List;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
-import org.pdtoolkit.ctl.client.StoreBalance.Share;
-import org.pdtoolkit.ctl.client.Times;
+import org.pdtoolkit.ctl.model.StoreBalance.Share;
+import org.pdtoolkit.ctl.text.Sizes;
+import org.pdtoolkit.ctl.text.Times;
 
 /**
  * Describes the progress of balancing after stores were added.

@@ -15,6 +15,7 @@ import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.render.Console;
 import org.pdtoolkit.ctl.render.SafeText;
+import org.pdtoolkit.units.GoDuration;
 
 /**
  * The state shared by the commands of one pdctl process: console, settings and client.
@@ -192,7 +193,7 @@ public final class Session {
         boolean timed = timing;
         ExitCode exit = runner.run(this, line);
         if (timed && !line.isBlank()) {
-            console.note("time: " + Durations.format(System.nanoTime() - start));
+            console.note("time: " + GoDuration.formatNanos(System.nanoTime() - start));
         }
         return exit;
     }

@@ -5,9 +5,9 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.TimeParser;
-import org.pdtoolkit.ctl.client.TimeRange;
-import org.pdtoolkit.ctl.client.Times;
+import org.pdtoolkit.ctl.text.TimeParser;
+import org.pdtoolkit.ctl.text.TimeRange;
+import org.pdtoolkit.ctl.text.Times;
 
 /** The flags {@code --since} and {@code --until} of the commands that show the past. */
 public final class TimeOptions {

@@ -32,18 +32,18 @@ final class HelpTopics {
 
     private static Map<String, List<String>> groups() {
         Map<String, List<String>> groups = new LinkedHashMap<>();
+        groups.put("overview", List.of("top", "health", "hot", "cluster"));
         groups.put(
-                "overview",
-                List.of("top", "events", "audit", "doctor", "health", "explain", "hot", "debug"));
-        groups.put(
-                "members",
-                List.of("member", "ping", "cluster", "log", "snapshot", "recover", "migrate"));
+                "diagnosis",
+                List.of("doctor", "explain", "events", "audit", "debug", "log", "ping"));
+        groups.put("recovery", List.of("recover", "snapshot", "unsafe"));
+        groups.put("members", List.of("member", "migrate"));
         groups.put("data", List.of("store", "region", "label", "keyspace", "key", "kv"));
-        groups.put("balance", List.of("scheduler", "operator", "config"));
+        groups.put("balance", List.of("scheduler", "operator"));
         groups.put("time", List.of("tso", "min-resolved-ts", "service-gc-safepoint", "gc-state"));
         groups.put(
                 "upkeep",
-                List.of("maintenance", "unsafe", "resource-manager", "meta-service-group"));
+                List.of("config", "maintenance", "resource-manager", "meta-service-group"));
         groups.put(
                 "sessions",
                 List.of(
@@ -83,10 +83,8 @@ final class HelpTopics {
             flags.addAll(HelpPage.rows(List.of(root.findOption(name))));
         }
         HelpPage.section(text, "Flags", flags);
-        return text.append('\n')
-                .append("Example: pdctl -u http://127.0.0.1:2379 top\n")
-                .append("More help: pdctl help GROUP, pdctl help all, pdctl help flags\n")
-                .append("Exit codes and files: man pdctl\n")
+        return text.append("Example: pdctl -u http://127.0.0.1:2379 top\n")
+                .append("More help: pdctl help GROUP|all|flags; exit codes and files: man pdctl\n")
                 .toString();
     }
 

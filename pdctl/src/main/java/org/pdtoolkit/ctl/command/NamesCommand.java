@@ -6,9 +6,9 @@ import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.ConfigFile;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.client.ClusterNames;
-import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.model.ClusterNames;
+import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.render.Console;
 import org.pdtoolkit.ctl.render.SafeText;
 
@@ -59,8 +59,7 @@ public final class NamesCommand {
             case FILES -> List.of();
             case TIMESTAMP -> List.of(Long.toString(client.now().toEpochMilli() << LOGICAL_BITS));
             case NOW -> List.of(Long.toString(client.now().getEpochSecond()));
-            case MEMBERS ->
-                    Members.parse(client.get("get the members", Members.PATH).body()).names();
+            case MEMBERS -> Members.read(client).names();
             default -> ClusterNames.read(live.word(), client);
         };
     }

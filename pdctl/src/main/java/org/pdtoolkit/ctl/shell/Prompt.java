@@ -2,10 +2,10 @@ package org.pdtoolkit.ctl.shell;
 
 import org.pdtoolkit.ctl.cli.Context;
 import org.pdtoolkit.ctl.cli.Settings;
-import org.pdtoolkit.ctl.client.Members;
-import org.pdtoolkit.ctl.client.Times;
+import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.SafeText;
+import org.pdtoolkit.ctl.text.Times;
 
 /** Builds the shell prompt from the context name or address and the current leader. */
 final class Prompt {

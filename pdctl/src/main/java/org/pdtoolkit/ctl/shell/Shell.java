@@ -22,9 +22,9 @@ import org.pdtoolkit.ctl.cli.ShellWords;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.command.NamesCommand;
+import org.pdtoolkit.ctl.model.Members;
 
 /**
  * The interactive shell. Reads and runs commands until Ctrl-D or {@code exit}. Ctrl-C discards the

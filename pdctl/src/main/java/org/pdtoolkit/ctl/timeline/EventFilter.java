@@ -2,7 +2,7 @@ package org.pdtoolkit.ctl.timeline;
 
 import java.util.Collections;
 import java.util.List;
-import org.pdtoolkit.ctl.client.TimeRange;
+import org.pdtoolkit.ctl.text.TimeRange;
 import org.pdtoolkit.ctl.timeline.TimelineEvent.KeyRange;
 
 /**

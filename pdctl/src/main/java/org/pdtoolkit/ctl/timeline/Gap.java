@@ -1,8 +1,8 @@
 package org.pdtoolkit.ctl.timeline;
 
 import java.time.ZoneId;
-import org.pdtoolkit.ctl.client.TimeRange;
-import org.pdtoolkit.ctl.client.Times;
+import org.pdtoolkit.ctl.text.TimeRange;
+import org.pdtoolkit.ctl.text.Times;
 
 /**
  * A period for which a result is incomplete.

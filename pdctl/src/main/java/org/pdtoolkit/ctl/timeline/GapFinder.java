@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
-import org.pdtoolkit.ctl.client.MemberRead;
-import org.pdtoolkit.ctl.client.TimeRange;
+import org.pdtoolkit.ctl.model.MemberRead;
+import org.pdtoolkit.ctl.text.TimeRange;
+import org.pdtoolkit.ctl.text.Words;
 
 /**
  * Finds the periods that the members' responses do not cover. Only the PD leader records, so the
@@ -117,7 +118,7 @@ final class GapFinder {
                     default -> cause;
                 };
         long count = JsonNumbers.unsigned(gap, "records");
-        String what = count == 0 ? "records" : count == 1 ? "1 record" : count + " records";
+        String what = count == 0 ? "records" : Words.count(count, "record");
         return new Gap(period, member, member + " lost " + what + " because " + why);
     }
 

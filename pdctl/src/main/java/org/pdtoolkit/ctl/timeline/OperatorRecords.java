@@ -5,12 +5,12 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import org.pdtoolkit.ctl.cli.OperatorText;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.client.Times;
+import org.pdtoolkit.ctl.model.OperatorText;
+import org.pdtoolkit.ctl.text.Times;
 
 /**
  * Converts between operator events and PD's records of ended operators, which the leader keeps in

@@ -8,11 +8,11 @@ import java.util.Set;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.Discovery;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.client.TimeRange;
+import org.pdtoolkit.ctl.model.Discovery;
+import org.pdtoolkit.ctl.text.TimeRange;
 import org.pdtoolkit.ctl.timeline.TimelineEvent.KeyRange;
 
 /**

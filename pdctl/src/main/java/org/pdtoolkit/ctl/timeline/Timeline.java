@@ -16,13 +16,13 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.MemberRead;
-import org.pdtoolkit.ctl.client.MemberStates;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Probe;
 import org.pdtoolkit.ctl.client.Reason;
-import org.pdtoolkit.ctl.client.TimeRange;
-import org.pdtoolkit.ctl.client.Times;
+import org.pdtoolkit.ctl.model.MemberRead;
+import org.pdtoolkit.ctl.model.MemberStates;
+import org.pdtoolkit.ctl.text.TimeRange;
+import org.pdtoolkit.ctl.text.Times;
 
 /**
  * Merges the histories of all members, the elections and the audit log. Needs no quorum.

@@ -13,8 +13,6 @@ import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.TimeRange;
-import org.pdtoolkit.ctl.client.Times;
 import org.pdtoolkit.ctl.keys.KeyLabel;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Format;
@@ -22,6 +20,8 @@ import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.ctl.text.TimeRange;
+import org.pdtoolkit.ctl.text.Times;
 
 /**
  * Prints a timeline, with an event of the kind {@code gap} for each missing period. A terminal gets

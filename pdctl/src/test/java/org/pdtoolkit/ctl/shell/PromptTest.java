@@ -13,7 +13,7 @@ import org.pdtoolkit.ctl.cli.Context;
 import org.pdtoolkit.ctl.cli.Settings;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.Endpoint;
-import org.pdtoolkit.ctl.client.Members;
+import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Console;
 

@@ -18,9 +18,9 @@ import org.pdtoolkit.ctl.client.Probe;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.client.Response;
-import org.pdtoolkit.ctl.client.Times;
 import org.pdtoolkit.ctl.client.Transport;
 import org.pdtoolkit.ctl.client.TransportFailure;
+import org.pdtoolkit.ctl.text.Times;
 
 /**
  * The {@link Transport} of {@code --bundle}. Replays the recorded outcome of a request, including a

@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.bundle;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,7 +9,7 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
-import org.pdtoolkit.ctl.client.StoreLiveness;
+import org.pdtoolkit.ctl.model.StoreStatus;
 
 /** Computes the responses that are a part of a recorded list, such as one store. */
 final class ListReplies {
@@ -26,7 +25,7 @@ final class ListReplies {
     Recording source(Query query) {
         String route = query.route();
         if (route.matches("stores|stores/check|labels/stores|store/\\d+")) {
-            return recordings.find(StoreLiveness.PATH);
+            return recordings.find(StoreStatus.PATH);
         }
         if (route.equals("audit")) {
             // A member without a quorum may lag behind the others.
@@ -77,7 +76,7 @@ final class ListReplies {
             case "store/" ->
                     one(
                             Json.list(list, "stores"),
-                            s -> field(s, "id").equals(last),
+                            s -> new StoreStatus(s).idText().equals(last),
                             "store " + last);
             case "config/placement-rule/" ->
                     one(items(list), has("group_id", last), "rule group " + last);
@@ -133,53 +132,45 @@ final class ListReplies {
         return found.size() == limit || records.size() < recordedLimit ? Reply.json(found) : null;
     }
 
-    private static String field(Object item, String name) {
-        return Json.text(Json.field(item, "store"), name);
-    }
-
     private static Reply stores(Query query, Object list) {
         List<String> states = query.all("state");
-        Predicate<Object> wanted;
+        Predicate<StoreStatus> wanted;
         try {
             wanted =
                     switch (query.route()) {
                         case "stores/check" ->
-                                s ->
-                                        states.stream()
-                                                .anyMatch(field(s, "state_name")::equalsIgnoreCase);
+                                s -> states.stream().anyMatch(s.state()::equalsIgnoreCase);
                         case "labels/stores" ->
                                 labelled(pattern(query, "name"), pattern(query, "value"));
                         default ->
                                 s ->
                                         (states.isEmpty() ? List.of("0", "1") : states)
-                                                .contains(state(s));
+                                                .contains(
+                                                        s.stays()
+                                                                ? "0"
+                                                                : s.isOffline() ? "1" : "2");
                     };
         } catch (PatternSyntaxException e) {
             return Reply.of(400, Json.compact("invalid regular expression " + e.getPattern()));
         }
-        List<Object> found = new ArrayList<>(Json.list(list, "stores"));
-        found.removeIf(wanted.negate());
+        List<Object> found =
+                StoreStatus.list(list).stream().filter(wanted).map(StoreStatus::item).toList();
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("count", found.size());
         json.put("stores", found);
         return Reply.json(json);
     }
 
-    /** Returns the number of the store's metapb.StoreState. PD omits the field for Up. */
-    private static String state(Object item) {
-        return field(item, "state").isEmpty() ? "0" : field(item, "state");
-    }
-
     private static Pattern pattern(Query query, String name) {
         return Pattern.compile(Query.text(query.first(name)), Pattern.CASE_INSENSITIVE);
     }
 
-    private static Predicate<Object> labelled(Pattern key, Pattern value) {
-        return item ->
-                Json.list(Json.field(item, "store"), "labels").stream()
+    private static Predicate<StoreStatus> labelled(Pattern key, Pattern value) {
+        return store ->
+                store.labels().entrySet().stream()
                         .anyMatch(
                                 label ->
-                                        key.matcher(Json.text(label, "key")).find()
-                                                && value.matcher(Json.text(label, "value")).find());
+                                        key.matcher(label.getKey()).find()
+                                                && value.matcher(label.getValue()).find());
     }
 }

@@ -197,7 +197,7 @@ final class Failures {
         }
         return switch (status) {
             case 401, 403 -> ExitCode.PERMISSION;
-            // "404 page not found" means that the endpoint is missing, not the requested object.
+            // A missing endpoint says nothing about the requested object.
             case 404, 410 ->
                     means(said, Reason.MISSING_ROUTE) ? ExitCode.FAILED : ExitCode.NOT_FOUND;
             case 408, 504 -> ExitCode.UNKNOWN_OUTCOME;

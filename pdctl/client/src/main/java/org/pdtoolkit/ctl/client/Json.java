@@ -10,14 +10,12 @@ import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.core.util.Separators;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 
 /**
  * JSON as plain Java values: {@code Map} (insertion-ordered), {@code List}, {@code String}, {@link
@@ -67,32 +65,6 @@ public final class Json {
         }
     }
 
-    /**
-     * Passes the items of a list in a top-level field to {@code action}, one at a time.
-     *
-     * @return the number of items
-     * @throws IOException if the input breaks off or is not a JSON object
-     */
-    public static long forEachItem(InputStream in, String field, Consumer<Object> action)
-            throws IOException {
-        long count = 0;
-        try (JsonParser parser = FACTORY.createParser(in)) {
-            if (parser.nextToken() != JsonToken.START_OBJECT) {
-                throw new IOException("expected a JSON object");
-            }
-            while (parser.nextToken() == JsonToken.FIELD_NAME) {
-                boolean wanted = parser.currentName().equals(field);
-                if (parser.nextToken() == JsonToken.START_ARRAY && wanted) {
-                    for (; parser.nextToken() != JsonToken.END_ARRAY; count++) {
-                        action.accept(value(parser));
-                    }
-                }
-                parser.skipChildren();
-            }
-        }
-        return count;
-    }
-
     private static CtlException notJson(String why, Throwable cause) {
         return new CtlException(
                 ExitCode.FAILED,
@@ -101,7 +73,8 @@ public final class Json {
                 cause);
     }
 
-    private static Object value(JsonParser parser) throws IOException {
+    /** Reads the value at the parser's current token. */
+    public static Object value(JsonParser parser) throws IOException {
         JsonToken token = parser.currentToken();
         if (token == null) {
             throw notJson("the input is empty", null);

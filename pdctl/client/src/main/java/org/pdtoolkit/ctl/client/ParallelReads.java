@@ -24,7 +24,7 @@ public final class ParallelReads implements Closeable {
      * @param actions maps each request path to its description for error messages, such as "get the
      *     stores"
      */
-    ParallelReads(PdClient client, Map<String, String> actions) {
+    public ParallelReads(PdClient client, Map<String, String> actions) {
         actions.forEach(
                 (path, what) -> {
                     PdClient own = client.copyForThread();
@@ -53,7 +53,7 @@ public final class ParallelReads implements Closeable {
      *
      * @throws CtlException as {@link PdClient#get} does
      */
-    Object tree(String path) {
+    public Object tree(String path) {
         Cancellation.current().watch(this);
         return Json.parse(reads.get(path).join());
     }

@@ -43,7 +43,9 @@ final class ServerErrors {
         return switch (reason) {
             case MISSING_ROUTE -> said.contains("404 page not found");
             case MISSING_OBJECT -> MISSING.matcher(said).find();
-            case NOT_BOOTSTRAPPED -> said.contains("ErrNotBootstrapped");
+            case NOT_BOOTSTRAPPED ->
+                    said.contains("ErrNotBootstrapped")
+                            || said.contains("TiKV cluster not bootstrapped");
             case NO_LEADER ->
                     said.contains("ErrRedirect")
                             || said.contains("ErrLeaderNil")

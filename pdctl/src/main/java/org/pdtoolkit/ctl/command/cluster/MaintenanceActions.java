@@ -13,11 +13,11 @@ import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.GrpcCall;
-import org.pdtoolkit.ctl.client.MemberStates;
 import org.pdtoolkit.ctl.client.Probe;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.client.Reason;
-import org.pdtoolkit.ctl.client.SchedulingPause;
+import org.pdtoolkit.ctl.model.MemberStates;
+import org.pdtoolkit.ctl.model.SchedulingPause;
 
 /** The subcommands of {@code maintenance} that resolve findings of {@code doctor}. */
 final class MaintenanceActions {

@@ -21,6 +21,7 @@ public final class MaintenanceCommand {
                 CommandNode.group(
                                 "maintenance",
                                 "Manages the maintenance lock, alarms and compaction.")
+                        .about("To stop a store, see 'pdctl store maintenance' instead.")
                         .with(
                                 task(CommandNode.command(
                                                 "set",

@@ -8,7 +8,6 @@ import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.Arguments;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
-import org.pdtoolkit.ctl.cli.Effect;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Values;
 import org.pdtoolkit.ctl.cli.WriteResults;
@@ -17,6 +16,7 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.command.config.SettingValues.Setting;
+import org.pdtoolkit.ctl.preview.Effect;
 
 /** {@code config set} and {@code config delete}. */
 final class ConfigChange {

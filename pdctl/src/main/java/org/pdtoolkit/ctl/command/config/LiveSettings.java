@@ -8,14 +8,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.pdtoolkit.ctl.cli.ApiCommands;
-import org.pdtoolkit.ctl.client.ClusterConfig;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.client.ServerProgram;
+import org.pdtoolkit.ctl.model.ClusterConfig;
+import org.pdtoolkit.ctl.model.Members;
+import org.pdtoolkit.ctl.model.ServerProgram;
+import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.rule.RuleSet;
 
@@ -62,7 +63,7 @@ final class LiveSettings {
 
     LiveSettings(PdClient client) {
         this.client = client;
-        members = Members.parse(client.get("get the members", Members.PATH).body());
+        members = Members.read(client);
         if (wholeConfig() instanceof Map<?, ?> whole) {
             config.putAll(whole);
         }
@@ -170,33 +171,26 @@ final class LiveSettings {
     /** Returns the stores in the order of their ids. */
     Map<String, Store> stores() {
         if (stores == null) {
-            Object all = Json.parse(client.get("get the stores", "/pd/api/v1/stores").body());
+            List<StoreStatus> all = StoreStatus.readListed(client);
             stores =
                     new TreeMap<>(
                             Comparator.comparingInt(String::length)
                                     .thenComparing(Comparator.naturalOrder()));
-            Json.list(all, "stores").stream()
-                    .map(this::store)
-                    .forEach(store -> stores.put(store.id(), store));
+            all.stream().map(this::store).forEach(store -> stores.put(store.id(), store));
         }
         return stores;
     }
 
-    private Store store(Object item) {
-        Object meta = Json.field(item, "store");
-        String id = Json.text(meta, "id");
-        Map<String, String> labels = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        Json.list(meta, "labels")
-                .forEach(label -> labels.put(Json.text(label, "key"), Json.text(label, "value")));
+    private Store store(StoreStatus store) {
+        String id = store.idText();
         Object limit = Json.field(Json.field(config.get("schedule"), "store-limit"), id);
-        Object status = Json.field(item, "status");
+        Object status = store.status();
         Map<String, Object> numbers = new LinkedHashMap<>();
         numbers.put(ADD_PEER, Json.field(limit, "add-peer"));
         numbers.put(REMOVE_PEER, Json.field(limit, "remove-peer"));
         numbers.put(LEADER_WEIGHT, Json.field(status, "leader_weight"));
         numbers.put(REGION_WEIGHT, Json.field(status, "region_weight"));
         numbers.replaceAll((name, value) -> ValueType.NUMBER.parse(value));
-        boolean offline = Json.text(meta, "state_name").equals("Offline");
-        return new Store(id, Json.text(meta, "address"), offline, labels, numbers);
+        return new Store(id, store.address(), store.isOffline(), store.labels(), numbers);
     }
 }

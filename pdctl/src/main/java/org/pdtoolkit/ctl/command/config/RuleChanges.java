@@ -8,15 +8,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.pdtoolkit.ctl.cli.Confirmation;
-import org.pdtoolkit.ctl.cli.Effect;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.client.Response;
+import org.pdtoolkit.ctl.preview.Effect;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.ctl.text.Words;
 
 /**
  * The rules and rule groups that a command adds, changes and deletes. Edits a copy of the current
@@ -155,7 +156,7 @@ final class RuleChanges {
         if (deleted == 0) {
             return Confirmation.send(call, write);
         }
-        String warning = deleted + (deleted == 1 ? " rule" : " rules") + " will be deleted";
+        String warning = Words.count(deleted, "rule") + " will be deleted";
         return send(write, warning, "delete");
     }
 

@@ -4,16 +4,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.pdtoolkit.ctl.cli.Confirmation;
-import org.pdtoolkit.ctl.cli.Effect;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.JsonFile;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.TemporarySettings;
 import org.pdtoolkit.ctl.command.config.SettingsPlan.Change;
 import org.pdtoolkit.ctl.command.config.SettingsPlan.Stage;
 import org.pdtoolkit.ctl.command.config.SettingsPlan.Step;
+import org.pdtoolkit.ctl.model.TemporarySettings;
+import org.pdtoolkit.ctl.preview.Effect;
 import org.pdtoolkit.ctl.render.SafeText;
+import org.pdtoolkit.ctl.text.Words;
 
 /** Runs {@code config apply}: validates a plan, asks, sends its requests and reads the result. */
 final class SettingsApply {
@@ -42,7 +43,7 @@ final class SettingsApply {
         plan = SettingsCommands.compare(call, source);
         validate();
         pending = effects(plan.steps());
-        String changes = SettingsReport.count(pending.size(), "change");
+        String changes = Words.count(pending.size(), "change");
         if (pending.isEmpty()) {
             show("unchanged", "", "Nothing to change.");
         } else if (call.isDryRun()) {
@@ -61,7 +62,7 @@ final class SettingsApply {
             show(
                     "success",
                     "",
-                    "Applied and verified " + SettingsReport.count(applied.size(), "change") + ".");
+                    "Applied and verified " + Words.count(applied.size(), "change") + ".");
         }
     }
 
@@ -176,7 +177,7 @@ final class SettingsApply {
                 "Not applied:",
                 sent
                         ? "Every change was sent, but the result could not be read back."
-                        : "Stopped after " + SettingsReport.count(applied.size(), "change") + ".");
+                        : "Stopped after " + Words.count(applied.size(), "change") + ".");
         boolean partial = !applied.isEmpty() && cause.exit() != ExitCode.INTERRUPTED;
         return cause.reworded(
                 partial ? ExitCode.PARTIAL : cause.exit(),

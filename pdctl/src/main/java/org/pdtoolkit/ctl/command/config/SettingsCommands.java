@@ -10,7 +10,7 @@ import org.pdtoolkit.ctl.cli.YamlFile;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.TemporarySettings;
+import org.pdtoolkit.ctl.model.TemporarySettings;
 import org.pdtoolkit.ctl.render.Format;
 import org.pdtoolkit.ctl.render.SafeText;
 

@@ -4,12 +4,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import org.pdtoolkit.ctl.cli.Effect;
 import org.pdtoolkit.ctl.cli.JsonFile.Value;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Request;
+import org.pdtoolkit.ctl.preview.Effect;
 
 /** The differences between a settings file and the cluster, and the requests that remove them. */
 final class SettingsPlan {

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.ctl.cli.ApiCommands;
-import org.pdtoolkit.ctl.cli.ChangePreview;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.JsonFile;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -14,6 +13,8 @@ import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.command.config.SettingsPlan.Change;
 import org.pdtoolkit.ctl.command.config.SettingsPlan.Stage;
 import org.pdtoolkit.ctl.command.config.SettingsPlan.Step;
+import org.pdtoolkit.ctl.preview.ChangePreview;
+import org.pdtoolkit.ctl.text.Words;
 
 /**
  * Has the server validate a plan without applying it, and forecasts the scheduling that follows.
@@ -74,7 +75,7 @@ final class SettingsPreview {
         if (count > 0 && unchecked.stream().noneMatch(what -> what.contains("server accepts"))) {
             unchecked.add(
                     "whether the server accepts "
-                            + SettingsReport.count(count, "change")
+                            + Words.count(count, "change")
                             + " that only pdctl could validate");
         }
     }
@@ -95,7 +96,7 @@ final class SettingsPreview {
     }
 
     private void forecast(List<Request> requests) {
-        ChangePreview preview = ChangePreview.of(call, requests);
+        ChangePreview preview = call.preview(requests);
         unchecked.addAll(preview.unchecked());
         warnings.addAll(Json.list(preview.tree(), "warnings"));
         lines.addAll(preview.lines());

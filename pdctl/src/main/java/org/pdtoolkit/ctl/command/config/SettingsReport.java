@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.pdtoolkit.ctl.cli.Effect;
+import org.pdtoolkit.ctl.preview.Effect;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.render.Screen;
@@ -52,10 +52,6 @@ final class SettingsReport implements View {
         StringBuilder text = new StringBuilder(heading);
         effects.forEach(one -> text.append("\n  ").append(Effect.lines(List.of(one)).get(0)));
         return text.toString();
-    }
-
-    static String count(int number, String noun) {
-        return number + " " + noun + (number == 1 ? "" : "s");
     }
 
     @Override

@@ -19,10 +19,10 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Request;
-import org.pdtoolkit.ctl.client.SchedulingPause;
-import org.pdtoolkit.ctl.client.TemporarySettings;
-import org.pdtoolkit.ctl.client.Times;
+import org.pdtoolkit.ctl.model.SchedulingPause;
+import org.pdtoolkit.ctl.model.TemporarySettings;
 import org.pdtoolkit.ctl.render.Table;
+import org.pdtoolkit.ctl.text.Times;
 
 /** {@code config show temporary} and {@code config delete temporary}. */
 final class TemporaryCommands {

@@ -23,13 +23,13 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.MemberStates;
-import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
-import org.pdtoolkit.ctl.client.StoreLiveness;
 import org.pdtoolkit.ctl.client.Transport;
+import org.pdtoolkit.ctl.model.MemberStates;
+import org.pdtoolkit.ctl.model.Members;
+import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.render.Console;
 
 /**
@@ -259,9 +259,8 @@ final class ClusterCollector {
         attempt(
                 "explain store",
                 () -> {
-                    String stores = client.get("get the stores", StoreLiveness.PATH).body();
-                    for (Object store : Json.list(Json.parse(stores), "stores")) {
-                        String id = Json.text(Json.field(store, "store"), "id");
+                    for (StoreStatus store : StoreStatus.readAll(client).values()) {
+                        String id = store.idText();
                         progress.update("store " + id);
                         optional(API + "explain/store/" + id);
                     }

@@ -17,14 +17,14 @@ import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.GrpcDryRun;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Session;
-import org.pdtoolkit.ctl.cli.Sizes;
 import org.pdtoolkit.ctl.cli.Summary;
 import org.pdtoolkit.ctl.cli.UserFiles;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.MemberStates;
+import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.render.SafeText;
+import org.pdtoolkit.ctl.text.Sizes;
 
 /** {@code debug bundle}: saves what is needed to investigate a cluster without access to it. */
 public final class DebugCommand {

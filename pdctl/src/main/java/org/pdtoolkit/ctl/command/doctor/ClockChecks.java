@@ -5,9 +5,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.cli.CheckReport;
-import org.pdtoolkit.ctl.client.MemberStates.Member;
-import org.pdtoolkit.ctl.client.Metrics;
 import org.pdtoolkit.ctl.client.Probe;
+import org.pdtoolkit.ctl.model.MemberStates;
+import org.pdtoolkit.ctl.model.MemberStates.Member;
+import org.pdtoolkit.ctl.model.Metrics;
+import org.pdtoolkit.ctl.text.Words;
 
 /** Compares the clocks of the members, of this machine and of the TSO. */
 final class ClockChecks {
@@ -100,7 +102,9 @@ final class ClockChecks {
                 CLOCK,
                 CheckReport.Verdict.FAILED,
                 finding,
-                "repair NTP on " + Words.names(wrong) + " and correct the clock; with chrony",
+                "repair NTP on "
+                        + MemberStates.names(wrong)
+                        + " and correct the clock; with chrony",
                 steps);
     }
 

@@ -17,14 +17,15 @@ import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
-import org.pdtoolkit.ctl.client.MemberStates;
-import org.pdtoolkit.ctl.client.Members;
-import org.pdtoolkit.ctl.client.Metrics;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.client.ServerProgram;
-import org.pdtoolkit.ctl.client.StoreLiveness;
-import org.pdtoolkit.ctl.client.StoreMaintenance;
+import org.pdtoolkit.ctl.model.MemberStates;
+import org.pdtoolkit.ctl.model.Members;
+import org.pdtoolkit.ctl.model.Metrics;
+import org.pdtoolkit.ctl.model.ServerProgram;
+import org.pdtoolkit.ctl.model.StoreLiveness;
+import org.pdtoolkit.ctl.model.StoreMaintenance;
+import org.pdtoolkit.ctl.text.Words;
 
 /** What several checks need to know about the cluster, and the clients to ask for more. */
 final class ClusterView {

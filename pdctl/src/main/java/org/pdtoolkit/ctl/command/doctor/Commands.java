@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.ShellCommands;
-import org.pdtoolkit.ctl.client.MemberStates;
+import org.pdtoolkit.ctl.model.MemberStates;
 
 /** Builds the shell commands of next steps. */
 final class Commands {

@@ -6,7 +6,7 @@ import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Reason;
-import org.pdtoolkit.ctl.client.StoreLiveness;
+import org.pdtoolkit.ctl.model.StoreLiveness;
 
 /** {@code doctor}: checks a cluster for common problems and recommends fixes. */
 public final class DoctorCommand {

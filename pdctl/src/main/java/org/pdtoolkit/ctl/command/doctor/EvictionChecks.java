@@ -8,9 +8,9 @@ import java.util.Set;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
-import org.pdtoolkit.ctl.client.LeaderEvictions;
-import org.pdtoolkit.ctl.client.StoreLiveness;
-import org.pdtoolkit.ctl.client.StoreMaintenance;
+import org.pdtoolkit.ctl.model.LeaderEvictions;
+import org.pdtoolkit.ctl.model.StoreLiveness;
+import org.pdtoolkit.ctl.model.StoreMaintenance;
 
 /**
  * Checks for slow stores, stores in maintenance, and for schedulers that keep leaders off a store
@@ -93,7 +93,7 @@ final class EvictionChecks {
     }
 
     private long slowScore(long id) {
-        return JsonNumbers.unsigned(Json.field(stores.stores().get(id), "status"), "slow_score");
+        return (long) stores.get(id).figure("slow_score", 0);
     }
 
     private void inMaintenance(StoreMaintenance.Entry entry) {

@@ -7,7 +7,7 @@ import java.util.Map;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.MemberStates;
+import org.pdtoolkit.ctl.model.MemberStates;
 
 /** Checks each member for internal errors and invalid stored records. */
 final class FailureChecks {

@@ -9,13 +9,14 @@ import java.util.Optional;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.GcStates;
 import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.GrpcStatus;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.ProtoMessage;
-import org.pdtoolkit.ctl.client.Times;
+import org.pdtoolkit.ctl.model.GcStates;
+import org.pdtoolkit.ctl.text.Times;
+import org.pdtoolkit.ctl.text.Words;
 
 /** Checks that GC advances in every keyspace, and names what holds it back. */
 final class GcChecks {

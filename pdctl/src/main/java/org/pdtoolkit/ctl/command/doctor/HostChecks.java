@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.pdtoolkit.ctl.cli.CheckReport;
-import org.pdtoolkit.ctl.cli.Sizes;
 import org.pdtoolkit.ctl.client.CertificateFiles;
-import org.pdtoolkit.ctl.client.MemberStates.Member;
-import org.pdtoolkit.ctl.client.Metrics;
+import org.pdtoolkit.ctl.model.MemberStates.Member;
+import org.pdtoolkit.ctl.model.Metrics;
+import org.pdtoolkit.ctl.text.Sizes;
 
 /** Checks the certificates, disk latency and swap of the reachable members. */
 final class HostChecks {

@@ -10,15 +10,16 @@ import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.cli.CheckReport.Verdict;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.HistoryGroup;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.MemberStates;
-import org.pdtoolkit.ctl.client.MemberStates.Member;
-import org.pdtoolkit.ctl.client.MemberStates.Role;
-import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.client.Reason;
-import org.pdtoolkit.ctl.client.ServerProgram;
 import org.pdtoolkit.ctl.client.TransportFailure;
+import org.pdtoolkit.ctl.model.HistoryGroup;
+import org.pdtoolkit.ctl.model.MemberHealth;
+import org.pdtoolkit.ctl.model.MemberStates;
+import org.pdtoolkit.ctl.model.MemberStates.Member;
+import org.pdtoolkit.ctl.model.MemberStates.Role;
+import org.pdtoolkit.ctl.model.Members;
+import org.pdtoolkit.ctl.model.ServerProgram;
+import org.pdtoolkit.ctl.text.Words;
 
 /** Checks which members respond, whether they form a quorum, and their roles and versions. */
 final class MembershipChecks {
@@ -138,15 +139,9 @@ final class MembershipChecks {
     /** Asks a member which members it reaches, to tell a dead member from a blocked route. */
     private void askOthers() {
         try {
-            String body =
-                    cluster.client()
-                            .getLocal("get the member health", ClusterView.API + "health")
-                            .body();
-            for (Object health : Json.parse(body) instanceof List<?> list ? list : List.of()) {
-                if (Json.text(health, "health").equals("true")) {
-                    seenByOthers.add(Json.text(health, "member_id"));
-                }
-            }
+            MemberHealth.readLocal(cluster.client()).stream()
+                    .filter(MemberHealth::healthy)
+                    .forEach(member -> seenByOthers.add(member.id()));
         } catch (CtlException e) {
             // Without a second opinion, the members that pdctl cannot reach count as down.
             Cancellation.check();
@@ -176,11 +171,11 @@ final class MembershipChecks {
         int spare = healthy - (voters.size() / 2 + 1);
         List<String> steps = new ArrayList<>();
         if (!down.isEmpty()) {
-            counted += "; down: " + Words.names(down);
-            steps.add("start " + Words.names(down));
+            counted += "; down: " + MemberStates.names(down);
+            steps.add("start " + MemberStates.names(down));
         }
         if (!cutOff.isEmpty()) {
-            counted += "; running without contact to the leader: " + Words.names(cutOff);
+            counted += "; running without contact to the leader: " + MemberStates.names(cutOff);
             steps.add(CHECK_PEER_URLS);
         }
         steps.add(
@@ -197,7 +192,7 @@ final class MembershipChecks {
                     QUORUM,
                     counted + ", which is not a majority; PD serves no timestamps",
                     "start "
-                            + Words.names(down)
+                            + MemberStates.names(down)
                             + ". If they are lost for good, let recover lead you through"
                             + " rebuilding the cluster",
                     commands.pdctl("recover"));

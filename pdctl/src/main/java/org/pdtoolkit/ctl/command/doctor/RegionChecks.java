@@ -5,12 +5,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.pdtoolkit.ctl.cli.CheckReport;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
-import org.pdtoolkit.ctl.client.MemberStates;
-import org.pdtoolkit.ctl.client.Metrics;
-import org.pdtoolkit.ctl.client.RegionQuorum;
-import org.pdtoolkit.ctl.client.StoreLiveness;
+import org.pdtoolkit.ctl.model.MemberStates;
+import org.pdtoolkit.ctl.model.Metrics;
+import org.pdtoolkit.ctl.model.RegionQuorum;
+import org.pdtoolkit.ctl.model.RegionScan;
+import org.pdtoolkit.ctl.model.StoreLiveness;
+import org.pdtoolkit.ctl.text.Words;
+import org.pdtoolkit.schedule.region.Region;
 
 /** Checks the regions: their quorums, their replicas, the keys that they cover and their ids. */
 final class RegionChecks {
@@ -206,10 +207,11 @@ final class RegionChecks {
         }
         List<Long> used = new ArrayList<>(stores.states().keySet());
         for (String path : List.of("regions/version?limit=64", "regions/confver?limit=64")) {
-            for (Object region : Json.list(cluster.get("the newest regions", path), "regions")) {
-                used.add(JsonNumbers.unsigned(region, "id"));
-                Json.list(region, "peers")
-                        .forEach(peer -> used.add(JsonNumbers.unsigned(peer, "id")));
+            String body =
+                    cluster.client().get("get the newest regions", ClusterView.API + path).body();
+            for (Region region : RegionScan.list(body)) {
+                used.add(region.id());
+                region.peers().forEach(peer -> used.add(peer.id()));
             }
         }
         String highest = Long.toUnsignedString(used.stream().max(Long::compareUnsigned).orElse(0L));

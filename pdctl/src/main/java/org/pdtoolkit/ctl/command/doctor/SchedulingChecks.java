@@ -8,11 +8,12 @@ import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.cli.ScaleOut;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
-import org.pdtoolkit.ctl.client.SchedulingBlock;
-import org.pdtoolkit.ctl.client.SchedulingPause;
-import org.pdtoolkit.ctl.client.StoreBalance;
-import org.pdtoolkit.ctl.client.StoreLiveness;
-import org.pdtoolkit.ctl.client.TemporarySettings;
+import org.pdtoolkit.ctl.model.SchedulingBlock;
+import org.pdtoolkit.ctl.model.SchedulingPause;
+import org.pdtoolkit.ctl.model.StoreBalance;
+import org.pdtoolkit.ctl.model.StoreLiveness;
+import org.pdtoolkit.ctl.model.TemporarySettings;
+import org.pdtoolkit.ctl.text.Words;
 
 /** Checks for settings and pauses that stop scheduling or a part of it. */
 final class SchedulingChecks {

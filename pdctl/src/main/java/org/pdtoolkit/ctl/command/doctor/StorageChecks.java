@@ -11,11 +11,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.cli.CheckReport.Verdict;
-import org.pdtoolkit.ctl.cli.Sizes;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.MemberStates.Member;
-import org.pdtoolkit.ctl.client.Metrics;
-import org.pdtoolkit.ctl.client.ServerProgram;
+import org.pdtoolkit.ctl.model.MemberStates.Member;
+import org.pdtoolkit.ctl.model.Metrics;
+import org.pdtoolkit.ctl.model.ServerProgram;
+import org.pdtoolkit.ctl.text.Sizes;
 
 /** Checks the members' alarms, storage quota and free disk space. */
 final class StorageChecks {

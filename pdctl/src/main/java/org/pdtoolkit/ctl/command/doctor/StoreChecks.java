@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Set;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.cli.CheckReport.Verdict;
-import org.pdtoolkit.ctl.cli.Sizes;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
-import org.pdtoolkit.ctl.client.StoreLiveness;
-import org.pdtoolkit.ctl.client.StoreLiveness.State;
-import org.pdtoolkit.ctl.client.UnregisteredStores;
+import org.pdtoolkit.ctl.model.StoreLiveness;
+import org.pdtoolkit.ctl.model.StoreLiveness.State;
+import org.pdtoolkit.ctl.model.UnregisteredStores;
+import org.pdtoolkit.ctl.text.Words;
 
 /**
  * Checks the stores: registration, heartbeats, the GC hold, free space, and the progress of their
@@ -86,16 +86,8 @@ final class StoreChecks {
                 commands.pdctl("gc-state hold release"));
     }
 
-    private Object meta(long id) {
-        return Json.field(stores.stores().get(id), "store");
-    }
-
-    private Object status(long id) {
-        return Json.field(stores.stores().get(id), "status");
-    }
-
     private boolean isOffline(long id) {
-        return Json.text(meta(id), "state_name").equals("Offline");
+        return stores.get(id).isOffline();
     }
 
     private List<Long> staying(State state) {
@@ -126,7 +118,7 @@ final class StoreChecks {
                     "no heartbeats from "
                             + Words.stores(silent)
                             + (silent.size() == 1
-                                    ? " at " + Json.text(meta(silent.get(0)), "address")
+                                    ? " at " + stores.get(silent.get(0)).address()
                                     : "");
             String start = "start " + Words.stores(silent);
             if (!regionsHaveQuorum) {
@@ -183,9 +175,8 @@ final class StoreChecks {
         List<Long> full = new ArrayList<>();
         double most = -1;
         for (long id : staying(State.LIVE)) {
-            double capacity = Sizes.bytes(Json.text(status(id), "capacity"));
-            if (capacity > 0) {
-                double used = 1 - Sizes.bytes(Json.text(status(id), "available")) / capacity;
+            double used = stores.get(id).usedShare();
+            if (!Double.isNaN(used)) {
                 most = Math.max(most, used);
                 if (used >= FULL_SHARE) {
                     full.add(id);
@@ -223,8 +214,7 @@ final class StoreChecks {
 
     private void removal(long id) {
         String name = Long.toUnsignedString(id);
-        String left =
-                Words.count(JsonNumbers.unsigned(status(id), "region_count"), "region") + " left";
+        String left = Words.count(stores.get(id).regionCount(), "region") + " left";
         Object explanation = cluster.find("the explanation of a store", "explain/store/" + name);
         Obstacles obstacles = new Obstacles();
         obstacles.addAll(explanation);

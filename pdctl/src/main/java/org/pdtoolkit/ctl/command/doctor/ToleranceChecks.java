@@ -8,8 +8,9 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.Outages;
-import org.pdtoolkit.ctl.client.StoreLiveness;
+import org.pdtoolkit.ctl.model.Outages;
+import org.pdtoolkit.ctl.model.StoreLiveness;
+import org.pdtoolkit.ctl.text.Words;
 import org.pdtoolkit.schedule.outage.FaultTolerance;
 import org.pdtoolkit.schedule.outage.FaultTolerance.Level;
 
@@ -159,8 +160,8 @@ final class ToleranceChecks {
     }
 
     private boolean isOnAnyStore(String key) {
-        return stores.stores().keySet().stream()
-                .anyMatch(id -> !Outages.info(stores, id).label(key).isEmpty());
+        return stores.stores().values().stream()
+                .anyMatch(store -> !store.info().label(key).isEmpty());
     }
 
     private List<String> locationLabels() {

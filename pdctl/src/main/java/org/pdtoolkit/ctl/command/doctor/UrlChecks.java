@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.MemberStates;
-import org.pdtoolkit.ctl.client.PeerView;
+import org.pdtoolkit.ctl.model.MemberStates;
+import org.pdtoolkit.ctl.model.PeerView;
 
 /**
  * Checks that the URLs in the member list are those that the members are configured with. A wrong

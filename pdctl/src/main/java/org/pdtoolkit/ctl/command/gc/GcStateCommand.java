@@ -6,8 +6,8 @@ import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.TabularResponse;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.GcStates;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.model.GcStates;
 
 /** {@code gc-state}: shows the GC safe points and barriers of keyspaces. */
 public final class GcStateCommand {

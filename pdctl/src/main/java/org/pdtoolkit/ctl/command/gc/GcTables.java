@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import org.pdtoolkit.ctl.client.GcStates;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
-import org.pdtoolkit.ctl.client.Times;
+import org.pdtoolkit.ctl.model.GcStates;
 import org.pdtoolkit.ctl.render.Table;
+import org.pdtoolkit.ctl.text.Times;
 
 /** Shows safe points and barriers as times and ages, and marks those that block GC. */
 final class GcTables {

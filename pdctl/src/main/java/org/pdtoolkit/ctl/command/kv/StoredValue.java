@@ -11,7 +11,7 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.cli.Resources;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.Times;
+import org.pdtoolkit.ctl.text.Times;
 
 /**
  * A value decoded by the type that {@code kv-records.txt} gives its key.

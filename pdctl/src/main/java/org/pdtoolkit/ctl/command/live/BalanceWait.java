@@ -6,19 +6,18 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.ScaleOut;
-import org.pdtoolkit.ctl.cli.Sizes;
-import org.pdtoolkit.ctl.client.Explanation.Finding;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.client.SchedulingBlock;
-import org.pdtoolkit.ctl.client.SchedulingBlock.Work;
-import org.pdtoolkit.ctl.client.SchedulingPause;
-import org.pdtoolkit.ctl.client.ServerProgram;
-import org.pdtoolkit.ctl.client.StoreBalance;
-import org.pdtoolkit.ctl.client.StoreBalance.Share;
-import org.pdtoolkit.ctl.client.StoreLiveness;
-import org.pdtoolkit.ctl.client.TemporarySettings;
+import org.pdtoolkit.ctl.model.Explanation.Finding;
+import org.pdtoolkit.ctl.model.SchedulingBlock;
+import org.pdtoolkit.ctl.model.SchedulingBlock.Work;
+import org.pdtoolkit.ctl.model.SchedulingPause;
+import org.pdtoolkit.ctl.model.ServerProgram;
+import org.pdtoolkit.ctl.model.StoreBalance;
+import org.pdtoolkit.ctl.model.StoreBalance.Share;
+import org.pdtoolkit.ctl.model.StoreLiveness;
+import org.pdtoolkit.ctl.model.TemporarySettings;
 
 /**
  * {@code wait balanced}: waits until the balance schedulers have nothing left to do.
@@ -64,7 +63,7 @@ final class BalanceWait implements WaitCommand.Condition {
                         call ->
                                 WaitCommand.await(
                                         call, new BalanceWait(() -> System.nanoTime() / 1_000_000)),
-                        "pdctl wait balanced --limit 6h")
+                        "pdctl wait balanced --wait 6h")
                 .about(
                         "Prints the progress of the emptiest store and the time left. If a"
                                 + " setting, a pause or a silent store blocks balancing, prints"
@@ -168,8 +167,7 @@ final class BalanceWait implements WaitCommand.Condition {
             return "PD has not received a heartbeat from every store yet";
         }
         for (long id : stores.in(StoreLiveness.State.SILENT)) {
-            if (!Json.text(Json.field(stores.stores().get(id), "store"), "state_name")
-                    .equals("Offline")) {
+            if (!stores.get(id).isOffline()) {
                 return "store %s sends no heartbeats; next step: start it, or delete it"
                         .formatted(Long.toUnsignedString(id));
             }
@@ -289,10 +287,7 @@ final class BalanceWait implements WaitCommand.Condition {
             return "";
         }
         String id = Long.toUnsignedString(emptiest.store());
-        Object status = Json.field(stores.stores().get(emptiest.store()), "status");
-        double free =
-                Sizes.bytes(Json.text(status, "available"))
-                        / Sizes.bytes(Json.text(status, "capacity"));
+        double free = 1 - stores.get(emptiest.store()).usedShare();
         Finding cause;
         if (free < 1 - JsonNumbers.decimal(schedule, "low-space-ratio", 1)) {
             cause =

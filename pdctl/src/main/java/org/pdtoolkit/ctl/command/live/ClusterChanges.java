@@ -6,8 +6,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.pdtoolkit.ctl.cli.OperatorText;
-import org.pdtoolkit.ctl.client.ClusterState;
+import org.pdtoolkit.ctl.model.ClusterState;
+import org.pdtoolkit.ctl.model.OperatorText;
 
 /** Describes the differences between two cluster snapshots as events. */
 final class ClusterChanges {

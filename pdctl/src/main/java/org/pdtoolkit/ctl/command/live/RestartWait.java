@@ -9,9 +9,9 @@ import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.client.StoreMaintenance;
-import org.pdtoolkit.ctl.client.StoreReturn;
-import org.pdtoolkit.ctl.client.StoreStatus;
+import org.pdtoolkit.ctl.model.StoreMaintenance;
+import org.pdtoolkit.ctl.model.StoreReturn;
+import org.pdtoolkit.ctl.model.StoreStatus;
 
 /** {@code wait restart}: waits until a store has a new start time and has caught up. */
 final class RestartWait {

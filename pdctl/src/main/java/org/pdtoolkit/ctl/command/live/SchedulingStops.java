@@ -3,15 +3,15 @@ package org.pdtoolkit.ctl.command.live;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.cli.ShellCommands;
-import org.pdtoolkit.ctl.client.Explanation;
-import org.pdtoolkit.ctl.client.Explanation.Finding;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.client.SchedulingBlock;
-import org.pdtoolkit.ctl.client.SchedulingBlock.Work;
-import org.pdtoolkit.ctl.client.SchedulingPause;
-import org.pdtoolkit.ctl.client.StoreLiveness;
-import org.pdtoolkit.ctl.client.TemporarySettings;
+import org.pdtoolkit.ctl.model.Explanation;
+import org.pdtoolkit.ctl.model.Explanation.Finding;
+import org.pdtoolkit.ctl.model.SchedulingBlock;
+import org.pdtoolkit.ctl.model.SchedulingBlock.Work;
+import org.pdtoolkit.ctl.model.SchedulingPause;
+import org.pdtoolkit.ctl.model.StoreLiveness;
+import org.pdtoolkit.ctl.model.TemporarySettings;
 
 /** Finds the cluster-wide conditions that keep PD from repairing or balancing regions. */
 final class SchedulingStops {

@@ -10,14 +10,16 @@ import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.Explanation;
-import org.pdtoolkit.ctl.client.Explanation.Finding;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.client.RegionQuorum;
-import org.pdtoolkit.ctl.client.SchedulingBlock;
-import org.pdtoolkit.ctl.client.Times;
+import org.pdtoolkit.ctl.model.Explanation;
+import org.pdtoolkit.ctl.model.Explanation.Finding;
+import org.pdtoolkit.ctl.model.RegionQuorum;
+import org.pdtoolkit.ctl.model.SchedulingBlock;
+import org.pdtoolkit.ctl.model.StoreStatus;
+import org.pdtoolkit.ctl.text.Times;
+import org.pdtoolkit.ctl.text.Words;
 
 /** {@code wait idle} and {@code wait store}: wait for scheduling to finish. */
 final class SchedulingWaits {
@@ -38,7 +40,7 @@ final class SchedulingWaits {
                         "idle",
                         "Waits until no operator runs and no region needs repair.",
                         call -> WaitCommand.await(call, new SchedulingWaits()::whyNotIdle),
-                        "pdctl wait idle --limit 1h")
+                        "pdctl wait idle --wait 1h")
                 .about(
                         "A region needs repair if it has no quorum, or a peer that is"
                                 + " missing, down, surplus or on an Offline store. If PD cannot"
@@ -72,20 +74,21 @@ final class SchedulingWaits {
     }
 
     private String whyNotInState(PdClient client, String id, String wanted) {
-        Object store = Json.parse(client.get("get store " + id, API + "store/" + id).body());
-        String state = Json.text(Json.field(store, "store"), "state_name");
+        StoreStatus store = StoreStatus.read(client, id);
+        String state = store.state();
         if (state.equals(wanted)) {
             return "";
         }
         String head = "store " + id + " is " + state;
         return state.equals("Offline") && wanted.equals("Tombstone")
-                ? cached(head, () -> head + drain(client, id, Json.field(store, "status")))
+                ? cached(head, () -> head + drain(client, store))
                 : head;
     }
 
     /** Describes what is left on an Offline store, and why it does not move. */
-    private String drain(PdClient client, String id, Object status) {
-        long left = JsonNumbers.unsigned(status, "region_count");
+    private String drain(PdClient client, StoreStatus store) {
+        String id = store.idText();
+        long left = store.regionCount();
         boolean stalled = left == leftBefore;
         leftBefore = left;
         Explanation explanation = Explanation.read(client, "store", id);
@@ -96,7 +99,7 @@ final class SchedulingWaits {
             }
             List<Finding> causes = withoutExplain(client);
             return ": "
-                    + count(left, "region")
+                    + Words.count(left, "region")
                     + " left"
                     + (causes.isEmpty() ? timeLeft(client, id) : describe(causes));
         }
@@ -179,14 +182,10 @@ final class SchedulingWaits {
 
     /** Describes the first kind of repair that is due although no operator runs. */
     private String pendingRepair(PdClient client, RegionQuorum quorum, List<Finding> stops) {
-        for (Object item : quorum.stores().stores().values()) {
-            Object store = Json.field(item, "store");
-            Object status = Json.field(item, "status");
-            if (Json.text(store, "state_name").equals("Offline")
-                    && JsonNumbers.unsigned(status, "region_count") > 0) {
-                String id = Json.text(store, "id");
-                String head = "store " + id + " is Offline";
-                return cached(head, () -> head + drain(client, id, status));
+        for (StoreStatus store : quorum.stores().stores().values()) {
+            if (store.isOffline() && store.regionCount() > 0) {
+                String head = store.name() + " is Offline";
+                return cached(head, () -> head + drain(client, store));
             }
         }
         for (String kind : List.of("miss-peer", "down-peer", "extra-peer")) {
@@ -246,10 +245,7 @@ final class SchedulingWaits {
     /** Describes the regions without a quorum. */
     static String noQuorum(RegionQuorum quorum) {
         List<String> stores = quorum.failedStores().stream().map(Long::toUnsignedString).toList();
-        return have(quorum.lost())
-                + " no quorum: no heartbeat from "
-                + (stores.size() == 1 ? "store " : "stores ")
-                + String.join(", ", stores);
+        return have(quorum.lost()) + " no quorum: no heartbeat from " + Words.allStores(stores);
     }
 
     static String describe(List<Finding> causes) {
@@ -270,10 +266,6 @@ final class SchedulingWaits {
     }
 
     private static String have(long regions) {
-        return count(regions, "region") + (regions == 1 ? " has" : " have");
-    }
-
-    private static String count(long count, String noun) {
-        return count + " " + noun + (count == 1 ? "" : "s");
+        return Words.count(regions, "region") + (regions == 1 ? " has" : " have");
     }
 }

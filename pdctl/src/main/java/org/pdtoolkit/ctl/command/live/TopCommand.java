@@ -2,7 +2,6 @@ package org.pdtoolkit.ctl.command.live;
 
 import java.time.Duration;
 import org.pdtoolkit.ctl.cli.CommandNode;
-import org.pdtoolkit.ctl.cli.Durations;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -11,6 +10,7 @@ import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.render.Console;
 import org.pdtoolkit.ctl.render.FullScreen;
 import org.pdtoolkit.ctl.render.Keyboard;
+import org.pdtoolkit.ctl.text.Durations;
 
 /** {@code top}: a live dashboard of the cluster. */
 public final class TopCommand {

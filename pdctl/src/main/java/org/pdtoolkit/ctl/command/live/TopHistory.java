@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
-import org.pdtoolkit.ctl.client.ClusterState;
+import org.pdtoolkit.ctl.model.ClusterState;
 import org.pdtoolkit.ctl.render.Sparkline;
 
 /** The recent values of the charts of {@code top}. A failed poll leaves a gap. */

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import org.pdtoolkit.ctl.client.ClusterState.Store;
 import org.pdtoolkit.ctl.client.Connection;
+import org.pdtoolkit.ctl.model.ClusterState.Store;
 import org.pdtoolkit.ctl.render.Sections;
 
 /** The first view of {@code top}: the latest sample, and the order and selection of its stores. */

@@ -5,11 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.ToLongFunction;
-import org.pdtoolkit.ctl.cli.OperatorText;
 import org.pdtoolkit.ctl.cli.Settings;
-import org.pdtoolkit.ctl.cli.Sizes;
-import org.pdtoolkit.ctl.client.ClusterState;
 import org.pdtoolkit.ctl.command.live.TopHistory.Metric;
+import org.pdtoolkit.ctl.model.ClusterState;
+import org.pdtoolkit.ctl.model.OperatorText;
 import org.pdtoolkit.ctl.render.ColorScale;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.SafeText;
@@ -17,6 +16,7 @@ import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Sections;
 import org.pdtoolkit.ctl.render.Sparkline;
 import org.pdtoolkit.ctl.render.Table;
+import org.pdtoolkit.ctl.text.Sizes;
 
 /** Renders one screen of {@code top}. */
 record TopPage(Settings settings, TopSample sample, Screen screen, Colors paint) {

@@ -11,23 +11,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.pdtoolkit.ctl.client.Cancellation;
-import org.pdtoolkit.ctl.client.ClusterNames;
-import org.pdtoolkit.ctl.client.ClusterState;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
-import org.pdtoolkit.ctl.client.Explanation;
-import org.pdtoolkit.ctl.client.LeaderEvictions;
-import org.pdtoolkit.ctl.client.MemberStates;
-import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.client.RegionQuorum;
-import org.pdtoolkit.ctl.client.SchedulingBlock;
-import org.pdtoolkit.ctl.client.StoreLiveness;
-import org.pdtoolkit.ctl.client.TemporarySettings;
-import org.pdtoolkit.ctl.client.TsoMeter;
 import org.pdtoolkit.ctl.command.live.TopSample.Alert;
 import org.pdtoolkit.ctl.command.live.TopSample.MemberRow;
+import org.pdtoolkit.ctl.model.ClusterNames;
+import org.pdtoolkit.ctl.model.ClusterState;
+import org.pdtoolkit.ctl.model.Explanation;
+import org.pdtoolkit.ctl.model.LeaderEvictions;
+import org.pdtoolkit.ctl.model.MemberStates;
+import org.pdtoolkit.ctl.model.Members;
+import org.pdtoolkit.ctl.model.RegionQuorum;
+import org.pdtoolkit.ctl.model.SchedulingBlock;
+import org.pdtoolkit.ctl.model.StoreLiveness;
+import org.pdtoolkit.ctl.model.TemporarySettings;
+import org.pdtoolkit.ctl.model.TsoMeter;
+import org.pdtoolkit.ctl.text.Words;
 
 /**
  * Reads the samples of {@code top}. If the PD leader does not respond, asks each member instead.
@@ -146,8 +147,7 @@ final class TopPoller {
         }
         byCause.forEach(
                 (cause, stores) -> {
-                    String which =
-                            (stores.size() == 1 ? "store " : "stores ") + String.join(", ", stores);
+                    String which = Words.allStores(stores);
                     alerts.add(new Alert(false, which + ": leaders evicted by " + cause));
                 });
     }

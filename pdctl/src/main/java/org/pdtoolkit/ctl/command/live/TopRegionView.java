@@ -11,19 +11,20 @@ import org.pdtoolkit.ctl.cli.RegionText;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Explanation;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
-import org.pdtoolkit.ctl.client.TimeRange;
-import org.pdtoolkit.ctl.client.Times;
+import org.pdtoolkit.ctl.model.Explanation;
+import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Sections;
+import org.pdtoolkit.ctl.text.TimeRange;
+import org.pdtoolkit.ctl.text.Times;
 import org.pdtoolkit.ctl.timeline.Gap;
 import org.pdtoolkit.ctl.timeline.RegionHistory;
 import org.pdtoolkit.ctl.timeline.Timeline;
 import org.pdtoolkit.ctl.timeline.TimelineEvent;
 import org.pdtoolkit.ctl.timeline.TimelinePrinter;
+import org.pdtoolkit.schedule.region.Region;
 
 /**
  * The view of {@code top} for one region: its state, explanation and history. Each is read on its
@@ -57,12 +58,13 @@ final class TopRegionView implements TopView {
     }
 
     private static TopRegions.Row region(PdClient client, String id) {
-        Object json = Json.parse(client.get("get the region", "/pd/api/v1/region/id/" + id).body());
-        if (!Json.text(json, "id").equals(id)) {
+        List<Region> found =
+                RegionScan.list(client.get("get the region", "/pd/api/v1/region/id/" + id).body());
+        if (found.isEmpty() || found.get(0).id() == 0) {
             throw new CtlException(
                     ExitCode.NOT_FOUND, "PD does not know the region; it may have been merged", "");
         }
-        return TopRegions.Row.of(json);
+        return TopRegions.Row.of(found.get(0));
     }
 
     private static ExplanationView explanation(PdClient client, String id) {

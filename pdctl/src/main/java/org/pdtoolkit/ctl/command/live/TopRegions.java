@@ -1,14 +1,15 @@
 package org.pdtoolkit.ctl.command.live;
 
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.PriorityQueue;
 import org.pdtoolkit.ctl.cli.RegionText;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.keys.KeyLabel;
+import org.pdtoolkit.ctl.model.RegionScan;
+import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionFlow;
 
 /**
  * The first regions of a store in some order. The response is streamed, so that the order and the
@@ -29,7 +30,7 @@ record TopRegions(List<Row> rows, long total, long matching) {
 
         Comparator<Row> comparator() {
             return Comparator.comparingLong((Row row) -> -value(row))
-                    .thenComparing(row -> Json.text(row.region(), "start_key"));
+                    .thenComparing(row -> row.region().startKey());
         }
 
         private long value(Row row) {
@@ -42,40 +43,38 @@ record TopRegions(List<Row> rows, long total, long matching) {
         }
     }
 
-    /** A region, with its JSON. */
-    record Row(String id, long sizeMib, long writtenBytes, long readBytes, Object region) {
-        static Row of(Object region) {
+    /** A region in the list. */
+    record Row(String id, long sizeMib, long writtenBytes, long readBytes, Region region) {
+        static Row of(Region region) {
+            RegionFlow flow = region.flow();
             return new Row(
-                    Json.text(region, "id"),
-                    JsonNumbers.unsigned(region, "approximate_size"),
-                    JsonNumbers.unsigned(region, "written_bytes"),
-                    JsonNumbers.unsigned(region, "read_bytes"),
+                    Long.toUnsignedString(region.id()),
+                    flow.sizeMib(),
+                    flow.writtenBytes(),
+                    flow.readBytes(),
                     region);
         }
 
         String start() {
-            String key = Json.text(region, "start_key");
-            return key.isEmpty() ? "(start)" : KeyLabel.of(key);
+            return RegionText.start(region);
         }
 
         String end() {
-            String key = Json.text(region, "end_key");
-            return key.isEmpty() ? "(end)" : KeyLabel.of(key);
+            return RegionText.end(region);
         }
 
         /** Returns the role of the store's peer. PD knows no leader before the first heartbeat. */
         String role(String store) {
-            String leader = Json.text(Json.field(region, "leader"), "store_id");
-            for (Object peer : Json.list(region, "peers")) {
-                String role = Json.text(peer, "role_name").toLowerCase(Locale.ROOT);
-                if (Json.text(peer, "store_id").equals(store) && role.equals("learner")) {
-                    return role;
-                }
+            Peer peer = region.peerOn(Long.parseUnsignedLong(store));
+            if (peer != null && peer.isLearner()) {
+                return "learner";
             }
-            if (leader.isEmpty() || leader.equals("0")) {
+            if (region.leader() == null) {
                 return "unknown";
             }
-            return leader.equals(store) ? "leader" : "follower";
+            return Long.toUnsignedString(region.leader().storeId()).equals(store)
+                    ? "leader"
+                    : "follower";
         }
 
         boolean matches(TopFilter filter, String store) {
@@ -97,18 +96,17 @@ record TopRegions(List<Row> rows, long total, long matching) {
                 body -> {
                     // The client starts again on another member if a response breaks off.
                     first.clear();
-                    counts[1] = 0;
-                    counts[0] =
-                            Json.forEachItem(
-                                    body,
-                                    "regions",
-                                    region -> {
-                                        Row row = Row.of(region);
-                                        if (row.matches(filter, store)) {
-                                            counts[1]++;
-                                            keep(first, row);
-                                        }
-                                    });
+                    Arrays.fill(counts, 0);
+                    RegionScan.parse(
+                            body,
+                            (region, count) -> {
+                                counts[0]++;
+                                Row row = Row.of(region);
+                                if (row.matches(filter, store)) {
+                                    counts[1]++;
+                                    keep(first, row);
+                                }
+                            });
                 });
         return new TopRegions(first.stream().sorted(comparator).toList(), counts[0], counts[1]);
     }

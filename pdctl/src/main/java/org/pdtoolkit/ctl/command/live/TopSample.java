@@ -3,8 +3,8 @@ package org.pdtoolkit.ctl.command.live;
 import java.time.LocalTime;
 import java.util.List;
 import java.util.Set;
-import org.pdtoolkit.ctl.client.ClusterState;
 import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.model.ClusterState;
 
 /**
  * The result of one poll of {@code top}. Only the fault tolerance may come from an earlier poll.

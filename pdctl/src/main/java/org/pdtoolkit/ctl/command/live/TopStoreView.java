@@ -5,13 +5,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.pdtoolkit.ctl.cli.RegionText;
-import org.pdtoolkit.ctl.cli.Sizes;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.command.live.TopRegions.Order;
 import org.pdtoolkit.ctl.command.live.TopRegions.Row;
 import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.render.Sections;
+import org.pdtoolkit.ctl.text.Sizes;
 
 /** The view of {@code top} that lists the regions of a store. */
 final class TopStoreView implements TopView {

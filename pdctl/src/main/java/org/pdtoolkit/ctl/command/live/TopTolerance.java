@@ -3,10 +3,10 @@ package org.pdtoolkit.ctl.command.live;
 import java.time.Duration;
 import java.util.List;
 import org.pdtoolkit.ctl.client.Cancellation;
-import org.pdtoolkit.ctl.client.ClusterState;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.Outages;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.model.ClusterState;
+import org.pdtoolkit.ctl.model.Outages;
 import org.pdtoolkit.schedule.outage.FaultTolerance;
 
 /**

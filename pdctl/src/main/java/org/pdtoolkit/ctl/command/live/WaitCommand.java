@@ -10,11 +10,11 @@ import org.pdtoolkit.ctl.cli.Poller;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.client.PeerView;
 import org.pdtoolkit.ctl.client.Reason;
+import org.pdtoolkit.ctl.model.MemberHealth;
+import org.pdtoolkit.ctl.model.Members;
+import org.pdtoolkit.ctl.model.PeerView;
 
 /** {@code wait}: blocks a script until the cluster reaches a given state. */
 public final class WaitCommand {
@@ -60,7 +60,7 @@ public final class WaitCommand {
                 .with(SchedulingWaits.storeNode());
     }
 
-    /** Returns a subcommand that has the {@code --limit} option. */
+    /** Returns a subcommand that has the {@code --wait} option. */
     static CommandNode limited(String name, String summary, Action action, String example) {
         return Poller.withLimit(
                         CommandNode.command(name, summary, action),
@@ -80,7 +80,7 @@ public final class WaitCommand {
     }
 
     private static String whyNotReady(PdClient client, int expected, boolean caughtUp) {
-        Members members = Members.parse(client.get("get the members", Members.PATH).body());
+        Members members = Members.read(client);
         if (members.leader().isEmpty()) {
             return "there is no leader";
         }
@@ -92,17 +92,13 @@ public final class WaitCommand {
                 return peer.describeJoin();
             }
         }
-        String health = client.get("get the member health", "/pd/api/v1/health").body();
-        if (Json.parse(health) instanceof List<?> all) {
-            for (Object member : all) {
-                if (!Json.text(member, "health").equals("true")) {
-                    String name = Json.text(member, "name");
-                    return name.isEmpty()
-                            ? "a member was added but has not started; start it, or remove it:"
-                                    + " pdctl member delete id "
-                                    + Json.text(member, "member_id")
-                            : name + " is not healthy";
-                }
+        for (MemberHealth member : MemberHealth.read(client)) {
+            if (!member.healthy()) {
+                return member.name().isEmpty()
+                        ? "a member was added but has not started; start it, or remove it:"
+                                + " pdctl member delete id "
+                                + member.id()
+                        : member.name() + " is not healthy";
             }
         }
         if (caughtUp) {

@@ -3,12 +3,12 @@ package org.pdtoolkit.ctl.command.live;
 import java.time.Duration;
 import java.util.List;
 import org.pdtoolkit.ctl.cli.CommandNode;
-import org.pdtoolkit.ctl.cli.Durations;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.render.Console;
 import org.pdtoolkit.ctl.render.Differences;
+import org.pdtoolkit.ctl.text.Durations;
 
 /** {@code watch INTERVAL COMMAND...}: repeats a command until Ctrl-C. */
 public final class WatchCommand {

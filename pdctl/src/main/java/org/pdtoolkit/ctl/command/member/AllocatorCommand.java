@@ -9,15 +9,16 @@ import java.util.Map;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
-import org.pdtoolkit.ctl.cli.Durations;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Poller;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.units.GoDuration;
 
 /** {@code tso allocators}: shows and transfers the local TSO allocator of each datacentre. */
 final class AllocatorCommand {
@@ -64,8 +65,7 @@ final class AllocatorCommand {
     private static void transfer(Invocation call) {
         String datacentre = call.argument(0);
         String name = call.argument(1);
-        String text = call.option("--wait");
-        long wait = (text == null ? DEFAULT_WAIT : Durations.parse("--wait", text)).toNanos();
+        Duration wait = Poller.limit(call, DEFAULT_WAIT);
         PdClient client = call.client();
         Object before = members(client);
         if (!leaders(before).containsKey(datacentre)) {
@@ -100,16 +100,17 @@ final class AllocatorCommand {
     /**
      * Polls until the transfer is complete, because PD responds before it performs the transfer.
      */
-    private static void await(PdClient client, String datacentre, String name, long waitNanos) {
-        long end = System.nanoTime() + waitNanos;
-        String seen;
-        do {
-            seen = Json.text(leaders(members(client)).get(datacentre), "name");
-            if (seen.equals(name)) {
-                return;
-            }
-            client.pause(POLL_MILLIS);
-        } while (System.nanoTime() - end < 0);
+    private static void await(PdClient client, String datacentre, String name, Duration wait) {
+        String seen =
+                Poller.until(
+                        client,
+                        wait,
+                        POLL_MILLIS,
+                        () -> Json.text(leaders(members(client)).get(datacentre), "name"),
+                        name::equals);
+        if (seen.equals(name)) {
+            return;
+        }
         throw new CtlException(
                 ExitCode.UNKNOWN_OUTCOME,
                 "PD accepted the request, but "
@@ -117,7 +118,7 @@ final class AllocatorCommand {
                         + " did not become the allocator of "
                         + datacentre
                         + " within "
-                        + Durations.format(waitNanos)
+                        + GoDuration.formatNanos(wait.toNanos())
                         + ": "
                         + (seen.isEmpty() ? "there is no allocator" : seen + " is the allocator"),
                 "the transfer may still complete; check with 'pdctl tso allocators'");
@@ -169,9 +170,9 @@ final class AllocatorCommand {
 
         private List<String> membersIn(String datacentre) {
             List<String> names = new ArrayList<>();
-            for (Object member : Json.list(members, "members")) {
-                if (Json.text(member, "dc_location").equals(datacentre)) {
-                    names.add(Json.text(member, "name"));
+            for (Members.Member member : Members.of(members).members()) {
+                if (member.dcLocation().equals(datacentre)) {
+                    names.add(member.name());
                 }
             }
             Collections.sort(names);

@@ -10,6 +10,7 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Response;
+import org.pdtoolkit.ctl.model.MemberHealth;
 import org.pdtoolkit.ctl.render.Table;
 
 /** {@code health}: shows which members are healthy and whether they form a majority. */
@@ -29,7 +30,7 @@ public final class HealthCommand {
     }
 
     private static void run(Invocation call) {
-        Response answer = call.client().get("get the member health", "/pd/api/v1/health");
+        Response answer = call.client().get("get the member health", MemberHealth.PATH);
         call.show(new TabularResponse(answer.body().strip() + "\n", HealthCommand::columns));
         // Avoid loading the JSON parser in the common case that all members are healthy.
         if (answer.body().contains("false")) {
@@ -38,13 +39,9 @@ public final class HealthCommand {
     }
 
     private static void failIfUnhealthy(Object tree, boolean strict) {
-        List<?> members = tree instanceof List<?> list ? list : List.of();
-        List<String> ill = new ArrayList<>();
-        for (Object member : members) {
-            if (!isHealthy(member)) {
-                ill.add(Json.text(member, "name"));
-            }
-        }
+        List<MemberHealth> members = MemberHealth.list(tree);
+        List<String> ill =
+                members.stream().filter(one -> !one.healthy()).map(MemberHealth::name).toList();
         boolean majority = 2 * ill.size() < members.size();
         if (ill.isEmpty() || majority && !strict) {
             return;
@@ -60,22 +57,16 @@ public final class HealthCommand {
                         : "start these members; if they are lost for good, run 'pdctl recover'");
     }
 
-    private static boolean isHealthy(Object member) {
-        return "true".equals(Json.text(member, "health"));
-    }
-
     private static Table columns(Object tree) {
         List<List<String>> rows = new ArrayList<>();
-        if (tree instanceof List<?> list) {
-            List<Object> members = new ArrayList<>(list);
-            members.sort(Comparator.comparing(member -> Json.text(member, "name")));
-            for (Object member : members) {
-                rows.add(
-                        List.of(
-                                Json.text(member, "name"),
-                                isHealthy(member) ? "healthy" : "UNHEALTHY",
-                                MemberView.urls(Json.list(member, "client_urls"))));
-            }
+        List<MemberHealth> members = new ArrayList<>(MemberHealth.list(tree));
+        members.sort(Comparator.comparing(MemberHealth::name));
+        for (MemberHealth member : members) {
+            rows.add(
+                    List.of(
+                            member.name(),
+                            member.healthy() ? "healthy" : "UNHEALTHY",
+                            MemberView.urls(member.clientUrls())));
         }
         return new Table(List.of("NAME", "HEALTH", "CLIENT URLS"), rows);
     }

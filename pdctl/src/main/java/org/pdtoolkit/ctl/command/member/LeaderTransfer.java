@@ -9,12 +9,13 @@ import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.ClosestMatch;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
-import org.pdtoolkit.ctl.cli.Durations;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Poller;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.model.Members;
+import org.pdtoolkit.units.GoDuration;
 
 /**
  * {@code member leader transfer} and {@code resign}. PD responds before the leader changes, so
@@ -109,11 +110,11 @@ final class LeaderTransfer {
             }
             return 0;
         }
-        return (text == null ? DEFAULT_WAIT : Durations.parse("--wait", text)).toNanos();
+        return Poller.limit(call, DEFAULT_WAIT).toNanos();
     }
 
     private static Members members(PdClient client) {
-        return Members.parse(client.get("get the members", Members.PATH).body());
+        return Members.read(client);
     }
 
     /**
@@ -152,7 +153,7 @@ final class LeaderTransfer {
                 "PD accepted the request, but "
                         + action
                         + " did not complete within "
-                        + Durations.format(waitNanos)
+                        + GoDuration.formatNanos(waitNanos)
                         + ": "
                         + state,
                 "the leader change may still complete; check with 'pdctl member', or raise --wait");

@@ -15,9 +15,9 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Request;
+import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.render.Table;
 
 /** {@code log}: shows or sets the log level of a member. */
@@ -103,8 +103,7 @@ public final class LogCommand {
         PdClient client = call.client();
         Map<String, Object> levels = new TreeMap<>();
         CtlException failure = null;
-        for (Members.Member member :
-                Members.parse(client.get("get the members", Members.PATH).body()).members()) {
+        for (Members.Member member : Members.read(client).members()) {
             if (member.name().isEmpty()) {
                 continue;
             }

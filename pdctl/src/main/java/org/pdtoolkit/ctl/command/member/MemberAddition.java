@@ -16,10 +16,10 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.client.PeerView;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.client.Reason;
-import org.pdtoolkit.ctl.client.ServerProgram;
+import org.pdtoolkit.ctl.model.PeerView;
+import org.pdtoolkit.ctl.model.ServerProgram;
 
 /** {@code member add}: adds a member to the Raft group and prints how to start it. */
 final class MemberAddition {

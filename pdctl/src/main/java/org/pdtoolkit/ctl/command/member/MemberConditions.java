@@ -5,8 +5,8 @@ import java.util.function.Supplier;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.model.Members;
 
 /**
  * What PD's member list leaves out: which members are learners, and which are unhealthy. Either

@@ -2,7 +2,7 @@ package org.pdtoolkit.ctl.command.member;
 
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.client.Members;
+import org.pdtoolkit.ctl.model.Members;
 
 /** {@code __members}: prints the member names, one per line, for the completion scripts. */
 public final class MemberNamesCommand {
@@ -16,7 +16,7 @@ public final class MemberNamesCommand {
     }
 
     private static void run(Invocation call) {
-        Members members = Members.parse(call.client().get("get the members", Members.PATH).body());
+        Members members = Members.read(call.client());
         StringBuilder text = new StringBuilder();
         for (String name : members.names()) {
             text.append(name).append('\n');

@@ -11,10 +11,10 @@ import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.MemberStates;
-import org.pdtoolkit.ctl.client.MemberStates.Member;
-import org.pdtoolkit.ctl.client.MemberStates.Role;
-import org.pdtoolkit.ctl.client.Members;
+import org.pdtoolkit.ctl.model.MemberStates;
+import org.pdtoolkit.ctl.model.MemberStates.Member;
+import org.pdtoolkit.ctl.model.MemberStates.Role;
+import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
@@ -61,7 +61,10 @@ final class MemberOkToStop implements View {
             if (states.members().stream().noneMatch(member -> member.label().equals(name))) {
                 List<Members.Member> known =
                         states.members().stream()
-                                .map(m -> new Members.Member(m.name(), m.id(), List.of(), 0, ""))
+                                .map(
+                                        m ->
+                                                new Members.Member(
+                                                        m.name(), m.id(), List.of(), 0, "", "", ""))
                                 .toList();
                 throw LeaderTransfer.unknownMember(name, new Members("", known, "", ""));
             }

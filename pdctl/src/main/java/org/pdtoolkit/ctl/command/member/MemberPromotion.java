@@ -1,13 +1,15 @@
 package org.pdtoolkit.ctl.command.member;
 
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
-import org.pdtoolkit.ctl.cli.Durations;
 import org.pdtoolkit.ctl.cli.GrpcDryRun;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Poller;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.GrpcCall;
@@ -17,7 +19,7 @@ import org.pdtoolkit.ctl.client.Reason;
 
 /** {@code member promote}: makes a learner a voter, once it has started and caught up. */
 final class MemberPromotion {
-    private static final String WAIT = "--wait";
+
     private static final String METHOD = Membership.SERVICE + "MemberPromote";
     private static final Duration DEFAULT_WAIT = Duration.ofMinutes(2);
     private static final long POLL_MILLIS = 500;
@@ -28,31 +30,31 @@ final class MemberPromotion {
         return CommandNode.command(
                         "promote", "Makes a learner a voting member.", MemberPromotion::run)
                 .argument("NAME", "the learner's name", CompletionSource.MEMBERS)
-                .option(WAIT, "DURATION", "how long to wait for it to catch up, default 2m")
+                .option(Poller.WAIT, "DURATION", "how long to wait for it to catch up, default 2m")
                 .example("pdctl member promote pd4");
     }
 
     private static void run(Invocation call) {
         String name = call.argument(0);
-        String wait = call.option(WAIT);
-        long end =
-                System.nanoTime()
-                        + (wait == null ? DEFAULT_WAIT : Durations.parse(WAIT, wait)).toNanos();
-        String reported = "";
-        for (String obstacle = promote(call, name);
-                !obstacle.isEmpty();
-                obstacle = promote(call, name)) {
-            if (call.isDryRun() || System.nanoTime() - end > 0) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
-                        "cannot promote " + name + ": " + obstacle,
-                        "check that the learner is running and read its log, or raise " + WAIT);
-            }
-            if (!obstacle.equals(reported)) {
-                call.note(obstacle + "; waiting");
-                reported = obstacle;
-            }
-            call.client().pause(POLL_MILLIS);
+        Set<String> reported = new HashSet<>();
+        String obstacle =
+                Poller.until(
+                        call.client(),
+                        Poller.limit(call, DEFAULT_WAIT),
+                        POLL_MILLIS,
+                        () -> promote(call, name),
+                        why -> {
+                            boolean over = why.isEmpty() || call.isDryRun();
+                            if (!over && reported.add(why)) {
+                                call.note(why + "; waiting");
+                            }
+                            return over;
+                        });
+        if (!obstacle.isEmpty()) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "cannot promote " + name + ": " + obstacle,
+                    "check that the learner is running and read its log, or raise --wait");
         }
         call.success(Map.of("name", name));
     }

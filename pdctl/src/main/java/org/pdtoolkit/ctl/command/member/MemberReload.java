@@ -16,12 +16,12 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.Members;
-import org.pdtoolkit.ctl.client.Members.Member;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Request;
+import org.pdtoolkit.ctl.model.Members;
+import org.pdtoolkit.ctl.model.Members.Member;
 import org.pdtoolkit.ctl.render.Table;
 
 /** {@code member reload}: makes members reread their configuration files and certificates. */

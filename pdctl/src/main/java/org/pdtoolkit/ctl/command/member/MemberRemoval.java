@@ -9,7 +9,7 @@ import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Members;
+import org.pdtoolkit.ctl.model.Members;
 
 /**
  * {@code member delete}: permanently removes a member. On a terminal, the user must confirm by
@@ -97,7 +97,7 @@ final class MemberRemoval {
     }
 
     private static Members members(Invocation call) {
-        return Members.parse(call.client().get("get the members", Members.PATH).body());
+        return Members.read(call.client());
     }
 
     private static CtlException unknownId(String typed) {

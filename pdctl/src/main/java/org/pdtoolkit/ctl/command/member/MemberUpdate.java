@@ -22,10 +22,10 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.client.PeerView;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.command.member.Membership.Member;
 import org.pdtoolkit.ctl.command.member.RunningMembers.Running;
+import org.pdtoolkit.ctl.model.PeerView;
 
 /**
  * {@code member update}: stores new peer URLs for members. Members that already run at their new

@@ -2,18 +2,18 @@ package org.pdtoolkit.ctl.command.member;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.GrpcCall;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.client.PeerView;
 import org.pdtoolkit.ctl.client.ProtoMessage;
+import org.pdtoolkit.ctl.model.MemberHealth;
+import org.pdtoolkit.ctl.model.PeerView;
 
 /**
  * The Raft membership, which unlike PD's member list distinguishes learners from voters. Also
@@ -91,16 +91,10 @@ record Membership(List<Member> members) {
 
     /** Returns the ids of the members that PD reports as not responding. */
     static Set<String> unhealthyIds(PdClient client) {
-        Set<String> ids = new HashSet<>();
-        if (Json.parse(client.get("get the member health", "/pd/api/v1/health").body())
-                instanceof List<?> all) {
-            for (Object member : all) {
-                if (!Json.text(member, "health").equals("true")) {
-                    ids.add(Json.text(member, "member_id"));
-                }
-            }
-        }
-        return ids;
+        return MemberHealth.read(client).stream()
+                .filter(member -> !member.healthy())
+                .map(MemberHealth::id)
+                .collect(Collectors.toSet());
     }
 
     Optional<Member> find(Predicate<Member> test) {

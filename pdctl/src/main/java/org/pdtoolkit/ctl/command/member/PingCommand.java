@@ -3,12 +3,12 @@ package org.pdtoolkit.ctl.command.member;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.pdtoolkit.ctl.cli.CommandNode;
-import org.pdtoolkit.ctl.cli.Durations;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Response;
 import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.units.GoDuration;
 
 /** {@code ping}: measures the response time of a member. */
 public final class PingCommand {
@@ -65,7 +65,7 @@ public final class PingCommand {
     private record PingView(String endpoint, long nanos) implements View {
         @Override
         public String raw() {
-            return "time: " + Durations.format(nanos) + "\n";
+            return "time: " + GoDuration.formatNanos(nanos) + "\n";
         }
 
         @Override

@@ -13,10 +13,10 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.MemberIdentity;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.client.PeerView;
+import org.pdtoolkit.ctl.model.MemberIdentity;
+import org.pdtoolkit.ctl.model.PeerView;
 
 /**
  * The processes that respond at the given addresses and at the stored client URLs. They belong to

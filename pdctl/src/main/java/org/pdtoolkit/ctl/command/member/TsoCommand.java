@@ -16,8 +16,8 @@ import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.LeaderRpc;
 import org.pdtoolkit.ctl.client.ProtoMessage;
+import org.pdtoolkit.ctl.model.LeaderRpc;
 import org.pdtoolkit.ctl.render.View;
 
 /**

@@ -7,10 +7,11 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.pdtoolkit.ctl.cli.ApiCommands;
-import org.pdtoolkit.ctl.client.ClusterConfig;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.LeaderRpc;
 import org.pdtoolkit.ctl.client.ProtoMessage;
+import org.pdtoolkit.ctl.model.ClusterConfig;
+import org.pdtoolkit.ctl.model.LeaderRpc;
+import org.pdtoolkit.ctl.model.StoreStatus;
 
 /**
  * Reads the state that a move must preserve, as a JSON object. Each section maps the names of its
@@ -107,11 +108,10 @@ final class ClusterRecord {
 
     private static Map<String, Object> stores(LiveCluster cluster) {
         Map<String, Object> stores = new TreeMap<>();
-        for (Object item : Json.list(cluster.find(API + "stores"), "stores")) {
-            Object meta = Json.field(item, "store");
-            String id = Json.text(meta, "id");
-            Map<String, Object> store = pick(meta, "address", "labels", "state", "version");
-            store.putAll(pick(Json.field(item, "status"), "leader_weight", "region_weight"));
+        for (StoreStatus item : StoreStatus.list(cluster.find(API + "stores"))) {
+            String id = item.idText();
+            Map<String, Object> store = pick(item.meta(), "address", "labels", "state", "version");
+            store.putAll(pick(item.status(), "leader_weight", "region_weight"));
             store.put("limit", Json.field(cluster.find(API + "stores/limit"), id));
             stores.put(id, store);
         }

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.pdtoolkit.ctl.text.Words;
 
 /** Key ranges in key order that neither overlap nor touch. Keys are in upper-case hex. */
 final class KeyRanges {
@@ -118,8 +119,8 @@ final class KeyRanges {
     /** Counts the ranges and names the first few. */
     @Override
     public String toString() {
-        return ranges.size()
-                + (ranges.size() == 1 ? " key range: " : " key ranges: ")
+        return Words.count(ranges.size(), "key range")
+                + ": "
                 + ranges.stream()
                         .limit(SHOWN_MAX)
                         .map(Range::toString)

@@ -1,21 +1,22 @@
 package org.pdtoolkit.ctl.command.migrate;
 
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.cli.CommandNode;
-import org.pdtoolkit.ctl.cli.Durations;
 import org.pdtoolkit.ctl.cli.GrpcDryRun;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.JsonFile;
-import org.pdtoolkit.ctl.cli.Sizes;
+import org.pdtoolkit.ctl.cli.Poller;
 import org.pdtoolkit.ctl.cli.Summary;
 import org.pdtoolkit.ctl.cli.UserFiles;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.MemberStates;
+import org.pdtoolkit.ctl.model.MemberStates;
+import org.pdtoolkit.ctl.text.Sizes;
 
 /** {@code migrate}: checks, plans and verifies a move between pd-server and pd-node. */
 public final class MigrateCommand {
@@ -99,8 +100,7 @@ public final class MigrateCommand {
     }
 
     private static long waitNanos(Invocation call) {
-        String wait = call.option("--wait");
-        return wait == null ? 0 : Durations.parse("--wait", wait).toNanos();
+        return Poller.limit(call, Duration.ZERO).toNanos();
     }
 
     private static CommandNode checkNode() {
@@ -168,7 +168,7 @@ public final class MigrateCommand {
 
     private static void verify(Invocation call) {
         String wait = call.option("--wait");
-        long waitNanos = waitNanos(call);
+        Duration limit = Poller.limit(call, Duration.ZERO);
         String file = UserFiles.expandHome(call, call.argument(0));
         Object before = Json.parse(JsonFile.read(file).text());
         if (!ClusterRecord.isRecord(before)) {
@@ -177,17 +177,18 @@ public final class MigrateCommand {
                     "before the move, run: pdctl migrate record before.json");
         }
         GrpcDryRun.stopBefore(call, "allocate an id", "pdpb.PD/AllocID", null);
-        long start = System.nanoTime();
         CheckReport report = compare(call, before);
-        if (report.count(CheckReport.Verdict.FAILED) > 0 && waitNanos > 0) {
+        if (report.count(CheckReport.Verdict.FAILED) > 0 && wait != null) {
             call.note(
                     "there are differences; a new leader may still be loading, so waiting up to "
                             + wait);
-        }
-        while (report.count(CheckReport.Verdict.FAILED) > 0
-                && System.nanoTime() - start < waitNanos) {
-            call.client().pause(POLL_MILLIS);
-            report = compare(call, before);
+            report =
+                    Poller.until(
+                            call.client(),
+                            limit,
+                            POLL_MILLIS,
+                            () -> compare(call, before),
+                            last -> last.count(CheckReport.Verdict.FAILED) == 0);
         }
         call.show(report);
         long failed = report.count(CheckReport.Verdict.FAILED);

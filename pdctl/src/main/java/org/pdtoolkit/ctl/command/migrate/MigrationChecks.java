@@ -9,16 +9,18 @@ import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Resources;
 import org.pdtoolkit.ctl.cli.ShellCommands;
-import org.pdtoolkit.ctl.cli.Sizes;
 import org.pdtoolkit.ctl.client.Cancellation;
-import org.pdtoolkit.ctl.client.ClusterConfig;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
-import org.pdtoolkit.ctl.client.MemberStates;
 import org.pdtoolkit.ctl.client.ProtoMessage;
-import org.pdtoolkit.ctl.client.StoreMaintenance;
-import org.pdtoolkit.ctl.client.TemporarySettings;
+import org.pdtoolkit.ctl.model.ClusterConfig;
+import org.pdtoolkit.ctl.model.MemberStates;
+import org.pdtoolkit.ctl.model.Members;
+import org.pdtoolkit.ctl.model.StoreMaintenance;
+import org.pdtoolkit.ctl.model.StoreStatus;
+import org.pdtoolkit.ctl.model.TemporarySettings;
+import org.pdtoolkit.ctl.text.Sizes;
 
 /** The checks of {@code migrate check}. A failed check blocks the move; a warning names a loss. */
 final class MigrationChecks {
@@ -172,10 +174,9 @@ final class MigrationChecks {
                     "finish the work on the store, and end its maintenance",
                     shell.pdctl("store maintenance end", id));
         }
-        for (Object item : Json.list(cluster.find(API + "stores"), "stores")) {
-            Object store = Json.field(item, "store");
-            if (Json.text(store, "state_name").equals("Offline")) {
-                String id = Json.text(store, "id");
+        for (StoreStatus store : StoreStatus.list(cluster.find(API + "stores"))) {
+            if (store.isOffline()) {
+                String id = store.idText();
                 report.failed(
                         "stores",
                         "store " + id + " is being removed",
@@ -229,8 +230,8 @@ final class MigrationChecks {
 
     /** Recognizes TiUP's layout, in which each member has its own directory with a bin in it. */
     private boolean isTiup() {
-        return Json.list(cluster.get(API + "members"), "members").stream()
-                .map(member -> Json.text(member, "deploy_path"))
+        return Members.of(cluster.get(Members.PATH)).members().stream()
+                .map(Members.Member::deployPath)
                 .anyMatch(path -> path.matches("/.+/bin") && !path.matches("/usr(/local)?/bin"));
     }
 

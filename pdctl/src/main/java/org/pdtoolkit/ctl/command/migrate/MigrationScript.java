@@ -20,7 +20,8 @@ import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.MemberStates;
+import org.pdtoolkit.ctl.model.MemberStates;
+import org.pdtoolkit.ctl.model.Members;
 
 /** {@code migrate plan}: inserts the description of a cluster into {@code migrate.bash}. */
 final class MigrationScript {
@@ -174,9 +175,9 @@ final class MigrationScript {
     }
 
     private String binDirectory(MemberStates.Member member) {
-        return Json.list(cluster.get("/pd/api/v1/members"), "members").stream()
-                .filter(item -> Json.text(item, "name").equals(member.name()))
-                .map(item -> Json.text(item, "deploy_path"))
+        return Members.of(cluster.get(Members.PATH)).members().stream()
+                .filter(item -> item.name().equals(member.name()))
+                .map(Members.Member::deployPath)
                 .filter(path -> path.matches("/.*/bin"))
                 .findFirst()
                 .orElseThrow(

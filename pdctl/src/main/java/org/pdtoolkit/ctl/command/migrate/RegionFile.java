@@ -18,8 +18,12 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.ProtoMessage;
+import org.pdtoolkit.ctl.model.RegionScan;
+import org.pdtoolkit.schedule.region.Epoch;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.Region;
 
 /**
  * A cluster's regions and their leaders, as the heartbeats that give them to its successor.
@@ -62,10 +66,10 @@ final class RegionFile {
             String reached = cluster.find("/pd/api/v1/stores") == null ? KeyRanges.END : "";
             while (!reached.equals(KeyRanges.END) && !reached.equals(from)) {
                 from = reached;
-                for (Object region : page(cluster, from)) {
-                    String start = Json.text(region, "start_key");
-                    String end = KeyRanges.endKey(Json.text(region, "end_key"));
-                    if (JsonNumbers.unsigned(Json.field(region, "leader"), "id") != 0) {
+                for (Region region : page(cluster, from)) {
+                    String start = RegionScan.hex(region.startKey());
+                    String end = KeyRanges.endKey(RegionScan.hex(region.endKey()));
+                    if (region.leader() != null) {
                         routed.add(KeyRanges.max(start, reached), end);
                         if (!isRecreated(region)) {
                             write(out, heartbeat(region).with(1, header).bytes());
@@ -85,60 +89,52 @@ final class RegionFile {
     }
 
     /** Reads over HTTP, because ScanRegions lacks the sizes, which pd-server schedules by. */
-    private static List<?> page(LiveCluster cluster, String from) {
+    private static List<Region> page(LiveCluster cluster, String from) {
         String key = HexFormat.of().withPrefix("%").formatHex(KeyRanges.bytes(from));
         String path = "/pd/api/v1/regions/key?limit=" + PAGE_REGIONS + "&key=" + key;
-        return Json.list(
-                Json.parse(cluster.client().get("list the regions", path).body()), "regions");
+        return RegionScan.list(cluster.client().get("list the regions", path).body());
     }
 
     /**
      * PD lets a region from unsafe recovery replace newer ones, so only its store may report it.
      */
-    private static boolean isRecreated(Object region) {
-        Object epoch = Json.field(region, "epoch");
-        return JsonNumbers.unsigned(epoch, "version") == 1
-                && JsonNumbers.unsigned(epoch, "conf_ver") == 1
-                && !(Json.text(region, "start_key") + Json.text(region, "end_key")).isEmpty();
+    private static boolean isRecreated(Region region) {
+        return region.epoch().equals(new Epoch(1, 1)) && !region.span().equals(KeySpan.ALL);
     }
 
-    private static ProtoMessage heartbeat(Object region) {
-        Object epoch = Json.field(region, "epoch");
+    private static ProtoMessage heartbeat(Region region) {
         ProtoMessage meta =
                 new ProtoMessage()
-                        .with(1, JsonNumbers.unsigned(region, "id"))
-                        .with(2, KeyRanges.bytes(Json.text(region, "start_key")))
-                        .with(3, KeyRanges.bytes(Json.text(region, "end_key")))
+                        .with(1, region.id())
+                        .with(2, region.startKey().toArray())
+                        .with(3, region.endKey().toArray())
                         .with(
                                 4,
                                 new ProtoMessage()
-                                        .with(1, JsonNumbers.unsigned(epoch, "conf_ver"))
-                                        .with(2, JsonNumbers.unsigned(epoch, "version")));
-        Json.list(region, "peers").forEach(peer -> meta.with(5, peer(peer)));
+                                        .with(1, region.epoch().confVer())
+                                        .with(2, region.epoch().version()));
+        region.peers().forEach(peer -> meta.with(5, peer(peer)));
         ProtoMessage heartbeat =
                 new ProtoMessage()
                         .with(2, meta)
-                        .with(3, peer(Json.field(region, "leader")))
-                        .with(10, JsonNumbers.unsigned(region, "approximate_size") << 20)
-                        .with(13, JsonNumbers.unsigned(region, "approximate_keys"))
+                        .with(3, peer(region.leader()))
+                        .with(10, region.flow().sizeMib() << 20)
+                        .with(13, region.flow().keys())
                         .with(14, TERM);
-        for (Object down : Json.list(region, "down_peers")) {
+        for (Region.DownPeer down : region.downPeers()) {
             heartbeat.with(
-                    4,
-                    new ProtoMessage()
-                            .with(1, peer(Json.field(down, "peer")))
-                            .with(2, JsonNumbers.unsigned(down, "down_seconds")));
+                    4, new ProtoMessage().with(1, peer(down.peer())).with(2, down.seconds()));
         }
-        Json.list(region, "pending_peers").forEach(peer -> heartbeat.with(5, peer(peer)));
+        region.pendingPeers().forEach(peer -> heartbeat.with(5, peer(peer)));
         return heartbeat;
     }
 
-    private static ProtoMessage peer(Object peer) {
+    private static ProtoMessage peer(Peer peer) {
         return new ProtoMessage()
-                .with(1, JsonNumbers.unsigned(peer, "id"))
-                .with(2, JsonNumbers.unsigned(peer, "store_id"))
-                .with(3, JsonNumbers.unsigned(peer, "role"))
-                .with(4, Boolean.TRUE.equals(Json.field(peer, "is_witness")) ? 1 : 0);
+                .with(1, peer.id())
+                .with(2, peer.storeId())
+                .with(3, peer.role().ordinal())
+                .with(4, peer.witness() ? 1 : 0);
     }
 
     private static void write(DataOutputStream out, byte[] record) throws IOException {

@@ -15,10 +15,10 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.GrpcCall;
-import org.pdtoolkit.ctl.client.LeaderRpc;
-import org.pdtoolkit.ctl.client.MemberIdentity;
-import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.model.LeaderRpc;
+import org.pdtoolkit.ctl.model.MemberIdentity;
+import org.pdtoolkit.ctl.model.Members;
 
 /**
  * {@code migrate save-regions} and {@code migrate load-regions}. A snapshot holds no regions, and

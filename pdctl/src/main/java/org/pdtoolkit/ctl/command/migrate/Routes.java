@@ -1,9 +1,9 @@
 package org.pdtoolkit.ctl.command.migrate;
 
 import java.util.List;
-import org.pdtoolkit.ctl.client.LeaderRpc;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
+import org.pdtoolkit.ctl.model.LeaderRpc;
 
 /** Finds the keys that a client with an empty region cache cannot route. */
 final class Routes {

@@ -8,7 +8,7 @@ import java.util.function.UnaryOperator;
 import org.pdtoolkit.ctl.cli.ShellCommands;
 import org.pdtoolkit.ctl.client.CredentialFiles;
 import org.pdtoolkit.ctl.client.Credentials;
-import org.pdtoolkit.ctl.client.ServerProgram;
+import org.pdtoolkit.ctl.model.ServerProgram;
 
 /**
  * Turns actions into shell commands.

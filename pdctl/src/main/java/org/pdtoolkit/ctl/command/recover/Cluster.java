@@ -8,16 +8,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pdtoolkit.ctl.cli.ShellCommands;
 import org.pdtoolkit.ctl.client.Endpoint;
-import org.pdtoolkit.ctl.client.HistoryGroup;
-import org.pdtoolkit.ctl.client.MemberIdentity;
-import org.pdtoolkit.ctl.client.MemberIdentity.History;
-import org.pdtoolkit.ctl.client.MemberReport;
-import org.pdtoolkit.ctl.client.MemberReport.Listed;
-import org.pdtoolkit.ctl.client.MemberStates.Role;
-import org.pdtoolkit.ctl.client.NoResponse;
-import org.pdtoolkit.ctl.client.NoResponse.Evidence;
 import org.pdtoolkit.ctl.command.recover.Observations.Observed;
 import org.pdtoolkit.ctl.command.recover.Observations.Service;
+import org.pdtoolkit.ctl.model.HistoryGroup;
+import org.pdtoolkit.ctl.model.MemberIdentity;
+import org.pdtoolkit.ctl.model.MemberIdentity.History;
+import org.pdtoolkit.ctl.model.MemberReport;
+import org.pdtoolkit.ctl.model.MemberReport.Listed;
+import org.pdtoolkit.ctl.model.MemberStates.Role;
+import org.pdtoolkit.ctl.model.NoResponse;
+import org.pdtoolkit.ctl.model.NoResponse.Evidence;
 
 /** The members of one history, as its newest member list has them. */
 record Cluster(HistoryGroup group, List<Node> nodes, Service service) {

@@ -3,10 +3,10 @@ package org.pdtoolkit.ctl.command.recover;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.pdtoolkit.ctl.client.MemberStates.Role;
 import org.pdtoolkit.ctl.command.recover.Plan.Finding;
 import org.pdtoolkit.ctl.command.recover.Plan.Situation;
 import org.pdtoolkit.ctl.command.recover.Plan.State;
+import org.pdtoolkit.ctl.model.MemberStates.Role;
 
 /**
  * Plans the return of members that are down or were removed, while PD has a quorum.

@@ -2,9 +2,9 @@ package org.pdtoolkit.ctl.command.recover;
 
 import java.util.List;
 import java.util.Locale;
-import org.pdtoolkit.ctl.client.MemberStates.Role;
-import org.pdtoolkit.ctl.client.NoResponse.Evidence;
 import org.pdtoolkit.ctl.command.recover.Observations.Log;
+import org.pdtoolkit.ctl.model.MemberStates.Role;
+import org.pdtoolkit.ctl.model.NoResponse.Evidence;
 
 /**
  * What is known about one entry of a member list.

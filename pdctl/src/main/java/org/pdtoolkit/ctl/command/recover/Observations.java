@@ -2,8 +2,8 @@ package org.pdtoolkit.ctl.command.recover;
 
 import java.time.Instant;
 import java.util.List;
-import org.pdtoolkit.ctl.client.MemberReport;
-import org.pdtoolkit.ctl.client.NoResponse;
+import org.pdtoolkit.ctl.model.MemberReport;
+import org.pdtoolkit.ctl.model.NoResponse;
 
 /**
  * The input of {@link Verdict}. The order of the lists has no effect.

@@ -11,16 +11,16 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.pdtoolkit.ctl.cli.Durations;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.MemberIdentity.History;
-import org.pdtoolkit.ctl.client.ServerProgram;
+import org.pdtoolkit.ctl.model.MemberIdentity.History;
+import org.pdtoolkit.ctl.model.ServerProgram;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.units.GoDuration;
 
 /** The result of {@code recover}: the situation, the members, and the steps with their commands. */
 public final class Plan implements View {
@@ -238,7 +238,7 @@ public final class Plan implements View {
         if (history.started() != null) {
             long seconds = Math.max(1, Duration.between(history.started(), now).toSeconds());
             long days = TimeUnit.SECONDS.toDays(seconds);
-            String age = Durations.format(TimeUnit.SECONDS.toNanos(seconds));
+            String age = GoDuration.formatNanos(TimeUnit.SECONDS.toNanos(seconds));
             facts.add("begun " + (days > 1 ? days + " days" : age) + " ago");
         }
         if (cluster.service() == Observations.Service.EMPTY) {

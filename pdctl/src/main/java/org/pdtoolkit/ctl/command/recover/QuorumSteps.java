@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.NoResponse;
 import org.pdtoolkit.ctl.command.recover.Observations.Log;
 import org.pdtoolkit.ctl.command.recover.Plan.Finding;
 import org.pdtoolkit.ctl.command.recover.Plan.Situation;
 import org.pdtoolkit.ctl.command.recover.Plan.State;
+import org.pdtoolkit.ctl.model.NoResponse;
 
 /**
  * Plans the recovery of a lost PD quorum. Prefers starting members, which loses nothing, to

@@ -1,18 +1,20 @@
 package org.pdtoolkit.ctl.command.recover;
 
+import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.pdtoolkit.ctl.cli.CommandNode;
-import org.pdtoolkit.ctl.cli.Durations;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Poller;
 import org.pdtoolkit.ctl.cli.ShellCommands;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ServerProgram;
 import org.pdtoolkit.ctl.command.recover.Observations.Observed;
 import org.pdtoolkit.ctl.command.recover.Plan.Situation;
 import org.pdtoolkit.ctl.command.recover.Plan.State;
+import org.pdtoolkit.ctl.model.ServerProgram;
 
 /** {@code recover}: finds out what is alive and prints the steps out of an outage. */
 public final class RecoverCommand {
@@ -48,22 +50,25 @@ public final class RecoverCommand {
 
     private static void run(Invocation call) {
         RecoverOptions options = RecoverOptions.of(call);
-        String wait = call.option("--wait");
-        long waitNanos = wait == null ? 0 : Durations.parse("--wait", wait).toNanos();
+        Duration wait = Poller.limit(call, Duration.ZERO);
         List<Observed> inspected = options.readInspected(call);
-        long start = System.nanoTime();
-        Plan plan = plan(call, options, inspected);
-        List<Plan.Step> reported = List.of();
-        while (!plan.steps(State.WAITING).isEmpty() && System.nanoTime() - start < waitNanos) {
-            for (Plan.Step step : plan.steps(State.WAITING)) {
-                if (!reported.contains(step)) {
-                    call.session().console().note("waiting: " + step.text().split("\\. ", 2)[0]);
-                }
-            }
-            reported = plan.steps(State.WAITING);
-            call.failFastClient().pause(POLL_MILLIS);
-            plan = plan(call, options, inspected);
-        }
+        Set<Plan.Step> reported = new HashSet<>();
+        Plan plan =
+                Poller.until(
+                        call.failFastClient(),
+                        wait,
+                        POLL_MILLIS,
+                        () -> plan(call, options, inspected),
+                        latest -> {
+                            for (Plan.Step step : latest.steps(State.WAITING)) {
+                                if (!wait.isZero() && reported.add(step)) {
+                                    call.session()
+                                            .console()
+                                            .note("waiting: " + step.text().split("\\. ", 2)[0]);
+                                }
+                            }
+                            return latest.steps(State.WAITING).isEmpty();
+                        });
         call.show(plan);
         if (plan.situation() != Situation.HEALTHY) {
             throw CtlException.alreadyReported(plan.situation().exit());

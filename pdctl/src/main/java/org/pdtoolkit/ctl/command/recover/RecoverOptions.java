@@ -18,10 +18,10 @@ import org.pdtoolkit.ctl.client.BomText;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
-import org.pdtoolkit.ctl.client.MemberIdentity;
-import org.pdtoolkit.ctl.client.MemberReport;
-import org.pdtoolkit.ctl.client.MemberStates;
 import org.pdtoolkit.ctl.command.recover.Observations.Observed;
+import org.pdtoolkit.ctl.model.MemberIdentity;
+import org.pdtoolkit.ctl.model.MemberReport;
+import org.pdtoolkit.ctl.model.MemberStates;
 
 /**
  * The facts that only the user knows. The printed commands repeat them, so no state is stored.

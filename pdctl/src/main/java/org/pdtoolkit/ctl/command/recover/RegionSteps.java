@@ -9,13 +9,13 @@ import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.cli.RecoveryProgress;
 import org.pdtoolkit.ctl.cli.ShellCommands;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.client.RegionQuorum;
-import org.pdtoolkit.ctl.client.StoreLiveness;
-import org.pdtoolkit.ctl.client.UnregisteredStores;
 import org.pdtoolkit.ctl.command.recover.Plan.Situation;
 import org.pdtoolkit.ctl.command.recover.Plan.State;
+import org.pdtoolkit.ctl.model.RegionQuorum;
+import org.pdtoolkit.ctl.model.StoreLiveness;
+import org.pdtoolkit.ctl.model.StoreStatus;
+import org.pdtoolkit.ctl.model.UnregisteredStores;
 
 /**
  * Plans the recovery of regions without a quorum, and checks its result.
@@ -34,7 +34,7 @@ record RegionSteps(
         RecoveryProgress progress =
                 new RecoveryProgress(
                         client.get("get the recovery progress", RecoveryProgress.PATH).body());
-        Object stores = Json.parse(client.get("get the stores", StoreLiveness.PATH).body());
+        Object stores = Json.parse(client.get("get the stores", StoreStatus.PATH).body());
         RegionQuorum quorum = RegionQuorum.read(client, StoreLiveness.of(client, stores));
         String ranges = client.get("get the range holes", "/pd/api/v1/regions/range-holes").body();
         long holes = Json.parse(ranges) instanceof List<?> list ? list.size() : 0;
@@ -52,8 +52,8 @@ record RegionSteps(
         tombstones.removeAll(stores.in(StoreLiveness.State.SILENT));
         for (long id : stores.in(StoreLiveness.State.TOMBSTONE)) {
             // PD does not count the peers of the regions that it lacks.
-            Object status = Json.field(stores.stores().get(id), "status");
-            if (holes > 0 || JsonNumbers.unsigned(status, "region_count") > 0) {
+
+            if (holes > 0 || stores.get(id).regionCount() > 0) {
                 tombstones.add(id);
             }
         }
@@ -139,9 +139,8 @@ record RegionSteps(
         }
         List<String> stores = new ArrayList<>();
         for (long id : quorum.stores().in(StoreLiveness.State.SILENT)) {
-            String address =
-                    Json.text(Json.field(quorum.stores().stores().get(id), "store"), "address");
-            stores.add("store " + Long.toUnsignedString(id) + " at " + address);
+            StoreStatus store = quorum.stores().get(id);
+            stores.add(store.name() + " at " + store.address());
         }
         if (!stores.isEmpty()) {
             plan.step(

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.pdtoolkit.ctl.cli.RecoveryProgress;
-import org.pdtoolkit.ctl.client.UnregisteredStores;
+import org.pdtoolkit.ctl.model.UnregisteredStores;
 
 /**
  * What {@code recover} advises for the stores and regions. A pure function of {@link Facts}.

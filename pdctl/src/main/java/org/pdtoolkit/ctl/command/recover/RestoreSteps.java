@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.pdtoolkit.ctl.cli.ShellCommands;
-import org.pdtoolkit.ctl.client.NoResponse;
-import org.pdtoolkit.ctl.client.NoResponse.Evidence;
 import org.pdtoolkit.ctl.command.recover.Plan.Finding;
 import org.pdtoolkit.ctl.command.recover.Plan.Situation;
 import org.pdtoolkit.ctl.command.recover.Plan.State;
+import org.pdtoolkit.ctl.model.NoResponse;
+import org.pdtoolkit.ctl.model.NoResponse.Evidence;
 
 /**
  * Plans a restore when no member was found whose data is worth more than a backup. Each address

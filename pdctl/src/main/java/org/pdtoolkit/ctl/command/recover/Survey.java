@@ -11,23 +11,23 @@ import java.util.stream.Stream;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.Discovery;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.HistoryGroup;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.MemberIdentity;
-import org.pdtoolkit.ctl.client.MemberReport;
-import org.pdtoolkit.ctl.client.MemberReport.Listed;
-import org.pdtoolkit.ctl.client.Metrics;
-import org.pdtoolkit.ctl.client.NoResponse;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
-import org.pdtoolkit.ctl.client.ServerProgram;
 import org.pdtoolkit.ctl.command.recover.Observations.Log;
 import org.pdtoolkit.ctl.command.recover.Observations.Observed;
 import org.pdtoolkit.ctl.command.recover.Observations.Service;
+import org.pdtoolkit.ctl.model.Discovery;
+import org.pdtoolkit.ctl.model.HistoryGroup;
+import org.pdtoolkit.ctl.model.MemberHealth;
+import org.pdtoolkit.ctl.model.MemberReport;
+import org.pdtoolkit.ctl.model.MemberReport.Listed;
+import org.pdtoolkit.ctl.model.Metrics;
+import org.pdtoolkit.ctl.model.NoResponse;
+import org.pdtoolkit.ctl.model.ServerProgram;
 
 /** Sends the requests of {@code recover}, and collects the observations for {@link Verdict}. */
 final class Survey {
@@ -187,9 +187,9 @@ final class Survey {
         }
         List<NoResponse> alive = new ArrayList<>();
         try {
-            for (Object entry : Discovery.health(clientOf(group.reports().get(0)).connection())) {
-                for (String url : MemberIdentity.strings(entry, "client_urls")) {
-                    if (doubtful.contains(url) && Json.text(entry, "health").equals("true")) {
+            for (MemberHealth entry : MemberHealth.readLocal(clientOf(group.reports().get(0)))) {
+                for (String url : entry.clientUrls()) {
+                    if (doubtful.contains(url) && entry.healthy()) {
                         String message = url + " responds to another member, but not to pdctl";
                         alive.add(new NoResponse(url, NoResponse.Evidence.RUNNING, message, ""));
                     }

@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Optional;
 import org.pdtoolkit.ctl.cli.ShellCommands;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.MemberReport;
-import org.pdtoolkit.ctl.client.MemberStates.Role;
-import org.pdtoolkit.ctl.client.NoResponse;
 import org.pdtoolkit.ctl.command.recover.Observations.Observed;
 import org.pdtoolkit.ctl.command.recover.Observations.Service;
 import org.pdtoolkit.ctl.command.recover.Plan.Finding;
 import org.pdtoolkit.ctl.command.recover.Plan.Situation;
 import org.pdtoolkit.ctl.command.recover.Plan.State;
+import org.pdtoolkit.ctl.model.MemberReport;
+import org.pdtoolkit.ctl.model.MemberStates.Role;
+import org.pdtoolkit.ctl.model.NoResponse;
 
 /**
  * Decides what to do about PD's members. A pure function, which does not depend on the order of the

@@ -12,9 +12,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.ctl.cli.Sizes;
-import org.pdtoolkit.ctl.client.TimeRange;
-import org.pdtoolkit.ctl.client.Times;
+import org.pdtoolkit.ctl.text.Sizes;
+import org.pdtoolkit.ctl.text.TimeRange;
+import org.pdtoolkit.ctl.text.Times;
 import org.pdtoolkit.schedule.region.KeySpan;
 
 /**

@@ -3,9 +3,9 @@ package org.pdtoolkit.ctl.command.region;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import org.pdtoolkit.ctl.client.Times;
 import org.pdtoolkit.ctl.render.ColorScale;
 import org.pdtoolkit.ctl.render.SafeText;
+import org.pdtoolkit.ctl.text.Times;
 
 /** Draws a {@link HeatMap} as a self-contained SVG image without scripts. Sizes are in pixels. */
 final class HeatMapSvg {

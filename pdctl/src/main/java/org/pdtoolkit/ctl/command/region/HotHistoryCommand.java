@@ -16,7 +16,6 @@ import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.MemberClient;
-import org.pdtoolkit.ctl.cli.Sizes;
 import org.pdtoolkit.ctl.cli.TabularResponse;
 import org.pdtoolkit.ctl.cli.TimeOptions;
 import org.pdtoolkit.ctl.cli.Values;
@@ -24,14 +23,15 @@ import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
-import org.pdtoolkit.ctl.client.MemberRead;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Request;
-import org.pdtoolkit.ctl.client.TimeParser;
-import org.pdtoolkit.ctl.client.TimeRange;
-import org.pdtoolkit.ctl.client.Times;
 import org.pdtoolkit.ctl.keys.KeyLabel;
+import org.pdtoolkit.ctl.model.MemberRead;
 import org.pdtoolkit.ctl.render.Table;
+import org.pdtoolkit.ctl.text.Sizes;
+import org.pdtoolkit.ctl.text.TimeParser;
+import org.pdtoolkit.ctl.text.TimeRange;
+import org.pdtoolkit.ctl.text.Times;
 import org.pdtoolkit.ctl.timeline.Timeline;
 
 /** {@code hot history}: merges the hot regions that each member recorded as the leader. */

@@ -18,12 +18,12 @@ import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.TimeParser;
-import org.pdtoolkit.ctl.client.TimeRange;
 import org.pdtoolkit.ctl.keys.Keys;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.ctl.text.TimeParser;
+import org.pdtoolkit.ctl.text.TimeRange;
 import org.pdtoolkit.schedule.heat.HeatSample;
 import org.pdtoolkit.schedule.region.KeySpan;
 

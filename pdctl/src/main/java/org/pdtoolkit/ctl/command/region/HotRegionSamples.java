@@ -12,7 +12,7 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Request;
-import org.pdtoolkit.ctl.client.TimeRange;
+import org.pdtoolkit.ctl.text.TimeRange;
 import org.pdtoolkit.schedule.heat.HeatSample;
 import org.pdtoolkit.units.GoDuration;
 

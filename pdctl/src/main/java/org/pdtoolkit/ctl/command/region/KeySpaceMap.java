@@ -2,15 +2,15 @@ package org.pdtoolkit.ctl.command.region;
 
 import java.util.Arrays;
 import java.util.List;
-import org.pdtoolkit.ctl.cli.Sizes;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.RegionSummary;
 import org.pdtoolkit.ctl.keys.KeyLabel;
+import org.pdtoolkit.ctl.model.RegionSummary;
 import org.pdtoolkit.ctl.render.ColorScale;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.ctl.text.Sizes;
 
 /**
  * Draws the regions in key order as a grid of cells. A brighter cell has larger or hotter regions.

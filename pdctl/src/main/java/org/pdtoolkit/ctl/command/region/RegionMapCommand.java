@@ -4,7 +4,7 @@ import java.util.List;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.RegionSummary;
+import org.pdtoolkit.ctl.model.RegionSummary;
 
 /** {@code region map}: draws a heat map of the key space. */
 final class RegionMapCommand {

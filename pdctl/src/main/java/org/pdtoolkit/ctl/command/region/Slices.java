@@ -5,8 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.pdtoolkit.ctl.cli.Sizes;
-import org.pdtoolkit.ctl.client.RegionSummary;
+import org.pdtoolkit.ctl.model.RegionSummary;
+import org.pdtoolkit.ctl.text.Sizes;
 
 /** Divides the key space into slices that hold about equal numbers of adjacent regions. */
 final class Slices {

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.RegionSummary;
+import org.pdtoolkit.ctl.model.RegionSummary;
 import org.pdtoolkit.ctl.render.ColorScale;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.SafeText;

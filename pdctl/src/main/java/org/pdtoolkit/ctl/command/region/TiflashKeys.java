@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.pdtoolkit.ctl.cli.CommandNode;
-import org.pdtoolkit.ctl.cli.Durations;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.keys.Keys;
 import org.pdtoolkit.ctl.keys.Memcomparable;
 import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.units.GoDuration;
 
 /**
  * {@code region invalid-tiflash-key}: finds regions whose end key is a TiDB row key with an extra
@@ -76,7 +76,7 @@ final class TiflashKeys {
         } while (!from.isEmpty());
         Map<String, Object> shown = new LinkedHashMap<>();
         shown.put("scan_count", count);
-        shown.put("scan_duration", Durations.format(System.nanoTime() - begin));
+        shown.put("scan_duration", GoDuration.formatNanos(System.nanoTime() - begin));
         shown.put("count", results.size());
         shown.put("results", results);
         call.show(View.body(Json.pretty(shown)));

@@ -8,9 +8,9 @@ import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.ExplanationView;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.client.Explanation;
-import org.pdtoolkit.ctl.client.SchedulingPause;
-import org.pdtoolkit.ctl.client.TemporarySettings;
+import org.pdtoolkit.ctl.model.Explanation;
+import org.pdtoolkit.ctl.model.SchedulingPause;
+import org.pdtoolkit.ctl.model.TemporarySettings;
 
 /** {@code explain}: shows the reasons for PD's scheduling decisions. */
 public final class ExplainCommand {

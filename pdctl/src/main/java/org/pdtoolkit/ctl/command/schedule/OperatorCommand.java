@@ -11,10 +11,11 @@ import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.OperatorText;
 import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.model.OperatorText;
+import org.pdtoolkit.ctl.render.Table;
 
 /** {@code operator}: lists, adds and cancels operators. */
 public final class OperatorCommand {
@@ -76,7 +77,7 @@ public final class OperatorCommand {
     }
 
     private static void get(Invocation call, String rest) {
-        ApiCommands.show(call, "get the operators", OPERATORS + rest, OperatorText::table);
+        ApiCommands.show(call, "get the operators", OPERATORS + rest, OperatorCommand::table);
     }
 
     private static void remove(Invocation call) {
@@ -251,5 +252,10 @@ public final class OperatorCommand {
             body.put("keys", List.of(call.option("--keys")));
         }
         add(call, body);
+    }
+
+    /** Returns the table for a response with operators. */
+    static Table table(Object page) {
+        return new Table(List.of("REGION", "OPERATOR", "STATE"), OperatorText.rows(page));
     }
 }

@@ -11,17 +11,17 @@ import java.util.List;
 import java.util.Set;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.OperatorText;
 import org.pdtoolkit.ctl.cli.TabularResponse;
 import org.pdtoolkit.ctl.cli.TimeOptions;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.TimeParser;
-import org.pdtoolkit.ctl.client.TimeRange;
-import org.pdtoolkit.ctl.client.Times;
+import org.pdtoolkit.ctl.model.OperatorText;
 import org.pdtoolkit.ctl.render.Table;
+import org.pdtoolkit.ctl.text.TimeParser;
+import org.pdtoolkit.ctl.text.TimeRange;
+import org.pdtoolkit.ctl.text.Times;
 import org.pdtoolkit.ctl.timeline.EventFilter;
 import org.pdtoolkit.ctl.timeline.OperatorRecords;
 import org.pdtoolkit.ctl.timeline.Timeline;
@@ -157,7 +157,7 @@ final class OperatorHistoryCommand {
     }
 
     private static Table table(List<String> records, TimeParser parser) {
-        Table plain = OperatorText.table(records);
+        Table plain = OperatorCommand.table(records);
         ZoneId offset = parser.zone().getRules().getOffset(parser.now());
         List<String> headings = new ArrayList<>(plain.headings());
         headings.add("ENDED (" + Times.zone(parser.now(), offset) + ")");

@@ -16,12 +16,12 @@ import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Values;
 import org.pdtoolkit.ctl.cli.WriteResults;
-import org.pdtoolkit.ctl.client.ClusterNames;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Response;
+import org.pdtoolkit.ctl.model.ClusterNames;
 import org.pdtoolkit.ctl.render.View;
 
 /** {@code scheduler}: lists, adds, removes, pauses and configures schedulers. */

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.LeaderEvictions;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.model.LeaderEvictions;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.View;
 

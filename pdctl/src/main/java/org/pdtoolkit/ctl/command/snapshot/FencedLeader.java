@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.snapshot;
 
+import java.util.function.Predicate;
+import org.pdtoolkit.ctl.cli.Poller;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
@@ -42,14 +44,17 @@ final class FencedLeader {
                     "this option is for the script from 'pdctl migrate plan'");
         }
         FencedLeader leader = new FencedLeader(connection, Long.parseLong(term));
-        long deadline = System.nanoTime() + connection.timeout().toNanos();
-        ProtoMessage status = leader.status();
-        while (status.number(APPLIED_INDEX) < status.number(COMMIT_INDEX)) {
-            if (System.nanoTime() - deadline > 0) {
-                throw leader.refused("has not applied all committed entries");
-            }
-            new PdClient(connection).pause(POLL_MILLIS);
-            status = leader.status();
+        Predicate<ProtoMessage> applied =
+                state -> state.number(APPLIED_INDEX) >= state.number(COMMIT_INDEX);
+        ProtoMessage status =
+                Poller.until(
+                        new PdClient(connection),
+                        connection.timeout(),
+                        POLL_MILLIS,
+                        leader::status,
+                        applied);
+        if (!applied.test(status)) {
+            throw leader.refused("has not applied all committed entries");
         }
         leader.commitIndex = status.number(COMMIT_INDEX);
         return leader;

@@ -9,10 +9,10 @@ import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.GrpcDryRun;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Sizes;
 import org.pdtoolkit.ctl.cli.Summary;
 import org.pdtoolkit.ctl.cli.UserFiles;
 import org.pdtoolkit.ctl.client.Connection;
+import org.pdtoolkit.ctl.text.Sizes;
 
 /** {@code snapshot save}: backs up the replicated data of a running cluster. */
 public final class SnapshotCommand {

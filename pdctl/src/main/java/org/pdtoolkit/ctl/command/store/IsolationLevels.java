@@ -6,7 +6,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.model.StoreStatus;
+import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.Region;
 
 /**
  * Computes a region's isolation level: the highest-level location label (such as zone, rack or
@@ -16,34 +18,26 @@ final class IsolationLevels {
     private static final String NONE = "none";
 
     private final List<String> keys;
-    private final Map<String, Map<String, String>> labelsOfStores = new HashMap<>();
+    private final Map<Long, Map<String, String>> labelsOfStores = new HashMap<>();
 
     /**
      * Indexes the stores' labels.
      *
      * @param keys the comma-separated location labels, highest level first
-     * @param stores the parsed store list
      */
-    IsolationLevels(String keys, Object stores) {
+    IsolationLevels(String keys, List<StoreStatus> stores) {
         this.keys = keys.isEmpty() ? List.of() : List.of(keys.split(","));
-        for (Object each : Json.list(stores, "stores")) {
-            Object store = Json.field(each, "store");
-            Map<String, String> labels = new HashMap<>();
-            for (Object label : Json.list(store, "labels")) {
-                labels.put(Json.text(label, "key"), Json.text(label, "value"));
-            }
-            labelsOfStores.put(Json.text(store, "id"), labels);
-        }
+        stores.forEach(store -> labelsOfStores.put(store.id(), store.info().labels()));
     }
 
     /**
      * Returns the highest-level location label, such as zone, for which all replicas of the region
      * have different values. Returns {@code none} if there is no such label.
      */
-    String of(Object region) {
+    String of(Region region) {
         List<Map<String, String>> stores = new ArrayList<>();
-        for (Object peer : Json.list(region, "peers")) {
-            Map<String, String> labels = labelsOfStores.get(Json.text(peer, "store_id"));
+        for (Peer peer : region.peers()) {
+            Map<String, String> labels = labelsOfStores.get(peer.storeId());
             if (labels != null) {
                 stores.add(labels);
             }

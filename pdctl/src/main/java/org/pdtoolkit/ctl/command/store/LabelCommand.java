@@ -10,7 +10,10 @@ import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.model.RegionScan;
+import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.schedule.region.Region;
 
 /** {@code label}: lists store labels and the isolation level of regions. */
 public final class LabelCommand {
@@ -61,19 +64,20 @@ public final class LabelCommand {
     }
 
     private static void isolation(Invocation call) {
-        Object stores = page(call, "get the stores", "/pd/api/v1/stores");
-        Object regions = page(call, "get the regions", "/pd/api/v1/regions");
+        List<StoreStatus> stores = StoreStatus.readListed(call.client());
+        List<Region> regions =
+                RegionScan.list(call.client().get("get the regions", "/pd/api/v1/regions").body());
         Object settings = page(call, "get the configuration", "/pd/api/v1/config/replicate");
         IsolationLevels isolation =
                 new IsolationLevels(Json.text(settings, "location-labels"), stores);
         String only = call.arguments().isEmpty() ? "" : call.argument(0);
         Map<String, Object> counts = new TreeMap<>();
         List<Object[]> byRegion = new ArrayList<>();
-        for (Object region : Json.list(regions, "regions")) {
+        for (Region region : regions) {
             String label = isolation.of(region);
             if (only.isEmpty() || only.equals(label)) {
                 counts.merge(label, 1, (a, b) -> (Integer) a + (Integer) b);
-                byRegion.add(new Object[] {Long.parseLong(Json.text(region, "id")), label});
+                byRegion.add(new Object[] {region.id(), label});
             }
         }
         byRegion.sort((a, b) -> Long.compareUnsigned((Long) a[0], (Long) b[0]));

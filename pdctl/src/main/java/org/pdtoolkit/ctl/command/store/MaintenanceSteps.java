@@ -18,13 +18,13 @@ import org.pdtoolkit.ctl.cli.ShellCommands;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.LeaderEvictions;
-import org.pdtoolkit.ctl.client.Outages;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.client.ServerProgram;
 import org.pdtoolkit.ctl.client.ShutdownGuard;
-import org.pdtoolkit.ctl.client.StoreMaintenance;
-import org.pdtoolkit.ctl.client.StoreReturn;
+import org.pdtoolkit.ctl.model.LeaderEvictions;
+import org.pdtoolkit.ctl.model.Outages;
+import org.pdtoolkit.ctl.model.ServerProgram;
+import org.pdtoolkit.ctl.model.StoreMaintenance;
+import org.pdtoolkit.ctl.model.StoreReturn;
 import org.pdtoolkit.schedule.outage.Cause;
 import org.pdtoolkit.schedule.outage.OutageVerdict;
 

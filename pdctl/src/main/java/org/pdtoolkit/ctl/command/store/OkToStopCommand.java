@@ -8,12 +8,12 @@ import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.Outages;
-import org.pdtoolkit.ctl.client.Times;
+import org.pdtoolkit.ctl.model.Outages;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.ctl.text.Times;
 import org.pdtoolkit.schedule.outage.Cause;
 import org.pdtoolkit.schedule.outage.OutageVerdict;
 

@@ -16,7 +16,7 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
-import org.pdtoolkit.ctl.client.StoreStatus;
+import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.render.Console;
 
 /**

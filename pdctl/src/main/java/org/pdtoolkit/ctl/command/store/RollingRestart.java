@@ -3,6 +3,7 @@ package org.pdtoolkit.ctl.command.store;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,10 +13,11 @@ import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.StoreMaintenance.Entry;
-import org.pdtoolkit.ctl.client.StoreStatus;
-import org.pdtoolkit.ctl.client.Times;
+import org.pdtoolkit.ctl.model.StoreMaintenance;
+import org.pdtoolkit.ctl.model.StoreMaintenance.Entry;
+import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.render.Table;
+import org.pdtoolkit.ctl.text.Times;
 import org.pdtoolkit.schedule.outage.OutageVerdict;
 
 /** Restarts groups of stores one after the other, each inside a maintenance. */
@@ -128,7 +130,11 @@ final class RollingRestart {
         if (!waiting.isEmpty()) {
             progress(names(waiting) + ": checking, and moving the leaders away");
             // The maintenance is renewed before the command, and must outlast it and one wait.
-            steps.begin(ids(waiting), limit.multipliedBy(3).plusMinutes(1), who);
+            Duration needed = limit.multipliedBy(3).plusMinutes(1);
+            steps.begin(
+                    ids(waiting),
+                    Collections.min(List.of(needed, StoreMaintenance.DURATION_MAX)),
+                    who);
             List<StoreStatus> stores = refreshed(waiting);
             stores.forEach(store -> previousStarts.put(store.id(), store.startTime()));
             journal.executing(previousStarts);
@@ -141,7 +147,7 @@ final class RollingRestart {
             throw e.exit() == ExitCode.UNKNOWN_OUTCOME
                     ? e.withHint(
                             "check the store's log and that the command"
-                                    + " restarts this store, or raise --limit")
+                                    + " restarts this store, or raise --wait")
                     : e;
         }
         steps.end(ids(group));

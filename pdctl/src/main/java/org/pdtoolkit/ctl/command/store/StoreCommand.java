@@ -20,7 +20,8 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Request;
-import org.pdtoolkit.ctl.client.UnregisteredStores;
+import org.pdtoolkit.ctl.model.StoreStatus;
+import org.pdtoolkit.ctl.model.UnregisteredStores;
 import org.pdtoolkit.ctl.render.View;
 
 /** {@code store}: lists and deletes stores, and sets their labels and weights. */
@@ -171,15 +172,13 @@ public final class StoreCommand {
      * @param state the required state, or an empty string for any
      */
     private static String byAddress(Invocation call, String address, String state) {
-        Object tree = Json.parse(call.client().get("get the stores", STORES).body());
-        for (Object each : Json.list(tree, "stores")) {
-            Object store = Json.field(each, "store");
-            if (Json.text(store, "address").equals(address)) {
-                String now = Json.text(store, "state_name");
+        for (StoreStatus store : StoreStatus.readListed(call.client())) {
+            if (store.address().equals(address)) {
+                String now = store.state();
                 if (!state.isEmpty() && !now.equals(state)) {
                     throw notOffline(address, now);
                 }
-                return Json.text(store, "id");
+                return store.idText();
             }
         }
         throw new CtlException(
@@ -218,15 +217,11 @@ public final class StoreCommand {
     private static void cancelById(Invocation call) {
         Arguments.require(call, "pdctl store cancel-delete 4", "ID");
         String id = id(call.argument(0));
-        String now = Json.text(Json.field(store(call, id), "store"), "state_name");
+        String now = StoreStatus.read(call.client(), id).state();
         if (!now.equals("Offline")) {
             throw notOffline(id, now);
         }
         cancel(call, id);
-    }
-
-    static Object store(Invocation call, String id) {
-        return Json.parse(call.client().get("get store " + id, STORE + id).body());
     }
 
     private static void cancelByAddress(Invocation call) {

@@ -3,18 +3,17 @@ package org.pdtoolkit.ctl.command.store;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import org.pdtoolkit.ctl.cli.ChangePreview;
 import org.pdtoolkit.ctl.cli.Confirmation;
-import org.pdtoolkit.ctl.cli.Effect;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
-import org.pdtoolkit.ctl.client.Outages;
 import org.pdtoolkit.ctl.client.Request;
-import org.pdtoolkit.ctl.client.StoreLiveness;
+import org.pdtoolkit.ctl.model.StoreStatus;
+import org.pdtoolkit.ctl.preview.ChangePreview;
+import org.pdtoolkit.ctl.preview.Effect;
+import org.pdtoolkit.ctl.text.Words;
 
 /** {@code store delete}: takes one or several stores offline. */
 final class StoreDeletion {
@@ -39,7 +38,7 @@ final class StoreDeletion {
         }
         Confirmation.ask(
                 call,
-                names(ids)
+                Words.allStores(ids)
                         + " will be drained and removed from the cluster"
                         + (destroyed ? ", irreversibly" : ""),
                 String.join(" ", call.arguments()),
@@ -61,16 +60,13 @@ final class StoreDeletion {
         if (report instanceof Map<?, ?> fields && fields.containsKey("forecast")) {
             return;
         }
-        StoreLiveness stores = StoreLiveness.read(call.client());
+        Map<Long, StoreStatus> stores = StoreStatus.readAll(call.client());
         ids.forEach(id -> effect(call, id));
         int left = 0;
         boolean tikv = false;
-        for (Object item : stores.stores().values()) {
-            Object store = Json.field(item, "store");
-            boolean named = ids.contains(Json.text(store, "id"));
-            boolean holdsReplicas =
-                    !Set.of("Offline", "Tombstone").contains(Json.text(store, "state_name"))
-                            && !Outages.info(stores, JsonNumbers.unsigned(store, "id")).tiflash();
+        for (StoreStatus store : stores.values()) {
+            boolean named = ids.contains(store.idText());
+            boolean holdsReplicas = store.stays() && !store.info().tiflash();
             left += holdsReplicas && !named ? 1 : 0;
             tikv |= holdsReplicas && named;
         }
@@ -80,7 +76,7 @@ final class StoreDeletion {
             throw new CtlException(
                     ExitCode.FAILED,
                     "cannot delete "
-                            + names(ids)
+                            + Words.allStores(ids)
                             + ": the number of Up stores would be "
                             + left
                             + ", but max-replicas is "
@@ -92,17 +88,14 @@ final class StoreDeletion {
     private static CtlException partial(CtlException cause, List<String> deleted) {
         return new CtlException(
                 cause.exit() == ExitCode.INTERRUPTED ? cause.exit() : ExitCode.PARTIAL,
-                "set " + names(deleted) + " Offline, but " + cause.getMessage(),
+                "set " + Words.allStores(deleted) + " Offline, but " + cause.getMessage(),
                 "'pdctl store' shows the states; 'pdctl store cancel-delete ID' keeps a store",
                 cause);
     }
 
-    private static String names(List<String> ids) {
-        return (ids.size() == 1 ? "store " : "stores ") + String.join(", ", ids);
-    }
-
     private static Effect effect(Invocation call, String id) {
-        Object store = Json.field(StoreCommand.store(call, id), "store");
-        return new Effect("state of store " + id, Json.field(store, "state_name"), "Offline");
+
+        return new Effect(
+                "state of store " + id, StoreStatus.read(call.client(), id).state(), "Offline");
     }
 }

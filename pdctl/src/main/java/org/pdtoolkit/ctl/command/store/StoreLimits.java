@@ -16,6 +16,7 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Reason;
+import org.pdtoolkit.ctl.model.StoreStatus;
 
 /** {@code store limit}: shows and sets how many peers a store may add and remove per minute. */
 final class StoreLimits {
@@ -146,20 +147,19 @@ final class StoreLimits {
 
     /** Rejects labels that select no store, for which PD would report success. */
     private static void requireMatchingStore(Invocation call, Map<String, String> labels) {
-        Object stores;
+        List<StoreStatus> stores;
         try {
-            stores = Json.parse(call.client().get("get the stores", StoreCommand.STORES).body());
+            stores = StoreStatus.readListed(call.client());
         } catch (CtlException e) {
             if (e.is(Reason.MISSING_ROUTE)) {
                 return;
             }
             throw e;
         }
-        for (Object store : Json.list(stores, "stores")) {
+        for (StoreStatus store : stores) {
             // TiKV sets no engine label.
             Map<String, String> own = new HashMap<>(Map.of("engine", "tikv"));
-            Json.list(Json.field(store, "store"), "labels")
-                    .forEach(label -> own.put(Json.text(label, "key"), Json.text(label, "value")));
+            own.putAll(store.info().labels());
             if (!Collections.disjoint(own.entrySet(), labels.entrySet())) {
                 return;
             }

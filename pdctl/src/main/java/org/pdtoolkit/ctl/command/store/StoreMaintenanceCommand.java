@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.ctl.cli.CommandNode;
-import org.pdtoolkit.ctl.cli.Durations;
 import org.pdtoolkit.ctl.cli.GrpcDryRun;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Poller;
@@ -16,11 +15,12 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.ShutdownGuard;
-import org.pdtoolkit.ctl.client.StoreMaintenance;
-import org.pdtoolkit.ctl.client.StoreMaintenance.Entry;
-import org.pdtoolkit.ctl.client.StoreStatus;
-import org.pdtoolkit.ctl.client.Times;
+import org.pdtoolkit.ctl.model.StoreMaintenance;
+import org.pdtoolkit.ctl.model.StoreMaintenance.Entry;
+import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.render.Table;
+import org.pdtoolkit.ctl.text.Durations;
+import org.pdtoolkit.ctl.text.Times;
 import org.pdtoolkit.schedule.outage.OutageVerdict;
 
 /** {@code store maintenance}: prepares stores for a stop, and returns them to service. */
@@ -130,7 +130,7 @@ final class StoreMaintenanceCommand {
         Duration duration =
                 call.option(FOR) == null
                         ? DEFAULT_DURATION
-                        : Durations.parse(FOR, call.option(FOR));
+                        : Durations.parse(FOR, call.option(FOR), StoreMaintenance.DURATION_MAX);
         Duration limit = Poller.limit(call, MaintenanceSteps.DEFAULT_LIMIT);
         List<Long> ids = StoreSelection.read(call, BEGIN);
         Map<Long, StoreStatus> stores = StoreStatus.readAll(call.client());

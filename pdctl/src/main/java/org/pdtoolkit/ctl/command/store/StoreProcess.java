@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.StoreStatus;
+import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.render.Console;
 
 /**
@@ -112,7 +112,7 @@ final class StoreProcess implements AutoCloseable {
     /** Returns why the command has not succeeded, or an empty string. */
     String failure() {
         if (process.isAlive()) {
-            return "the command for " + name + " is still running at the --limit";
+            return "the command for " + name + " is still running at the --wait limit";
         }
         int exit = process.exitValue();
         return exit == 0 ? "" : "the command for " + name + " exited with " + exit;

@@ -15,9 +15,9 @@ import org.pdtoolkit.ctl.cli.Poller;
 import org.pdtoolkit.ctl.cli.ShellCommands;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Members;
 import org.pdtoolkit.ctl.client.ShutdownGuard;
-import org.pdtoolkit.ctl.client.StoreStatus;
+import org.pdtoolkit.ctl.model.Members;
+import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.schedule.outage.OutageVerdict;
 
 /** {@code store restart}: selects and groups the stores for a {@link RollingRestart}. */
@@ -182,12 +182,11 @@ final class StoreRestartCommand {
     private static String resumeCommand(Invocation call, boolean withGroups) {
         StringBuilder command =
                 new StringBuilder(new ShellCommands(call).pdctl("store restart " + RESUME));
-        for (String option : List.of(BY, Poller.LIMIT, EXEC)) {
-            if (call.option(option) != null && (withGroups || !option.equals(BY))) {
-                command.append(' ')
-                        .append(option)
-                        .append(' ')
-                        .append(ShellCommands.quoted(call.option(option)));
+        for (String option : List.of(BY, Poller.WAIT, EXEC)) {
+            String value =
+                    option.equals(Poller.WAIT) ? Poller.typedLimit(call) : call.option(option);
+            if (value != null && (withGroups || !option.equals(BY))) {
+                command.append(' ').append(option).append(' ').append(ShellCommands.quoted(value));
             }
         }
         return command

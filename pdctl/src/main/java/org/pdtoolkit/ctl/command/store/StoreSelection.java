@@ -10,10 +10,9 @@ import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Outages;
-import org.pdtoolkit.ctl.client.StoreLiveness;
+import org.pdtoolkit.ctl.model.Outages;
+import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.schedule.outage.Cause;
-import org.pdtoolkit.schedule.store.NodeState;
 import org.pdtoolkit.schedule.store.StoreInfo;
 
 /** The stores that a command line names by {@code ID...} and {@code --label KEY=VALUE}. */
@@ -88,10 +87,9 @@ final class StoreSelection {
     }
 
     private static List<StoreInfo> stores(Invocation call) {
-        StoreLiveness all = StoreLiveness.read(call.client());
-        return all.stores().keySet().stream()
-                .map(id -> Outages.info(all, id))
-                .filter(store -> store.state() != NodeState.REMOVED)
+        return StoreStatus.readAll(call.client()).values().stream()
+                .filter(store -> !store.isTombstone())
+                .map(StoreStatus::info)
                 .toList();
     }
 

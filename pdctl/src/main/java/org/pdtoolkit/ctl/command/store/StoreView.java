@@ -7,15 +7,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.Sizes;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
-import org.pdtoolkit.ctl.client.StoreMaintenance;
+import org.pdtoolkit.ctl.model.StoreMaintenance;
+import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.ctl.text.Sizes;
 
 /**
  * Shows stores as JSON or as a table with one row per store. As in pd-ctl, the JSON omits the
@@ -79,7 +80,7 @@ record StoreView(String body, Set<String> hidden, Supplier<Set<Long>> inMaintena
     public Map<String, Object> extraColumns(Object record) {
         Map<String, Object> columns = new LinkedHashMap<>();
         for (String name : List.of("capacity", "available", "used_size")) {
-            String size = Json.text(Json.field(record, "status"), name);
+            String size = new StoreStatus(record).size(name);
             if (!size.isEmpty()) {
                 columns.put("status." + name + "_bytes", Math.round(Sizes.bytes(size)));
             }
@@ -127,46 +128,27 @@ record StoreView(String body, Set<String> hidden, Supplier<Set<Long>> inMaintena
     @Override
     public Table table() {
         Object tree = Json.parse(body);
-        List<?> stores =
-                Json.field(tree, "store") == null ? Json.list(tree, "stores") : List.of(tree);
+
         Set<Long> marked = inMaintenance.get();
         List<List<String>> rows = new ArrayList<>();
-        for (Object each : stores) {
-            Object store = Json.field(each, "store");
-            Object status = Json.field(each, "status");
+        for (StoreStatus store : StoreStatus.list(tree)) {
             rows.add(
                     List.of(
-                            Json.text(store, "id"),
-                            Json.text(store, "state_name")
-                                    + (marked.contains(JsonNumbers.unsigned(store, "id"))
-                                            ? ", maintenance"
-                                            : ""),
-                            count(status, "leader_count"),
-                            count(status, "region_count"),
-                            Json.text(status, "used_size"),
-                            Json.text(status, "available"),
-                            Json.text(store, "address"),
-                            labels(store)));
+                            store.idText(),
+                            store.state() + (marked.contains(store.id()) ? ", maintenance" : ""),
+                            Long.toString(store.leaderCount()),
+                            Long.toString(store.regionCount()),
+                            store.size("used_size"),
+                            store.size("available"),
+                            store.address(),
+                            String.join(",", store.labelTexts())));
         }
         for (Object store : Json.list(tree, "unregistered_stores")) {
-            String regions = count(store, "region_count");
+            String regions = Long.toString(JsonNumbers.unsigned(store, "region_count"));
             rows.add(List.of(Json.text(store, "id"), "Unregistered", "", regions, "", "", "", ""));
         }
         return new Table(
                 List.of("ID", "STATE", "LEADERS", "REGIONS", "USED", "FREE", "ADDRESS", "LABELS"),
                 rows);
-    }
-
-    private static String count(Object status, String name) {
-        String text = Json.text(status, name);
-        return text.isEmpty() ? "0" : text;
-    }
-
-    private static String labels(Object store) {
-        List<String> labels = new ArrayList<>();
-        for (Object label : Json.list(store, "labels")) {
-            labels.add(Json.text(label, "key") + "=" + Json.text(label, "value"));
-        }
-        return String.join(",", labels);
     }
 }

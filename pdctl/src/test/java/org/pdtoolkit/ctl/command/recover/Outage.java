@@ -6,16 +6,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.pdtoolkit.ctl.client.MemberIdentity;
-import org.pdtoolkit.ctl.client.MemberIdentity.History;
-import org.pdtoolkit.ctl.client.MemberReport;
-import org.pdtoolkit.ctl.client.MemberReport.Listed;
-import org.pdtoolkit.ctl.client.MemberStates.Role;
-import org.pdtoolkit.ctl.client.MemberStates.Status;
-import org.pdtoolkit.ctl.client.NoResponse;
-import org.pdtoolkit.ctl.client.NoResponse.Evidence;
 import org.pdtoolkit.ctl.command.recover.Observations.Observed;
 import org.pdtoolkit.ctl.command.recover.Observations.Service;
+import org.pdtoolkit.ctl.model.MemberIdentity;
+import org.pdtoolkit.ctl.model.MemberIdentity.History;
+import org.pdtoolkit.ctl.model.MemberReport;
+import org.pdtoolkit.ctl.model.MemberReport.Listed;
+import org.pdtoolkit.ctl.model.MemberStates.Role;
+import org.pdtoolkit.ctl.model.MemberStates.Status;
+import org.pdtoolkit.ctl.model.NoResponse;
+import org.pdtoolkit.ctl.model.NoResponse.Evidence;
 
 /**
  * The hosts of the members pd1, pd2 and so on, and what {@code recover} observes on them. All

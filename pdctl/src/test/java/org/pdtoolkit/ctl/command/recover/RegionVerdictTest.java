@@ -8,7 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.aggregator.ArgumentsAccessor;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.ctl.cli.RecoveryProgress;
-import org.pdtoolkit.ctl.client.UnregisteredStores;
+import org.pdtoolkit.ctl.model.UnregisteredStores;
 
 class RegionVerdictTest {
     private static List<Long> ids(String text) {

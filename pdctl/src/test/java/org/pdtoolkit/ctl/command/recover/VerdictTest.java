@@ -18,15 +18,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.MemberReport;
-import org.pdtoolkit.ctl.client.MemberReport.Listed;
-import org.pdtoolkit.ctl.client.MemberStates.Role;
-import org.pdtoolkit.ctl.client.MemberStates.Status;
-import org.pdtoolkit.ctl.client.NoResponse.Evidence;
 import org.pdtoolkit.ctl.command.recover.Observations.Observed;
 import org.pdtoolkit.ctl.command.recover.Outage.Data;
 import org.pdtoolkit.ctl.command.recover.Outage.Host;
 import org.pdtoolkit.ctl.command.recover.Outage.State;
+import org.pdtoolkit.ctl.model.MemberReport;
+import org.pdtoolkit.ctl.model.MemberReport.Listed;
+import org.pdtoolkit.ctl.model.MemberStates.Role;
+import org.pdtoolkit.ctl.model.MemberStates.Status;
+import org.pdtoolkit.ctl.model.NoResponse.Evidence;
 
 class VerdictTest {
     private static final int SEEDS = 1_500;

@@ -1,0 +1,46 @@
+package org.pdtoolkit.ctl.model;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.pdtoolkit.ctl.client.Json;
+
+/** Selects the cluster-wide settings from PD's responses. */
+public final class ClusterConfig {
+    private static final List<String> SECTIONS =
+            List.of("schedule", "replication", "replication-mode", "pd-server", "keyspace");
+
+    /**
+     * Stores and schedulers have their own endpoints, and pd-server chooses the Dashboard's host.
+     */
+    private static final List<String> OMITTED =
+            List.of(
+                    "schedule.store-limit",
+                    "schedule.schedulers-v2",
+                    "schedule.schedulers-payload",
+                    "pd-server.dashboard-address");
+
+    private ClusterConfig() {}
+
+    /** Returns the cluster-wide settings of a configuration by their dotted names. */
+    public static Map<String, Object> settings(Object config) {
+        Map<String, Object> settings = new TreeMap<>();
+        for (String section : SECTIONS) {
+            if (Json.field(config, section) instanceof Map<?, ?> fields) {
+                fields.forEach((name, value) -> settings.put(section + "." + name, value));
+            }
+        }
+        OMITTED.forEach(settings::remove);
+        for (String name : List.of("cluster-version", "label-property")) {
+            if (Json.field(config, name) != null) {
+                settings.put(name, Json.field(config, name));
+            }
+        }
+        return settings;
+    }
+
+    /** Parses a response. PD sends plain text with status 200 for a scheduler without settings. */
+    public static Object parse(String body) {
+        return body.strip().equals("not implements") ? null : Json.parse(body);
+    }
+}

@@ -1,0 +1,159 @@
+package org.pdtoolkit.ctl.model;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.ParallelReads;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.Reason;
+
+/**
+ * A snapshot of the cluster for the monitoring commands.
+ *
+ * @param unhealthy the names of unhealthy members
+ * @param regions the number of regions
+ * @param hot the hot regions, hottest first
+ * @param operators PD's descriptions of the running operators
+ */
+public record ClusterState(
+        Members members,
+        List<String> unhealthy,
+        List<Store> stores,
+        long regions,
+        List<Hot> hot,
+        List<String> operators) {
+
+    /** A store. Rates are in bytes per second, and a label is {@code key=value}. */
+    public record Store(
+            String id,
+            String state,
+            String address,
+            List<String> labels,
+            long leaders,
+            long regions,
+            String capacity,
+            String available,
+            double writeRate,
+            double readRate) {}
+
+    /** A hot read or write region. */
+    public record Hot(String region, String store, String kind, double rate) {}
+
+    private static final String API = "/pd/api/v1/";
+    private static final String HEALTH = MemberHealth.PATH;
+    private static final String STORES = API + "stores";
+    private static final String STORE_LOADS = API + "hotspot/stores";
+    private static final String HOT_WRITES = API + "hotspot/regions/write";
+    private static final String HOT_READS = API + "hotspot/regions/read";
+    private static final String OPERATORS = API + "operators";
+    private static final String REGION_COUNT = API + "regions/count";
+
+    /**
+     * The endpoints that background threads read in parallel, each mapped to its description for
+     * error messages. The member list is not included, because the calling thread reads it
+     * directly.
+     */
+    private static final Map<String, String> PARTS =
+            Map.of(
+                    HEALTH, "get the member health",
+                    STORES, "get the stores",
+                    STORE_LOADS, "get the store load",
+                    HOT_WRITES, "get the hot regions",
+                    HOT_READS, "get the hot regions",
+                    OPERATORS, "get the operators",
+                    REGION_COUNT, "count the regions");
+
+    /**
+     * Reads the state from PD. Before the cluster is bootstrapped, only the members are filled in.
+     */
+    public static ClusterState read(PdClient client) {
+        try (ParallelReads reads = new ParallelReads(client, PARTS)) {
+            Members members = Members.read(client);
+            List<String> ill =
+                    MemberHealth.list(reads.tree(HEALTH)).stream()
+                            .filter(one -> !one.healthy())
+                            .map(MemberHealth::name)
+                            .toList();
+            List<Store> stores = stores(reads);
+            if (stores.isEmpty()) {
+                return new ClusterState(members, ill, stores, 0, List.of(), List.of());
+            }
+            List<Hot> hot = new ArrayList<>();
+            addHot(hot, "write", reads.tree(HOT_WRITES));
+            addHot(hot, "read", reads.tree(HOT_READS));
+            hot.sort(Comparator.comparingDouble(Hot::rate).reversed());
+            List<String> operators = new ArrayList<>();
+            if (reads.tree(OPERATORS) instanceof List<?> list) {
+                list.forEach(operator -> operators.add(String.valueOf(operator)));
+            }
+            String count = Json.text(reads.tree(REGION_COUNT), "count");
+            return new ClusterState(members, ill, stores, number(count), hot, operators);
+        }
+    }
+
+    private static List<Store> stores(ParallelReads reads) {
+        Object tree;
+        try {
+            tree = reads.tree(STORES);
+        } catch (CtlException e) {
+            if (e.is(Reason.NOT_BOOTSTRAPPED)) {
+                return List.of();
+            }
+            throw e;
+        }
+        Object rates = reads.tree(STORE_LOADS);
+        List<Store> stores = new ArrayList<>();
+        for (StoreStatus store : StoreStatus.list(tree)) {
+            String id = store.idText();
+            stores.add(
+                    new Store(
+                            id,
+                            store.state(),
+                            store.address(),
+                            store.labelTexts(),
+                            store.leaderCount(),
+                            store.regionCount(),
+                            store.size("capacity"),
+                            store.size("available"),
+                            rate(rates, "bytes-write-rate", id),
+                            rate(rates, "bytes-read-rate", id)));
+        }
+        stores.sort(Comparator.comparingLong(store -> number(store.id())));
+        return stores;
+    }
+
+    private static void addHot(List<Hot> hot, String kind, Object tree) {
+        if (Json.field(tree, "as_leader") instanceof Map<?, ?> stores) {
+            for (Object load : stores.values()) {
+                for (Object peer : Json.list(load, "statistics")) {
+                    hot.add(
+                            new Hot(
+                                    Json.text(peer, "region_id"),
+                                    Json.text(peer, "store_id"),
+                                    kind,
+                                    decimal(Json.text(peer, "flow_bytes"))));
+                }
+            }
+        }
+    }
+
+    private static double rate(Object rates, String kind, String store) {
+        return decimal(Json.text(Json.field(rates, kind), store));
+    }
+
+    private static long number(String text) {
+        return (long) decimal(text);
+    }
+
+    private static double decimal(String text) {
+        try {
+            return text.isEmpty() ? 0 : Double.parseDouble(text);
+        } catch (NumberFormatException e) {
+            // Treat a malformed number as 0, so that it does not fail the whole snapshot.
+            return 0;
+        }
+    }
+}

@@ -1,0 +1,137 @@
+package org.pdtoolkit.ctl.model;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.pdtoolkit.ctl.client.Endpoint;
+import org.pdtoolkit.ctl.client.GrpcCall;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.ProtoMessage;
+
+/**
+ * Store maintenance on a server without an endpoint for it: a leader eviction, and a record in the
+ * server's etcd. The record lets pdctl on any host see the maintenance, and says whether the
+ * eviction existed before and must therefore stay.
+ *
+ * <p>The record is written before the eviction and deleted after it, so that an interruption never
+ * leaves an eviction without its record.
+ */
+record EvictionMaintenance(PdClient client) implements StoreMaintenance {
+    private static final String PREFIX = "/pdctl/store-maintenance/";
+    private static final String PREFIX_END = "/pdctl/store-maintenance0";
+    private static final String KV = "etcdserverpb.KV/";
+    private static final String EVICTED_BEFORE = "evicted_before";
+
+    @Override
+    public boolean isNative() {
+        return false;
+    }
+
+    /** Returns a call to a member that responds now, since a write is not repeated on the next. */
+    private GrpcCall etcd() {
+        Endpoint member = client.get("get the members", Members.PATH).from();
+        return new GrpcCall(client.connection().withEndpoints(List.of(member)));
+    }
+
+    private Map<Long, Object> records() {
+        ProtoMessage range =
+                etcd().askAny(
+                                "get the stores in maintenance",
+                                KV + "Range",
+                                new ProtoMessage().with(1, PREFIX).with(2, PREFIX_END));
+        Map<Long, Object> records = new LinkedHashMap<>();
+        for (ProtoMessage pair : range.messages(2)) {
+            Object record = Json.parse(pair.text(5));
+            records.put(JsonNumbers.unsigned(record, "store_id"), record);
+        }
+        return records;
+    }
+
+    @Override
+    public SortedMap<Long, Entry> list() {
+        SortedMap<Long, Entry> entries = new TreeMap<>(Long::compareUnsigned);
+        records().forEach((id, record) -> entries.put(id, entry(id, record)));
+        return entries;
+    }
+
+    private static Entry entry(long id, Object record) {
+        return new Entry(
+                id,
+                Instant.ofEpochSecond(JsonNumbers.unsigned(record, "since")),
+                Optional.empty(),
+                Json.text(record, "who"),
+                JsonNumbers.unsigned(record, "start_timestamp_at_begin"));
+    }
+
+    @Override
+    public List<String> begin(
+            List<Long> stores, Duration duration, String who, boolean allowTiflashOutage) {
+        Map<Long, StoreStatus> all = StoreStatus.readAll(client);
+        Set<Long> evicted = LeaderEvictions.manual(client);
+        for (long id : stores) {
+            Map<String, Object> record = new LinkedHashMap<>();
+            record.put("store_id", StoreStatus.json(id));
+            record.put("since", Instant.now().getEpochSecond());
+            record.put("who", who);
+            record.put("start_timestamp_at_begin", StoreStatus.require(all, id).startTime());
+            record.put(EVICTED_BEFORE, evicted.contains(id));
+            putIfAbsent(key(id), Json.compact(record));
+            if (!evicted.contains(id)) {
+                LeaderEvictions.add(client, id);
+            }
+        }
+        return List.of();
+    }
+
+    private void putIfAbsent(String key, String value) {
+        // Compares the key's create revision (target 1, field 5) with 0.
+        ProtoMessage absent = new ProtoMessage().with(2, 1).with(3, key).with(5, 0);
+        ProtoMessage put = new ProtoMessage().with(1, key).with(2, value);
+        ProtoMessage txn =
+                new ProtoMessage().with(1, absent).with(2, new ProtoMessage().with(2, put));
+        etcd().change("record the maintenance", KV + "Txn", txn);
+    }
+
+    @Override
+    public void end(List<Long> stores) {
+        Map<Long, Object> records = records();
+        for (long id : stores) {
+            if (!records.containsKey(id)) {
+                continue;
+            }
+            if (!Boolean.TRUE.equals(Json.field(records.get(id), EVICTED_BEFORE))
+                    && LeaderEvictions.manual(client).contains(id)) {
+                LeaderEvictions.remove(client, id);
+            }
+            etcd().change(
+                            "delete the record of the maintenance",
+                            KV + "DeleteRange",
+                            new ProtoMessage().with(1, key(id)));
+        }
+    }
+
+    private static String key(long store) {
+        return PREFIX + Long.toUnsignedString(store);
+    }
+
+    @Override
+    public String whyLeadersRemain(List<Long> stores) {
+        Map<Long, StoreStatus> all = StoreStatus.readAll(client);
+        long leaders =
+                stores.stream().mapToLong(id -> StoreStatus.require(all, id).leaderCount()).sum();
+        return leaders == 0 ? "" : "leaders left to move: " + leaders;
+    }
+
+    @Override
+    public String whyBehind(StoreStatus store) {
+        return LaggingPeers.describe(client, store);
+    }
+}

@@ -1,0 +1,58 @@
+package org.pdtoolkit.ctl.model;
+
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Endpoint;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.GrpcCall;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.ProtoMessage;
+
+/** Calls a method of PD's gRPC service on the PD leader. */
+public final class LeaderRpc {
+    private LeaderRpc() {}
+
+    /**
+     * Finds the leader, adds the request header and sends the request.
+     *
+     * @param what describes the call in error messages, such as "get the GC state"
+     * @param method a method of {@code pdpb.PD}, such as {@code GetGCState}
+     * @throws CtlException if the call fails or the response header has an error
+     */
+    public static ProtoMessage call(
+            PdClient client, String what, String method, ProtoMessage request) {
+        Members members = Members.parse(client.get("get the leader", Members.PATH).body());
+        Endpoint leader = leader(members, what);
+        // The caller id distinguishes pdctl from a store, from which PD may withhold the GC state.
+        long clusterId = Long.parseUnsignedLong(members.clusterId());
+        request.with(1, new ProtoMessage().with(1, clusterId).with(3, "pdctl"));
+        GrpcCall call = new GrpcCall(client.connection());
+        ProtoMessage response = call.ask(what, leader, "pdpb.PD/" + method, request);
+        ProtoMessage error = response.message(1).message(2);
+        if (error.number(1) != 0) {
+            throw call.headerError(
+                    what,
+                    error.text(2),
+                    "check that the cluster is bootstrapped: pdctl cluster status");
+        }
+        return response;
+    }
+
+    /**
+     * Returns the PD leader's first client URL.
+     *
+     * @throws CtlException with {@link ExitCode#NO_LEADER} if there is no leader
+     */
+    public static Endpoint leader(Members members, String what) {
+        return members.members().stream()
+                .filter(member -> member.name().equals(members.leader()))
+                .flatMap(member -> member.clientUrls().stream())
+                .findFirst()
+                .map(url -> Endpoint.parseList(url).get(0))
+                .orElseThrow(
+                        () ->
+                                new CtlException(
+                                        ExitCode.NO_LEADER,
+                                        "cannot " + what + ": the cluster has no leader",
+                                        "check the members with 'pdctl health'"));
+    }
+}

@@ -1,0 +1,41 @@
+package org.pdtoolkit.ctl.model;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.PdClient;
+
+/**
+ * An entry of PD's health endpoint, in which a member pings the others.
+ *
+ * @param name empty if the member has never started
+ * @param id the member id as an unsigned decimal
+ */
+public record MemberHealth(String name, String id, List<String> clientUrls, boolean healthy) {
+    public static final String PATH = "/pd/api/v1/health";
+
+    /** Reads the members as the PD leader sees them. */
+    public static List<MemberHealth> read(PdClient client) {
+        return list(Json.parse(client.get("get the member health", PATH).body()));
+    }
+
+    /** Reads the members as the responding member sees them. Needs no quorum. */
+    public static List<MemberHealth> readLocal(PdClient client) {
+        return list(Json.parse(client.getLocal("get the members", PATH).body()));
+    }
+
+    /** Returns the entries of a response. */
+    public static List<MemberHealth> list(Object response) {
+        List<MemberHealth> members = new ArrayList<>();
+        for (Object item : response instanceof List<?> items ? items : List.of()) {
+            Members.Member member = Members.member(item);
+            members.add(
+                    new MemberHealth(
+                            member.name(),
+                            member.id(),
+                            member.clientUrls(),
+                            Json.text(item, "health").equals("true")));
+        }
+        return members;
+    }
+}

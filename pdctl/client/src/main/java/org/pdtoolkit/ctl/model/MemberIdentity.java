@@ -1,0 +1,124 @@
+package org.pdtoolkit.ctl.model;
+
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Set;
+import org.pdtoolkit.ctl.client.Json;
+
+/**
+ * The identity of a member and of its data. Ids are unsigned decimals. An id or a name is empty if
+ * it is unknown: pd-server and pd-node 0.3.0 have no history.
+ *
+ * @param clusterId PD's cluster id
+ * @param peerUrls the peer URLs in the member's configuration; empty if unknown
+ * @param refusedPeers the peers whose connections the member has refused
+ */
+public record MemberIdentity(
+        String name,
+        String memberId,
+        String raftClusterId,
+        String clusterId,
+        History history,
+        List<String> peerUrls,
+        List<RefusedPeer> refusedPeers) {
+    public static final String PATH = "/pd/api/v1/admin/identity";
+
+    /**
+     * A line of Raft logs, begun by a bootstrap, a restore or force-new-cluster.
+     *
+     * @param id empty until the first leader has begun the history
+     * @param origin bootstrap, restore, forced or upgrade; empty if the server has no histories
+     * @param started {@code null} if unknown
+     */
+    public record History(String id, String predecessor, String origin, Instant started) {
+        public static final History UNKNOWN = new History("", "", "", null);
+
+        /** Parses the object that the identity route and {@code storage inspect} return. */
+        public static History parse(Object tree) {
+            String id = idOf(tree, "id");
+            Instant started;
+            try {
+                started = OffsetDateTime.parse(Json.text(tree, "started")).toInstant();
+            } catch (DateTimeParseException e) {
+                started = null;
+            }
+            return new History(
+                    id,
+                    idOf(tree, "predecessor"),
+                    Json.text(tree, "origin"),
+                    id.isEmpty() ? null : started);
+        }
+
+        /** Returns whether a restore or force-new-cluster has begun the history. */
+        public boolean isRecovery() {
+            return origin.equals("restore") || origin.equals("forced");
+        }
+
+        /** Returns whether the data was restored, and has not had a leader since. */
+        public boolean isPendingRestore() {
+            return id.isEmpty() && origin.equals("restore");
+        }
+    }
+
+    /** A refused peer. {@code history} is the id of the peer's history. */
+    public record RefusedPeer(
+            String memberId, List<String> peerUrls, String history, String reason) {
+        /** Returns the peer's URLs, or its id if they are unknown. */
+        public String label() {
+            return peerUrls.isEmpty() ? "member " + memberId : String.join(",", peerUrls);
+        }
+    }
+
+    static MemberIdentity parse(Object tree) {
+        return new MemberIdentity(
+                Json.text(tree, "name"),
+                idOf(tree, "member_id"),
+                idOf(tree, "raft_cluster_id"),
+                idOf(tree, "cluster_id"),
+                History.parse(Json.field(tree, "history")),
+                strings(tree, "peer_urls"),
+                Json.list(tree, "refused_peers").stream().map(MemberIdentity::refused).toList());
+    }
+
+    private static RefusedPeer refused(Object tree) {
+        Object history = Json.field(tree, "history");
+        return new RefusedPeer(
+                idOf(tree, "member_id"),
+                strings(tree, "peer_urls"),
+                history instanceof String ? idOf(tree, "history") : idOf(history, "id"),
+                Json.text(tree, "reason"));
+    }
+
+    /** Returns an id field, with an empty string for 0. */
+    public static String idOf(Object tree, String field) {
+        String id = Json.text(tree, field);
+        return id.equals("0") ? "" : id;
+    }
+
+    /** Returns an array field as strings. */
+    public static List<String> strings(Object tree, String field) {
+        return Json.list(tree, field).stream().map(String::valueOf).toList();
+    }
+
+    /** Returns whether the configured peer URLs are known to differ from the stored ones. */
+    public boolean hasMovedFrom(List<String> storedPeerUrls) {
+        return !peerUrls.isEmpty()
+                && !storedPeerUrls.isEmpty()
+                && !Set.copyOf(peerUrls).equals(Set.copyOf(storedPeerUrls));
+    }
+
+    boolean hasRefused(MemberIdentity other) {
+        return refusedPeers.stream().anyMatch(peer -> peer.memberId().equals(other.memberId));
+    }
+
+    /** Returns whether the two identities have different Raft or PD cluster ids. */
+    boolean conflictsWith(MemberIdentity other) {
+        return differ(raftClusterId, other.raftClusterId) || differ(clusterId, other.clusterId);
+    }
+
+    private static boolean differ(String a, String b) {
+        return !a.isEmpty() && !b.isEmpty() && !a.equals(b);
+    }
+}

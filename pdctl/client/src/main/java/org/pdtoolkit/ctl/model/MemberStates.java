@@ -1,0 +1,238 @@
+package org.pdtoolkit.ctl.model;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.pdtoolkit.ctl.client.Connection;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Endpoint;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.Probe;
+import org.pdtoolkit.ctl.client.Reason;
+import org.pdtoolkit.ctl.model.MemberReport.Listed;
+
+/**
+ * The members of a cluster and the state that each reports about itself. Needs no quorum.
+ *
+ * @param members all members, sorted by name
+ * @param hasQuorum see {@link HistoryGroup#hasQuorum}
+ * @param foreign the members of other histories that respond at a given or stored address
+ * @param refusals see {@link HistoryGroup#refusals}
+ */
+public record MemberStates(
+        List<Member> members,
+        boolean hasQuorum,
+        List<HistoryGroup> foreign,
+        List<String> refusals) {
+
+    /** A member's part in Raft, as the member itself reports it. */
+    public enum Role {
+        LEADER,
+        FOLLOWER,
+        LEARNER,
+        /** A voter that knows no leader: an election is running, or the quorum is lost. */
+        LEADERLESS,
+        /**
+         * A voter that names a leader which no quorum confirms. A leader and its followers keep
+         * their roles for a few election timeouts after they have lost the quorum.
+         */
+        UNCONFIRMED,
+        /** The member responds to a ping but does not report its state. */
+        UNKNOWN,
+        UNREACHABLE
+    }
+
+    /**
+     * A member's Raft and storage state. A number is 0 if the member did not report it.
+     *
+     * @param leaderId the Raft leader's member id as an unsigned decimal; empty if not known
+     * @param commitIndex the index of the last log entry that the member knows to be committed
+     * @param errors etcd's status errors, such as {@code memberID:7 alarm:NOSPACE}; {@code null} if
+     *     the member rejected the status call
+     */
+    public record Status(
+            Role role,
+            String leaderId,
+            long term,
+            long commitIndex,
+            long appliedIndex,
+            List<String> errors) {
+        static Status of(Role role) {
+            return new Status(role, "", 0, 0, 0, null);
+        }
+
+        boolean namesLeader() {
+            return role == Role.LEADER || role == Role.FOLLOWER;
+        }
+
+        boolean agreesWith(Status other) {
+            return !leaderId.isEmpty() && leaderId.equals(other.leaderId) && term == other.term;
+        }
+
+        Status unconfirmed() {
+            return namesLeader()
+                    ? new Status(
+                            Role.UNCONFIRMED, leaderId, term, commitIndex, appliedIndex, errors)
+                    : this;
+        }
+    }
+
+    /**
+     * A member.
+     *
+     * @param id the member id as an unsigned decimal
+     * @param name empty if the member has never started
+     * @param address the URL at which the member responds; empty if it is unreachable
+     * @param probe the result of the ping; {@code null} if the member is unreachable
+     * @param failure why the member does not respond at its stored client URLs, or why its role is
+     *     unknown; otherwise {@code null}
+     */
+    public record Member(
+            String id,
+            String name,
+            List<String> peerUrls,
+            List<String> clientUrls,
+            boolean learner,
+            String address,
+            Status status,
+            Probe probe,
+            CtlException failure) {
+        public boolean reachable() {
+            return !address.isEmpty();
+        }
+
+        /** Returns whether the member responds, but at none of its stored client URLs. */
+        public boolean respondsElsewhere() {
+            return reachable()
+                    && !clientUrls.isEmpty()
+                    && !MemberReport.endpoints(clientUrls).containsAll(endpoints());
+        }
+
+        public Role role() {
+            return status.role();
+        }
+
+        /** Returns the name, or the id of a member that has never started. */
+        public String label() {
+            return name.isEmpty() ? id : name;
+        }
+
+        /** Returns the address at which the member responds, or else its valid client URLs. */
+        public List<Endpoint> endpoints() {
+            return MemberReport.endpoints(reachable() ? List.of(address) : clientUrls);
+        }
+    }
+
+    public MemberStates {
+        members = List.copyOf(members);
+    }
+
+    /** Creates the states of members whose quorum was not checked. */
+    public MemberStates(List<Member> members) {
+        this(members, false, List.of(), List.of());
+    }
+
+    /**
+     * Reads the cluster at the connection's endpoints. If they belong to several histories, prefers
+     * one with a quorum, and then the earlier endpoint.
+     *
+     * @throws CtlException if no endpoint returns the member list
+     */
+    public static MemberStates read(Connection connection) {
+        Discovery found = Discovery.read(connection, List.of());
+        List<HistoryGroup> groups = HistoryGroup.of(found.reports());
+        HistoryGroup chosen =
+                connection.endpoints().stream()
+                        .flatMap(e -> groups.stream().filter(group -> respondsAt(group, e.base())))
+                        .max(Comparator.comparing(HistoryGroup::hasQuorum))
+                        .orElseThrow(() -> noMemberList(connection));
+        List<HistoryGroup> foreign = groups.stream().filter(g -> !g.equals(chosen)).toList();
+        return new MemberStates(
+                chosen.members().stream().map(listed -> member(listed, chosen, found)).toList(),
+                chosen.hasQuorum(),
+                foreign,
+                chosen.refusals());
+    }
+
+    private static boolean respondsAt(HistoryGroup group, String url) {
+        return group.reports().stream().anyMatch(report -> report.source().equals(url));
+    }
+
+    private static CtlException noMemberList(Connection connection) {
+        try {
+            MemberHealth.readLocal(new PdClient(connection));
+        } catch (CtlException e) {
+            return e;
+        }
+        return new CtlException(
+                ExitCode.CANNOT_CONNECT,
+                "cannot get the members: no address returned a member list",
+                "retry when a member has finished starting");
+    }
+
+    private static Member member(Listed listed, HistoryGroup group, Discovery found) {
+        MemberReport report = group.reportOf(listed).orElse(null);
+        boolean atStoredUrl = report != null && listed.addresses().contains(report.source());
+        return new Member(
+                listed.id(),
+                listed.name(),
+                listed.peerUrls(),
+                listed.clientUrls(),
+                group.isLearner(listed),
+                report == null ? "" : report.source(),
+                report == null ? Status.of(Role.UNREACHABLE) : group.statusOf(report),
+                report == null ? null : report.probe(),
+                atStoredUrl ? report.failure() : failureOf(listed, found));
+    }
+
+    private static CtlException failureOf(Listed member, Discovery found) {
+        String label = member.name().isEmpty() ? member.id() : member.name();
+        for (MemberReport other : found.reports()) {
+            if (member.addresses().contains(other.source())) {
+                return new CtlException(
+                                ExitCode.CANNOT_CONNECT,
+                                other.source()
+                                        + " is served by another member, with id "
+                                        + other.identity().memberId(),
+                                "check advertise-client-urls and the data directory of " + label)
+                        .because(Reason.OTHER_MEMBER);
+            }
+        }
+        for (NoResponse silence : found.silent()) {
+            if (member.addresses().contains(silence.url())) {
+                return silence.failure()
+                        .reworded(ExitCode.CANNOT_CONNECT, silence.message(), silence.hint());
+            }
+        }
+        String why = member.name().isEmpty() ? "has never started" : "has no usable client URL";
+        return new CtlException(ExitCode.CANNOT_CONNECT, label + " " + why, "");
+    }
+
+    /** Returns the members that vote, including those that have never started. */
+    public List<Member> voters() {
+        return members.stream().filter(member -> !member.learner()).toList();
+    }
+
+    public List<Member> reachable() {
+        return members.stream().filter(Member::reachable).toList();
+    }
+
+    /** Returns whether a majority of the voters responds to pdctl. */
+    public boolean majorityReachable() {
+        return 2 * voters().stream().filter(Member::reachable).count() > voters().size();
+    }
+
+    /** Returns the reachable member that reports to be the Raft leader, with the highest term. */
+    public Optional<Member> raftLeader() {
+        return members.stream()
+                .filter(member -> member.role() == Role.LEADER)
+                .max(Comparator.comparingLong(member -> member.status().term()));
+    }
+
+    /** Lists the labels of members, separated by commas. */
+    public static String names(List<Member> members) {
+        return members.stream().map(Member::label).collect(Collectors.joining(", "));
+    }
+}

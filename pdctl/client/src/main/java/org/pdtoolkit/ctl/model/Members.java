@@ -1,0 +1,101 @@
+package org.pdtoolkit.ctl.model;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.ctl.client.PdClient;
+
+/**
+ * The member list returned by {@code GET /pd/api/v1/members}.
+ *
+ * @param clusterId the cluster id as an unsigned decimal
+ * @param members the members in PD's order
+ * @param leader the name of the PD leader; empty if there is none
+ * @param etcdLeader the name of the Raft leader; empty if there is none
+ */
+public record Members(String clusterId, List<Member> members, String leader, String etcdLeader) {
+
+    /** The endpoint of the member list. */
+    public static final String PATH = "/pd/api/v1/members";
+
+    /**
+     * A PD member.
+     *
+     * @param name empty if the member has never started
+     * @param id the member id as an unsigned decimal
+     * @param leaderPriority higher values are preferred as leader; 0 if unset
+     */
+    public record Member(
+            String name,
+            String id,
+            List<String> clientUrls,
+            long leaderPriority,
+            String version,
+            String dcLocation,
+            String deployPath) {}
+
+    public Members {
+        members = List.copyOf(members);
+    }
+
+    /** Returns false if the response came from a member that did not know the cluster id yet. */
+    public boolean hasClusterId() {
+        return !clusterId.isEmpty() && !clusterId.equals("0");
+    }
+
+    /** Reads the members from the PD leader. */
+    public static Members read(PdClient client) {
+        return parse(client.get("get the members", PATH).body());
+    }
+
+    /** Parses a response of {@link #PATH}. */
+    public static Members parse(String body) {
+        return of(Json.parse(body));
+    }
+
+    /** Like {@link #parse}, for a response that is already JSON values. */
+    public static Members of(Object tree) {
+        List<Member> members = new ArrayList<>();
+        for (Object item : Json.list(tree, "members")) {
+            members.add(member(item));
+        }
+        return new Members(
+                Json.text(Json.field(tree, "header"), "cluster_id"),
+                members,
+                Json.text(Json.field(tree, "leader"), "name"),
+                Json.text(Json.field(tree, "etcd_leader"), "name"));
+    }
+
+    static Member member(Object item) {
+        return new Member(
+                Json.text(item, "name"),
+                Json.text(item, "member_id"),
+                MemberIdentity.strings(item, "client_urls"),
+                (long) JsonNumbers.decimal(item, "leader_priority", 0),
+                Json.text(item, "binary_version"),
+                Json.text(item, "dc_location"),
+                Json.text(item, "deploy_path"));
+    }
+
+    /** Returns the names of the started members, in PD's order. */
+    public List<String> names() {
+        List<String> names = new ArrayList<>();
+        for (Member member : members) {
+            if (!member.name().isEmpty()) {
+                names.add(member.name());
+            }
+        }
+        return names;
+    }
+
+    /** Returns the leader priority of a member, or 0 if the member is unknown. */
+    public long priorityOf(String name) {
+        for (Member member : members) {
+            if (member.name().equals(name)) {
+                return member.leaderPriority();
+            }
+        }
+        return 0;
+    }
+}

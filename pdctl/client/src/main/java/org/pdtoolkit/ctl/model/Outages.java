@@ -1,0 +1,278 @@
+package org.pdtoolkit.ctl.model;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.Reason;
+import org.pdtoolkit.schedule.outage.Availability;
+import org.pdtoolkit.schedule.outage.Cause;
+import org.pdtoolkit.schedule.outage.ClusterFacts;
+import org.pdtoolkit.schedule.outage.FaultTolerance;
+import org.pdtoolkit.schedule.outage.OutageCheck;
+import org.pdtoolkit.schedule.outage.OutageVerdict;
+import org.pdtoolkit.schedule.outage.RegionSink;
+import org.pdtoolkit.schedule.outage.StoreHealth;
+import org.pdtoolkit.schedule.outage.ToleranceCheck;
+
+/**
+ * Finds out whether stores may stop, and which failures the cluster survives.
+ *
+ * <p>pd-node computes both from its region cache. For a server without these endpoints, this class
+ * runs the same code on the stores, operators and regions that it downloads. Use one instance for
+ * one question. A debug bundle is judged in the same way, without any waiting.
+ */
+public final class Outages {
+    private static final String API = "/pd/api/v1/";
+    private static final long POLL_MILLIS = 400;
+
+    /** A split leaves a hole until both halves have reported, so a scan with holes is repeated. */
+    private static final int HOLE_RETRIES = 2;
+
+    private static final long PROGRESS_REGIONS = 100_000;
+
+    private final PdClient client;
+    private final long startedNanos = System.nanoTime();
+    private Consumer<String> progress = text -> {};
+
+    /** The stores that the caller says may stop at any moment; null to use leader evictions. */
+    private Collection<Long> mayStop;
+
+    /** The first store list read; null while the server computes the verdicts. */
+    private StoreLiveness firstStores;
+
+    private long firstReadMillis;
+
+    public Outages(PdClient client) {
+        this.client = client;
+    }
+
+    /** Sets the listener for one-line notes about waits and long scans. */
+    public Outages onProgress(Consumer<String> listener) {
+        progress = listener;
+        return this;
+    }
+
+    /**
+     * Names other stores that may stop at any moment. pd-node adds its stores in maintenance. For
+     * other servers, the list replaces the default: the stores in {@code evict-leader-scheduler}.
+     */
+    public Outages mayStop(Collection<Long> stores) {
+        mayStop = List.copyOf(stores);
+        return this;
+    }
+
+    /**
+     * Returns whether the stores may stop together. PD cannot see that a store has failed since its
+     * last heartbeat, so a safe verdict is returned only after each store that it relies on has
+     * sent a new one. That takes up to {@link StoreHealth#LATE_MILLIS}.
+     *
+     * @param accepted the causes that the user accepts; the verdict omits them
+     * @throws CtlException with {@link ExitCode#NOT_FOUND} if a store does not exist
+     */
+    public OutageVerdict okToStop(Collection<Long> stores, Cause... accepted) {
+        if (client.connection().isOffline()) {
+            return okToStopNow(stores, accepted);
+        }
+        boolean announced = false;
+        while (true) {
+            OutageVerdict verdict = okToStopNow(stores, accepted);
+            if (!verdict.safe() || verdict.unconfirmed().isEmpty()) {
+                return verdict;
+            }
+            if (firstStores != null && awaited(verdict).isEmpty()) {
+                // The heartbeats arrived during the scan.
+                return verdict.confirmed();
+            }
+            if (!announced) {
+                announced = true;
+                progress.accept(
+                        "waiting for the next heartbeat of "
+                                + OutageVerdict.storeNames(verdict.unconfirmed()));
+            }
+            do {
+                client.pause(POLL_MILLIS);
+            } while (firstStores != null
+                    && awaited(verdict).stream()
+                            .anyMatch(store -> store.availability() == Availability.UP));
+        }
+    }
+
+    /** Like {@link #okToStop}, but judges by the heartbeats so far and does not wait. */
+    public OutageVerdict okToStopNow(Collection<Long> stores, Cause... accepted) {
+        for (int retries = 0; ; retries++) {
+            OutageVerdict verdict = evaluate(stores);
+            for (OutageVerdict.Problem problem : verdict.problems()) {
+                if (problem.is(Cause.NO_SUCH_STORE)) {
+                    throw new CtlException(
+                            ExitCode.NOT_FOUND,
+                            problem.message(),
+                            "'pdctl store' lists the stores");
+                }
+            }
+            for (Cause cause : accepted) {
+                verdict = verdict.accepting(cause);
+            }
+            if (verdict.safe()
+                    || !verdict.accepting(Cause.KEY_RANGE_HOLE).safe()
+                    || client.connection().isOffline()
+                    || retries == HOLE_RETRIES) {
+                return verdict;
+            }
+            client.pause(POLL_MILLIS);
+        }
+    }
+
+    /** Returns the failures that all regions survive, judging by the heartbeats so far. */
+    public FaultTolerance tolerance() {
+        FaultTolerance computed = serverTolerance();
+        if (computed != null) {
+            return computed;
+        }
+        String labels = Json.text(get("the settings", "config/replicate"), "location-labels");
+        List<String> keys = labels.isEmpty() ? List.of() : List.of(labels.split(",", -1));
+        ToleranceCheck check = new ToleranceCheck(facts(), keys);
+        scan(check);
+        return check.result();
+    }
+
+    /** Like {@link #tolerance}, but returns null instead of downloading the regions. */
+    public FaultTolerance serverTolerance() {
+        Object computed = fromServer("get the fault tolerance", "stores/fault-tolerance");
+        return computed == null ? null : OutageJson.tolerance(computed);
+    }
+
+    private OutageVerdict evaluate(Collection<Long> stores) {
+        if (firstStores == null && !client.connection().isOffline()) {
+            String path =
+                    "stores/ok-to-stop?heard_within_ms="
+                            + elapsedMillis()
+                            + parameters("store_id", stores)
+                            + parameters("may_stop", mayStop == null ? List.of() : mayStop);
+            Object computed = fromServer("check the stores", path);
+            if (computed != null) {
+                return OutageJson.verdict(computed);
+            }
+        }
+        OutageCheck check = new OutageCheck(facts(), stores, 0);
+        scan(check);
+        return check.verdict();
+    }
+
+    private static String parameters(String name, Collection<Long> ids) {
+        return ids.stream()
+                .map(id -> "&" + name + "=" + Long.toUnsignedString(id))
+                .collect(Collectors.joining());
+    }
+
+    /** Returns the parsed response, or null if the server lacks the endpoint. */
+    private Object fromServer(String what, String path) {
+        try {
+            return Json.parse(client.get(what, API + path).body());
+        } catch (CtlException e) {
+            if (e.is(Reason.MISSING_ROUTE)) {
+                return null;
+            }
+            throw e;
+        }
+    }
+
+    private Object get(String what, String path) {
+        return Json.parse(client.get("get " + what, API + path).body());
+    }
+
+    private List<?> list(String what, String path) {
+        return get(what, path) instanceof List<?> list ? list : List.of();
+    }
+
+    private ClusterFacts facts() {
+        Set<Long> leaving = leaving();
+        List<StoreHealth> stores =
+                health().stream()
+                        .map(store -> leaving.contains(store.id()) ? store.inMaintenance() : store)
+                        .toList();
+        return OperatorSteps.facts(stores, list("the operators", "operators"));
+    }
+
+    /** Returns the stores that are shutting down or that are about to be restarted. */
+    private Set<Long> leaving() {
+        List<String> schedulers = new ArrayList<>(List.of("evict-stopping-store-scheduler"));
+        List<Long> stores = new ArrayList<>(mayStop == null ? List.of() : mayStop);
+        // pd-node's own verdict, which a bundle lacks, goes by maintenance instead of evictions.
+        StoreMaintenance maintenance =
+                client.connection().isOffline() ? StoreMaintenance.of(client) : null;
+        if (maintenance != null && maintenance.isNative()) {
+            stores.addAll(maintenance.list().keySet());
+        } else if (mayStop == null) {
+            schedulers.add("evict-leader-scheduler");
+        }
+        schedulers.retainAll(list("the schedulers", "schedulers"));
+        for (LeaderEvictions.Eviction eviction : LeaderEvictions.read(client, schedulers)) {
+            stores.add(Long.parseUnsignedLong(eviction.store()));
+        }
+        return Set.copyOf(stores);
+    }
+
+    /** Returns the verdict's unconfirmed stores that still have not sent a new heartbeat. */
+    private List<StoreHealth> awaited(OutageVerdict verdict) {
+        return health().stream()
+                .filter(store -> store.silentMillis() > 0)
+                .filter(store -> verdict.unconfirmed().contains(store.id()))
+                .toList();
+    }
+
+    /** Reads the stores. Those with a heartbeat since the first read have been silent for 0 ms. */
+    private List<StoreHealth> health() {
+        StoreLiveness stores = StoreLiveness.read(client);
+        if (firstStores == null) {
+            firstStores = stores;
+            firstReadMillis = elapsedMillis();
+        }
+        long newest = StoreLiveness.newestHeartbeatMillis(stores.stores());
+        List<StoreHealth> health = new ArrayList<>();
+        for (long id : stores.states().keySet()) {
+            long last = stores.get(id).lastHeartbeatMillis();
+            boolean heard =
+                    firstStores.get(id) == null || last > firstStores.get(id).lastHeartbeatMillis();
+            long silent = Math.max(newest - last, heard ? 0 : elapsedMillis() - firstReadMillis);
+            Availability state =
+                    switch (stores.states().get(id)) {
+                        case LIVE ->
+                                silent > StoreHealth.LATE_MILLIS
+                                        ? Availability.LATE
+                                        : Availability.UP;
+                        case UNKNOWN -> Availability.UNKNOWN;
+                        case SILENT, TOMBSTONE -> Availability.DOWN;
+                    };
+            long unheard = heard && state == Availability.UP ? 0 : Math.max(1, silent);
+            health.add(new StoreHealth(stores.get(id).info(), state, unheard));
+        }
+        return health;
+    }
+
+    private void scan(RegionSink sink) {
+        long[] count = {0};
+        RegionScan.all(
+                client,
+                region -> {
+                    sink.add(region, RegionScan.isReported(region));
+                    if (++count[0] % PROGRESS_REGIONS == 0) {
+                        progress.accept("checked " + count[0] + " regions");
+                    }
+                });
+    }
+
+    private long elapsedMillis() {
+        if (client.connection().isOffline()) {
+            return 0;
+        }
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos);
+    }
+}

@@ -1,0 +1,235 @@
+package org.pdtoolkit.ctl.model;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.schedule.region.Epoch;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.PeerRole;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionFlow;
+
+/** Reads regions from PD's JSON as the scheduler's {@link Region}s, in bounded memory. */
+public final class RegionScan {
+    /** The largest page that PD returns. */
+    private static final int PAGE_REGIONS = 10_240;
+
+    private static final JsonFactory JSON = new JsonFactory();
+    private static final PeerRole[] ROLES = PeerRole.values();
+
+    private RegionScan() {}
+
+    /**
+     * Passes all regions to {@code action} in key order. The scan is paged, because pd-server
+     * builds each response in memory. Regions that merge between two pages overlap.
+     */
+    public static void all(PdClient client, Consumer<Region> action) {
+        List<Region> page = new ArrayList<>();
+        Bytes from = Bytes.EMPTY;
+        do {
+            String key = HexFormat.of().withPrefix("%").formatHex(from.toArray());
+            client.read(
+                    "get the regions",
+                    "/pd/api/v1/regions/key?key=" + key + "&limit=" + PAGE_REGIONS,
+                    body -> {
+                        page.clear();
+                        parse(body, (region, count) -> page.add(region));
+                    });
+            page.forEach(action);
+            Bytes end = page.isEmpty() ? Bytes.EMPTY : page.get(page.size() - 1).endKey();
+            from = end.compareTo(from) > 0 ? end : Bytes.EMPTY;
+        } while (!from.isEmpty());
+    }
+
+    /**
+     * Returns whether the PD leader has received a heartbeat of a scanned region. A region loaded
+     * from disk has no leader, and one synced from the previous PD leader has no size.
+     */
+    public static boolean isReported(Region region) {
+        return region.leader() != null && region.flow().sizeMib() > 0;
+    }
+
+    /** Parses a response that is a region list or a single region. */
+    public static List<Region> list(String body) {
+        List<Region> regions = new ArrayList<>();
+        // Wrap a single region, so that one parser serves both forms.
+        String list = body.contains("\"regions\"") ? body : "{\"regions\":[" + body + "]}";
+        try {
+            parse(
+                    new ByteArrayInputStream(list.getBytes(StandardCharsets.UTF_8)),
+                    (region, count) -> regions.add(region));
+        } catch (IOException e) {
+            throw invalid(e);
+        }
+        return regions;
+    }
+
+    /** Returns a key as PD's JSON has it, in upper-case hex. */
+    public static String hex(Bytes key) {
+        return HexFormat.of().withUpperCase().formatHex(key.toArray());
+    }
+
+    /**
+     * Parses a region list.
+     *
+     * @param action takes each region and the number of regions that it represents, which is 1
+     *     unless pd-node has grouped them by placement
+     */
+    public static void parse(InputStream body, ObjLongConsumer<Region> action) throws IOException {
+        try (JsonParser parser = JSON.createParser(body)) {
+            while (parser.nextToken() != null) {
+                if (parser.currentToken() == JsonToken.FIELD_NAME
+                        && parser.currentName().equals("regions")
+                        && parser.nextToken() == JsonToken.START_ARRAY) {
+                    while (parser.nextToken() == JsonToken.START_OBJECT) {
+                        region(parser, action);
+                    }
+                }
+            }
+        } catch (IllegalArgumentException e) {
+            throw invalid(e);
+        }
+    }
+
+    private static CtlException invalid(Exception cause) {
+        return new CtlException(
+                ExitCode.FAILED,
+                "invalid region in PD's response: " + cause.getMessage(),
+                "",
+                cause);
+    }
+
+    private static void region(JsonParser parser, ObjLongConsumer<Region> action)
+            throws IOException {
+        long id = 0;
+        long count = 1;
+        long sizeMib = 0;
+        long keys = 0;
+        long written = 0;
+        long read = 0;
+        Epoch epoch = new Epoch(0, 0);
+        Bytes start = Bytes.EMPTY;
+        Bytes end = Bytes.EMPTY;
+        Peer leader = null;
+        List<Peer> peers = List.of();
+        List<Peer> pending = List.of();
+        List<Region.DownPeer> down = new ArrayList<>(0);
+        while (parser.nextToken() == JsonToken.FIELD_NAME) {
+            String name = parser.currentName();
+            if (parser.nextToken() == JsonToken.VALUE_NULL) {
+                continue;
+            }
+            switch (name) {
+                case "id" -> id = unsigned(parser);
+                case "same_placement" -> count = unsigned(parser);
+                case "approximate_size" -> sizeMib = parser.getValueAsLong();
+                case "approximate_keys" -> keys = parser.getValueAsLong();
+                case "written_bytes" -> written = unsigned(parser);
+                case "read_bytes" -> read = unsigned(parser);
+                case "epoch" -> epoch = epoch(parser);
+                case "start_key" -> start = Bytes.wrap(HexFormat.of().parseHex(parser.getText()));
+                case "end_key" -> end = Bytes.wrap(HexFormat.of().parseHex(parser.getText()));
+                case "leader" -> leader = peer(parser);
+                case "peers" -> peers = peers(parser);
+                case "pending_peers" -> pending = peers(parser);
+                case "down_peers" -> {
+                    while (parser.nextToken() == JsonToken.START_OBJECT) {
+                        down.add(downPeer(parser));
+                    }
+                }
+                default -> parser.skipChildren();
+            }
+        }
+        Region.Builder region = Region.builder(id).span(new KeySpan(start, end)).peers(peers);
+        region.leader(leader == null || leader.id() == 0 && leader.storeId() == 0 ? null : leader);
+        pending.forEach(region::pending);
+        down.forEach(one -> region.down(one.peer(), one.seconds()));
+        region.epoch(epoch).flow(new RegionFlow(sizeMib, keys, written, 0, read, 0, 0, 0, 0));
+        action.accept(region.build(), count);
+    }
+
+    private static Epoch epoch(JsonParser parser) throws IOException {
+        Object epoch = Json.value(parser);
+        return new Epoch(
+                JsonNumbers.unsigned(epoch, "version"), JsonNumbers.unsigned(epoch, "conf_ver"));
+    }
+
+    private static Region.DownPeer downPeer(JsonParser parser) throws IOException {
+        Peer peer = Peer.voter(0, 0);
+        long seconds = 0;
+        while (parser.nextToken() == JsonToken.FIELD_NAME) {
+            String name = parser.currentName();
+            if (parser.nextToken() == JsonToken.START_OBJECT && name.equals("peer")) {
+                peer = peer(parser);
+            } else if (name.equals("down_seconds")) {
+                seconds = parser.getValueAsLong();
+            } else {
+                parser.skipChildren();
+            }
+        }
+        return new Region.DownPeer(peer, seconds);
+    }
+
+    private static List<Peer> peers(JsonParser parser) throws IOException {
+        List<Peer> peers = new ArrayList<>(3);
+        while (parser.nextToken() == JsonToken.START_OBJECT) {
+            peers.add(peer(parser));
+        }
+        return peers;
+    }
+
+    private static Peer peer(JsonParser parser) throws IOException {
+        long id = 0;
+        long store = 0;
+        long role = 0;
+        boolean learner = false;
+        boolean witness = false;
+
+        while (parser.nextToken() == JsonToken.FIELD_NAME) {
+            String name = parser.currentName();
+            if (parser.nextToken() == JsonToken.VALUE_NULL) {
+                continue;
+            }
+            switch (name) {
+                case "id" -> id = unsigned(parser);
+                case "store_id" -> store = unsigned(parser);
+                case "role" -> role = unsigned(parser);
+                case "is_learner" -> learner = parser.getValueAsBoolean();
+                case "is_witness" -> witness = parser.getValueAsBoolean();
+
+                default -> parser.skipChildren();
+            }
+        }
+        return new Peer(id, store, role(role, learner), witness);
+    }
+
+    /** Converts a value of metapb.PeerRole and the older flag {@code is_learner}. */
+    private static PeerRole role(long number, boolean learner) {
+        if (number < 0 || number >= ROLES.length) {
+            throw new IllegalArgumentException("unknown peer role " + number);
+        }
+        return learner ? PeerRole.LEARNER : ROLES[(int) number];
+    }
+
+    private static long unsigned(JsonParser parser) throws IOException {
+        return parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER
+                ? parser.getBigIntegerValue().longValue()
+                : parser.getLongValue();
+    }
+}

@@ -1,0 +1,125 @@
+package org.pdtoolkit.ctl.model;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.Reason;
+
+/** Store maintenance through pd-node's endpoint. */
+record ServerMaintenance(PdClient client) implements StoreMaintenance {
+    static final String PATH = "/pd/api/v1/stores/maintenance";
+
+    @Override
+    public boolean isNative() {
+        return true;
+    }
+
+    private Map<Long, Object> items() {
+        Object list;
+        try {
+            list = Json.parse(client.get("get the stores in maintenance", PATH).body());
+        } catch (CtlException e) {
+            if (!e.is(Reason.MISSING_ROUTE)) {
+                throw e;
+            }
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "a member of an older release has become the PD leader, and"
+                            + " ignores store maintenance",
+                    "finish the upgrade of the members first",
+                    e);
+        }
+        Map<Long, Object> items = new LinkedHashMap<>();
+        Json.list(list, "stores")
+                .forEach(item -> items.put(JsonNumbers.unsigned(item, "store_id"), item));
+        return items;
+    }
+
+    @Override
+    public SortedMap<Long, Entry> list() {
+        SortedMap<Long, Entry> entries = new TreeMap<>(Long::compareUnsigned);
+        items().forEach((id, item) -> entries.put(id, entry(id, item)));
+        return entries;
+    }
+
+    private static Entry entry(long id, Object item) {
+        return new Entry(
+                id,
+                Instant.ofEpochSecond(JsonNumbers.unsigned(item, "since")),
+                Optional.of(Instant.ofEpochSecond(JsonNumbers.unsigned(item, "expires"))),
+                Json.text(item, "who"),
+                JsonNumbers.unsigned(item, "start_timestamp_at_begin"));
+    }
+
+    @Override
+    public List<String> begin(
+            List<Long> stores, Duration duration, String who, boolean allowTiflashOutage) {
+        Map<String, Object> body = new LinkedHashMap<>();
+        body.put("store_ids", stores.stream().map(StoreStatus::json).toList());
+        body.put("duration", Math.max(1, duration.toSeconds()) + "s");
+        body.put("who", who);
+        body.put("allow_tiflash_outage", allowTiflashOutage);
+        Object response =
+                Json.parse(client.post("begin the maintenance", PATH, Json.compact(body)).body());
+        return Json.list(response, "warnings").stream().map(String::valueOf).toList();
+    }
+
+    @Override
+    public void end(List<Long> stores) {
+        client.delete(
+                "end the maintenance",
+                stores.stream()
+                        .map(id -> "store_id=" + Long.toUnsignedString(id))
+                        .collect(Collectors.joining("&", PATH + "?", "")));
+    }
+
+    @Override
+    public String whyLeadersRemain(List<Long> stores) {
+        Map<Long, Object> items = items();
+        long leaders = 0;
+        boolean moved = true;
+        for (long id : stores) {
+            if (!items.containsKey(id)) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        "the maintenance of store "
+                                + Long.toUnsignedString(id)
+                                + " has expired, or another user has ended it",
+                        "check 'pdctl audit' before you begin it again");
+            }
+            leaders += JsonNumbers.unsigned(items.get(id), "leader_count");
+            moved &= Boolean.TRUE.equals(Json.field(items.get(id), "leaders_moved"));
+        }
+        if (leaders > 0) {
+            return "leaders left to move: " + leaders;
+        }
+        return moved ? "" : "some regions have not reported to the new PD leader yet";
+    }
+
+    @Override
+    public String whyBehind(StoreStatus store) {
+        Object item = items().get(store.id());
+        if (item == null) {
+            return LaggingPeers.describe(client, store);
+        }
+        long lagging = JsonNumbers.unsigned(item, "lagging_regions");
+        long unconfirmed = JsonNumbers.unsigned(item, "unconfirmed_regions");
+        if (lagging > 0 || unconfirmed > 0) {
+            return LaggingPeers.describe(store, lagging, unconfirmed);
+        }
+        return Boolean.TRUE.equals(Json.field(item, "caught_up"))
+                ? ""
+                : store.name() + " has not caught up";
+    }
+}

@@ -1,0 +1,130 @@
+package org.pdtoolkit.ctl.model;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.pdtoolkit.ctl.client.Cancellation;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.PdClient;
+
+/**
+ * Decides which stores are alive from their heartbeats.
+ *
+ * <p>A store's {@code state_name} is not enough: it stays {@code Offline} when a store dies while
+ * it is drained, and a new PD leader has received no heartbeats yet.
+ *
+ * @param states the state of each store, by id
+ * @param stores the stores, including tombstones, by id
+ */
+public record StoreLiveness(Map<Long, State> states, Map<Long, StoreStatus> stores) {
+
+    /** PD calls a store disconnected after this time without a heartbeat. */
+    private static final long SILENT_MILLIS = 20_000;
+
+    /** PD persists the time of a store's last heartbeat at this interval. */
+    private static final long PERSIST_MILLIS = 300_000;
+
+    /** Whether a store sends heartbeats. */
+    public enum State {
+        LIVE,
+        /** The PD leader is new and has not yet received a heartbeat from the store. */
+        UNKNOWN,
+        SILENT,
+        TOMBSTONE
+    }
+
+    /**
+     * Reads the stores.
+     *
+     * @throws CtlException if the request fails, also before the cluster is bootstrapped
+     */
+    public static StoreLiveness read(PdClient client) {
+        return of(client, Json.parse(client.get("get the stores", StoreStatus.PATH).body()));
+    }
+
+    /**
+     * Evaluates a store list that the caller has read. Sends a request only if the age of the PD
+     * leader matters.
+     */
+    public static StoreLiveness of(PdClient client, Object storeList) {
+        Map<Long, StoreStatus> stores = StoreStatus.byId(storeList);
+        // Prefer the newest heartbeat of a live store as the current time, because the local clock
+        // may differ from the leader's.
+        long newest = newestHeartbeatMillis(stores);
+        long now = newest > 0 ? newest : client.now().toEpochMilli();
+        Map<Long, State> states = new TreeMap<>(Long::compareUnsigned);
+        Duration leaderAge = null;
+        for (StoreStatus store : stores.values()) {
+            long silence = now - store.lastHeartbeatMillis();
+            State state = state(store, silence);
+            if (state == State.UNKNOWN && !store.state().equals("Up")) {
+                leaderAge = leaderAge == null ? leaderAge(client, now) : leaderAge;
+                // An original PD does not report the leader's age. There, a heartbeat from any
+                // other store shows that stores have had the time to find the leader.
+                boolean overdue =
+                        leaderAge.isNegative()
+                                ? newest > 0 || silence > PERSIST_MILLIS + SILENT_MILLIS
+                                : leaderAge.toMillis() > SILENT_MILLIS
+                                        || !store.state().equals("Offline");
+                state = overdue ? State.SILENT : State.UNKNOWN;
+            }
+            states.put(store.id(), state);
+        }
+        return new StoreLiveness(states, stores);
+    }
+
+    public StoreStatus get(long id) {
+        return stores.get(id);
+    }
+
+    /** Returns the ids of the stores in a state, in ascending order. */
+    public List<Long> in(State state) {
+        return states.keySet().stream().filter(id -> states.get(id) == state).toList();
+    }
+
+    /** Returns whether a store is silent, a tombstone, or not known to PD at all. */
+    public boolean dead(long store) {
+        State state = states.get(store);
+        return state != State.LIVE && state != State.UNKNOWN;
+    }
+
+    /** Returns the time of the newest heartbeat of a live store, or 0 if there is none. */
+    static long newestHeartbeatMillis(Map<Long, StoreStatus> stores) {
+        long newest = 0;
+        for (StoreStatus store : stores.values()) {
+            if (store.state().equals("Up") && store.hasStatistics()) {
+                newest = Math.max(newest, store.lastHeartbeatMillis());
+            }
+        }
+        return newest;
+    }
+
+    private static State state(StoreStatus store, long silenceMillis) {
+        boolean recent = silenceMillis <= SILENT_MILLIS;
+        return switch (store.state()) {
+            case "Tombstone" -> State.TOMBSTONE;
+            case "Up" -> store.hasStatistics() || recent ? State.LIVE : State.UNKNOWN;
+            case "Offline" ->
+                    recent ? State.LIVE : store.hasStatistics() ? State.SILENT : State.UNKNOWN;
+            default -> store.hasStatistics() ? State.SILENT : State.UNKNOWN;
+        };
+    }
+
+    /** Returns the time since the last election, or a negative duration if PD does not tell. */
+    private static Duration leaderAge(PdClient client, long now) {
+        try {
+            String body = client.get("get the elections", Members.PATH + "/elections").body();
+            if (Json.parse(body) instanceof List<?> elections && !elections.isEmpty()) {
+                Instant elected = Instant.parse(Json.text(elections.get(0), "time"));
+                return Duration.ofMillis(Math.max(0, now - elected.toEpochMilli()));
+            }
+        } catch (CtlException | DateTimeParseException e) {
+            Cancellation.check();
+        }
+        return Duration.ofMillis(-1);
+    }
+}

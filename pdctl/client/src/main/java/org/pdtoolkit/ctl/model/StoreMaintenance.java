@@ -1,0 +1,99 @@
+package org.pdtoolkit.ctl.model;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import org.pdtoolkit.ctl.client.Cancellation;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.Reason;
+import org.pdtoolkit.ctl.text.Times;
+
+/**
+ * The stores that are in maintenance: they take no leaders, and may stop at any moment. pd-node
+ * manages this state itself. For other servers, pdctl emulates it with leader evictions.
+ *
+ * <p>No method waits. After a failure, every method may be called again.
+ */
+public sealed interface StoreMaintenance permits ServerMaintenance, EvictionMaintenance {
+    /** The longest maintenance that pd-node grants. */
+    Duration DURATION_MAX = Duration.ofDays(7);
+
+    /**
+     * The maintenance of one store.
+     *
+     * @param expires empty if the server does not end the maintenance by itself
+     * @param startTime the store's {@link StoreStatus#startTime} at the begin
+     */
+    record Entry(long store, Instant since, Optional<Instant> expires, String who, long startTime) {
+        /** Returns a phrase such as {@code begun 5m ago by ana, expires in 25m}. */
+        public String describe(Instant now) {
+            return "begun "
+                    + Times.relative(since, now)
+                    + " by "
+                    + who
+                    + expires.map(time -> ", expires " + Times.relative(time, now))
+                            .orElse(", does not expire");
+        }
+    }
+
+    /** Returns the implementation for the cluster's leader. */
+    static StoreMaintenance of(PdClient client) {
+        StoreMaintenance server = new ServerMaintenance(client);
+        try {
+            client.get("get the stores in maintenance", ServerMaintenance.PATH);
+            return server;
+        } catch (CtlException e) {
+            if (e.is(Reason.MISSING_ROUTE)) {
+                return new EvictionMaintenance(client);
+            }
+            throw e;
+        }
+    }
+
+    /** Returns whether the server holds off replica repair and lets a maintenance expire. */
+    boolean isNative();
+
+    /** Returns the stores in maintenance, by id. */
+    SortedMap<Long, Entry> list();
+
+    /**
+     * Begins or renews the maintenance of stores that the caller has checked.
+     *
+     * @param allowTiflashOutage whether regions may lose their last TiFlash replica
+     * @return warnings for the user
+     * @throws CtlException with {@link ExitCode#REFUSED} if the server finds the stop unsafe
+     */
+    List<String> begin(
+            List<Long> stores, Duration duration, String who, boolean allowTiflashOutage);
+
+    /** Ends the maintenance of those stores that are in maintenance, whatever their state. */
+    void end(List<Long> stores);
+
+    /** Returns why these stores in maintenance may still lead regions, or an empty string. */
+    String whyLeadersRemain(List<Long> stores);
+
+    /**
+     * Returns why the regions do not show that a running store has caught up, or an empty string.
+     */
+    String whyBehind(StoreStatus store);
+
+    /**
+     * Returns the stores in maintenance, for a report that must not fail on their account. Returns
+     * none if they cannot be read.
+     */
+    static Map<Long, Entry> listIfPossible(PdClient client) {
+        try {
+            StoreMaintenance maintenance = of(client);
+            return maintenance.isNative() || !LeaderEvictions.manual(client).isEmpty()
+                    ? maintenance.list()
+                    : Map.of();
+        } catch (CtlException e) {
+            Cancellation.check();
+            return Map.of();
+        }
+    }
+}

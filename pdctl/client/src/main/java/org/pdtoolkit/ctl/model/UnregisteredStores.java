@@ -1,0 +1,45 @@
+package org.pdtoolkit.ctl.model;
+
+import java.util.List;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.ctl.text.Words;
+
+/**
+ * The stores that send heartbeats or hold peers, but of which PD has no record.
+ *
+ * @param tracked false for pd-server and pd-node 0.3.0, which do not report such stores
+ * @param connected those of {@code ids} that send heartbeats
+ */
+public record UnregisteredStores(boolean tracked, List<Long> ids, List<Long> connected) {
+    /** The store list, with the field for these stores even if there are none. */
+    public static final String PATH = "/pd/api/v1/stores?unregistered";
+
+    /** The remedy, as a sentence without its final period. */
+    public static final String RESTART =
+            "restart these TiKV processes, so that they register; each logs"
+                    + " its store_id when it starts. If one has the address"
+                    + " of a store that was removed after the backup, first run 'pdctl store"
+                    + " delete --destroyed' for the removed store";
+
+    private static final String FIELD = "unregistered_stores";
+
+    /** Evaluates a response of the store list. */
+    public static UnregisteredStores of(Object storeList) {
+        List<?> all = Json.list(storeList, FIELD);
+        return new UnregisteredStores(
+                Json.field(storeList, FIELD) != null,
+                all.stream().map(store -> JsonNumbers.unsigned(store, "id")).toList(),
+                all.stream()
+                        .filter(store -> Json.text(store, "connected").equals("true"))
+                        .map(store -> JsonNumbers.unsigned(store, "id"))
+                        .toList());
+    }
+
+    /** Describes the stores, of which there must be at least one. */
+    public String finding() {
+        return "PD has no record of "
+                + Words.allStores(ids.stream().map(Long::toUnsignedString).toList())
+                + ", which probably joined after the backup that PD was restored from";
+    }
+}

@@ -1,0 +1,46 @@
+package org.pdtoolkit.ctl.text;
+
+import java.util.Collection;
+import java.util.stream.Collectors;
+import org.pdtoolkit.schedule.outage.OutageVerdict;
+import org.pdtoolkit.units.GoDuration;
+
+/** Formats counts and lists for messages. */
+public final class Words {
+    private static final int IDS_MAX = 10;
+
+    private Words() {}
+
+    /** Returns a count with its noun, such as {@code 1 region} or {@code 2 regions}. */
+    public static String count(long count, String noun) {
+        return count + " " + noun + (count == 1 ? "" : "s");
+    }
+
+    /** Returns {@code store 4} or {@code stores 4, 5}, with at most ten ids. */
+    public static String stores(Collection<Long> ids) {
+        return OutageVerdict.storeNames(ids);
+    }
+
+    /** Like {@link #stores}, but lists every id. */
+    public static String allStores(Collection<String> ids) {
+        return (ids.size() == 1 ? "store " : "stores ") + String.join(", ", ids);
+    }
+
+    /** Lists the first ten ids, and counts the others. */
+    public static String ids(Collection<Long> ids) {
+        String shown =
+                ids.stream()
+                        .limit(IDS_MAX)
+                        .map(Long::toUnsignedString)
+                        .collect(Collectors.joining(", "));
+        return ids.size() > IDS_MAX ? shown + " and " + (ids.size() - IDS_MAX) + " more" : shown;
+    }
+
+    /** Returns a duration in whole seconds, such as {@code 1m30s}. */
+    public static String seconds(double millis) {
+        long seconds = Math.max(1, Math.round(Math.abs(millis) / 1_000));
+        return seconds > 1_000_000
+                ? seconds / 86_400 + " days"
+                : GoDuration.formatMillis(seconds * 1_000);
+    }
+}

@@ -1,0 +1,214 @@
+package org.pdtoolkit.ctl.preview;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.Request;
+import org.pdtoolkit.ctl.model.LeaderEvictions;
+import org.pdtoolkit.ctl.model.RegionScan;
+import org.pdtoolkit.ctl.model.StoreLiveness;
+import org.pdtoolkit.ctl.model.StoreStatus;
+import org.pdtoolkit.ctl.model.TemporarySettings;
+import org.pdtoolkit.schedule.checker.Checker;
+import org.pdtoolkit.schedule.forecast.ClusterChange;
+import org.pdtoolkit.schedule.forecast.ClusterStatus;
+import org.pdtoolkit.schedule.forecast.Forecast;
+import org.pdtoolkit.schedule.forecast.Outcome;
+import org.pdtoolkit.schedule.forecast.RecoveryForecast;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.rule.RuleRefused;
+import org.pdtoolkit.schedule.scheduler.SchedulerType;
+import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreStats;
+
+/**
+ * Computes a forecast in pdctl, for pd-server and for a pd-node that has no forecasts. Reads the
+ * cluster through PD's API, and streams the regions into the forecast that pd-node uses.
+ */
+final class LocalForecast {
+    private static final int PROGRESS_REGIONS = 200_000;
+
+    /** Carries the error with which the server would reject a request. */
+    static final class Rejected extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        final CtlException error;
+
+        Rejected(ExitCode exit, String message, String hint) {
+            super(message);
+            error = new CtlException(exit, message, hint);
+        }
+
+        static Rejected unknownStore(Object id) {
+            return new Rejected(
+                    ExitCode.NOT_FOUND,
+                    "store " + id + " not found",
+                    "'pdctl store' lists the stores");
+        }
+    }
+
+    private final PdClient client;
+    private final Consumer<String> progress;
+    private final StoreLiveness stores;
+    private final Object config;
+    private final List<?> bundles;
+    private final Object limits;
+    private final TemporarySettings temporary;
+    private long scanned;
+
+    /**
+     * Reads everything except the regions.
+     *
+     * @throws CtlException if a request fails
+     */
+    LocalForecast(PdClient client, Consumer<String> progress) {
+        this.client = client;
+        this.progress = progress;
+        stores = StoreLiveness.read(client);
+        config = get("the configuration", "config");
+        boolean ruled =
+                Json.text(Json.field(config, "replication"), "enable-placement-rules")
+                        .equals("true");
+        bundles = ruled ? list("the placement rules", "config/placement-rule") : null;
+        limits = get("the store limits", "stores/limit");
+        temporary = TemporarySettings.read(client);
+    }
+
+    /**
+     * Returns the forecast of {@code earlier} and {@code writes} together, as {@link Outcome#tree}.
+     * It is empty if {@code writes} do not affect placement.
+     */
+    Map<String, Object> of(List<Request> earlier, List<Request> writes) {
+        List<Request> all = new ArrayList<>(earlier);
+        all.addAll(writes);
+        ClusterModel before;
+        ClusterModel after;
+        try {
+            before = model(earlier);
+            after = model(all);
+        } catch (RuleRefused | IllegalArgumentException e) {
+            List<String> warning = List.of("the request looks invalid: " + e.getMessage());
+            return new Outcome(List.of(), warning, List.of("its effect on regions"), null).tree();
+        }
+        if (!new ClusterChange(before.cluster, after.cluster).affectsPlacement()) {
+            return Outcome.NONE.tree();
+        }
+        ClusterModel stored = earlier.isEmpty() ? before : model(List.of());
+        Forecast forecast =
+                new Forecast(new ClusterChange(stored.cluster, after.cluster), status(after));
+        if (temporary.failure() != null) {
+            forecast.unchecked("temporary settings: " + temporary.failure().getMessage());
+        }
+        scan(region -> forecast.add(region, RegionScan.isReported(region)));
+        return forecast.finish(holes()).tree();
+    }
+
+    /**
+     * Returns the forecast of an unsafe recovery, as {@link Outcome#tree}.
+     *
+     * @throws Rejected if PD would refuse one of the stores
+     */
+    Map<String, Object> ofRecovery(Request write) {
+        Set<Long> failed = new HashSet<>();
+        for (Object item : Json.list(Json.parse(write.body()), "stores")) {
+            long id = Long.parseUnsignedLong(item.toString());
+            if (!stores.states().containsKey(id)) {
+                throw Rejected.unknownStore(item);
+            }
+            if (stores.states().get(id) == StoreLiveness.State.LIVE) {
+                throw new Rejected(
+                        ExitCode.REFUSED,
+                        "store " + item + " still sends heartbeats, so it has not failed",
+                        "'pdctl store delete " + item + "' removes a store without data loss");
+            }
+            failed.add(id);
+        }
+        ClusterModel model = model(List.of());
+        RecoveryForecast forecast = new RecoveryForecast(failed, model.cluster, status(model));
+        scan(forecast::add);
+        return forecast.finish(holes()).tree();
+    }
+
+    private ClusterModel model(List<Request> applied) {
+        ClusterModel model = new ClusterModel(stores, config, bundles, limits);
+        applied.forEach(model::apply);
+        model.settings(temporary.applyTo(Map.of()));
+        return model;
+    }
+
+    private void scan(Consumer<Region> action) {
+        RegionScan.all(
+                client,
+                region -> {
+                    action.accept(region);
+                    if (++scanned % PROGRESS_REGIONS == 0) {
+                        progress.accept("read " + scanned + " regions");
+                    }
+                });
+    }
+
+    private int holes() {
+        return (int) JsonNumbers.unsigned(get("the range holes", "regions/range-holes"), "count");
+    }
+
+    private ClusterStatus status(ClusterModel model) {
+        List<String> schedulers =
+                list("the schedulers", "schedulers").stream().map(String::valueOf).toList();
+        Set<String> evicted = new HashSet<>();
+        LeaderEvictions.read(client, schedulers).forEach(one -> evicted.add(one.store()));
+        long newest =
+                stores.stores().values().stream()
+                        .mapToLong(StoreStatus::lastHeartbeatMillis)
+                        .max()
+                        .orElse(0);
+        Map<Long, ClusterStatus.StoreStatus> all = new HashMap<>();
+        for (StoreStatus store : stores.stores().values()) {
+            all.put(
+                    store.id(),
+                    new ClusterStatus.StoreStatus(
+                            StoreStats.ofSpace(
+                                    store.bytes("capacity"),
+                                    store.bytes("available"),
+                                    store.bytes("used_size")),
+                            (int) store.regionCount(),
+                            (long) store.figure("region_size", 0),
+                            silentMillis(store.id(), newest),
+                            evicted.contains(store.idText())));
+        }
+        Checker checker = ClusterStatus.repairer(model.cluster);
+        boolean paused =
+                Boolean.TRUE.equals(
+                        Json.field(get("the checker", "checker/" + checker.text()), "paused"));
+        String balancer = SchedulerType.BALANCE_REGION.text();
+        return new ClusterStatus(
+                all,
+                paused ? List.of(ClusterStatus.paused(checker)) : List.of(),
+                schedulers.contains(balancer)
+                        && !list("the schedulers", "schedulers?status=paused").contains(balancer));
+    }
+
+    private long silentMillis(long id, long newestMillis) {
+        return stores.dead(id)
+                ? Math.max(
+                        Store.DISCONNECTED_MILLIS + 1,
+                        newestMillis - stores.get(id).lastHeartbeatMillis())
+                : 0;
+    }
+
+    private Object get(String what, String path) {
+        return Json.parse(client.get("get " + what, PlacementRequests.API + path).body());
+    }
+
+    private List<?> list(String what, String path) {
+        return get(what, path) instanceof List<?> list ? list : List.of();
+    }
+}
