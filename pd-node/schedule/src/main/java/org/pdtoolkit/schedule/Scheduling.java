@@ -10,6 +10,7 @@ import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Failures;
 import org.pdtoolkit.schedule.cluster.MaintenanceTracker;
+import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.cluster.StoreLifecycle;
 import org.pdtoolkit.schedule.operator.CancelReason;
 import org.pdtoolkit.schedule.operator.Command;
@@ -212,7 +213,7 @@ public final class Scheduling {
         Region region = regions.complete(report);
         Region before = regions.get(report.id());
         RegionChange change =
-                regions.needsUpdate(region, flowUnit())
+                regions.needsUpdate(region, flowUnit()) || peerBecomesLost(before, region)
                         ? new RegionChange(region, before, regions.put(region), null)
                         : RegionChange.none(before);
         maintenance.onRegionHeartbeat(region);
@@ -240,6 +241,17 @@ public final class Scheduling {
             schedulers.ledByWitness(region);
         }
         return change;
+    }
+
+    /** The cache ignores a growing down time, but a repair may wait for this very heartbeat. */
+    private boolean peerBecomesLost(Region cached, Region report) {
+        for (Region.DownPeer down : report.downPeers()) {
+            if (Replicas.lost(cluster, report, down.peer())
+                    && !Replicas.lost(cluster, cached, down.peer())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**

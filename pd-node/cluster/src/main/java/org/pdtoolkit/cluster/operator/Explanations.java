@@ -19,6 +19,7 @@ import org.pdtoolkit.schedule.scheduler.Diagnosis;
 import org.pdtoolkit.schedule.scheduler.Scheduler;
 import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreAssessment.State;
 import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
 
@@ -143,6 +144,11 @@ public final class Explanations {
         }
         findings.addAll(new MaintenanceDiagnosis(state).ofStore(store));
         findings.addAll(evictions(state, store));
+        State noVote = state.cluster().assess(store).voteObstacle();
+        if (noVote != null && !store.removed()) {
+            findings.add(
+                    Finding.remark("store state", "its vote does not count: " + noVote.text(), id));
+        }
         for (StoreFilter.Role role : ROLES) {
             Reason reason = StoreFilter.check(state.cluster(), store, role, Priority.MEDIUM);
             if (reason != null) {

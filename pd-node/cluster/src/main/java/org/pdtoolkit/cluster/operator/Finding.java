@@ -47,7 +47,9 @@ public record Finding(
         STORE_REPORTS_REGIONS,
         UNVERIFIED,
         EVICTION,
-        MAINTENANCE;
+        MAINTENANCE,
+        TARGET_UNHEARD,
+        PREFERRED_STORE;
 
         /** Returns the name in the HTTP API, such as {@code no-quorum}. */
         public String text() {

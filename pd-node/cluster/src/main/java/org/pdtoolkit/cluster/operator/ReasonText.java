@@ -12,6 +12,7 @@ import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.rule.GoTime;
 import org.pdtoolkit.schedule.scheduler.Scheduler;
 import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreAssessment.State;
 import org.pdtoolkit.schedule.store.StoreLimits;
 import org.pdtoolkit.units.GoDuration;
 
@@ -63,7 +64,8 @@ final class ReasonText {
                             : "the store is in maintenance";
             case STORE_DISCONNECTED ->
                     "no store heartbeat within " + Store.DISCONNECTED_MILLIS / 1_000 + " seconds";
-            case STORE_BUSY -> "the store reports is_busy in its heartbeat";
+            case STORE_UNHEARD -> "not yet heard by the new PD leader; heartbeats are 10 s apart";
+            case STORE_BUSY -> busy(storeId);
             case STORE_ADD_PEER_THROTTLED ->
                     storeLimit("add-peer", StoreLimits.Change.ADD_PEER, storeId);
             case STORE_REMOVE_PEER_THROTTLED ->
@@ -136,6 +138,13 @@ final class ReasonText {
                         .map(Long::toUnsignedString)
                         .collect(Collectors.joining(", "))
                 + (more > 0 ? " and " + more + " more" : "");
+    }
+
+    private String busy(long storeId) {
+        return state.cluster().assess(storeId).is(State.CATCHING_UP)
+                ? "the store is catching up after a restart; idle regions keep is_busy set for up"
+                        + " to 5 minutes"
+                : "the store reports is_busy in its heartbeat";
     }
 
     private String scheduleLimit(String checker) {

@@ -22,6 +22,7 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreAssessment.State;
 
 /**
  * Finds what keeps the checkers from repairing regions. The checkers stop at the first obstacle;
@@ -131,9 +132,7 @@ final class RepairDiagnosis {
     Set<Long> lostVoters(Region region) {
         Set<Long> lost = new TreeSet<>(Long::compareUnsigned);
         for (Peer peer : region.peers()) {
-            Store store = cluster.stores().get(peer.storeId());
-            boolean gone = store == null || store.removed() || store.silent(cluster.now());
-            if (gone && !peer.isLearner()) {
+            if (cluster.assess(peer.storeId()).absent() && !peer.isLearner()) {
                 lost.add(peer.storeId());
             }
         }
@@ -172,7 +171,7 @@ final class RepairDiagnosis {
             Store store = cluster.stores().get(peer.storeId());
             if (store != null
                     && store.up()
-                    && store.silent(cluster.now())
+                    && cluster.assess(store).is(State.SILENT)
                     && !RepairHold.holds(cluster, region, peer)
                     && !Replicas.lost(cluster, region, peer)
                     && !StoreFilter.down(cluster, store)) {

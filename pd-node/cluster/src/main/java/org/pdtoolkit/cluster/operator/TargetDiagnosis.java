@@ -18,7 +18,10 @@ import org.pdtoolkit.schedule.rule.LabelConstraint;
 import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreAssessment;
+import org.pdtoolkit.schedule.store.StoreAssessment.State;
 import org.pdtoolkit.schedule.store.StoreLimits;
+import org.pdtoolkit.units.GoDuration;
 
 /**
  * Explains why no store takes a peer that a region needs. Reduces the reasons for skipping each
@@ -72,7 +75,38 @@ final class TargetDiagnosis {
         }
         List<Finding> found = new ArrayList<>();
         candidates.forEach((reason, stores) -> found.add(rejected(reason, stores)));
+        if (peer.waitMillis() > 0 || found.stream().anyMatch(TargetDiagnosis::passesSoon)) {
+            // No obstacle needs an administrator if another store takes the peer in the end.
+            found.replaceAll(finding -> finding.withStep(finding.nextStep(), false));
+        }
+        if (peer.waitMillis() > 0) {
+            found.add(preference());
+        }
         return found;
+    }
+
+    private static boolean passesSoon(Finding finding) {
+        return finding.cause() == Cause.TARGET_UNHEARD
+                || (finding.cause() == Cause.STORE_LIMIT && !finding.blocking());
+    }
+
+    /** Names the wait for a better store than one that could take the peer now, and its end. */
+    private Finding preference() {
+        String left = GoDuration.formatCompact((peer.waitMillis() + 999) / 1_000 * 1_000);
+        if (peer.skipped().containsValue(Reason.STORE_SCORE_DISALLOWED)) {
+            return finding(
+                            Cause.PREFERRED_STORE,
+                            "the peer waits for a much emptier store, so that it is not copied"
+                                    + " twice; in %s at the latest, any store takes it",
+                            left)
+                    .withStep("wait, or raise the emptier store's add-peer limit", false);
+        }
+        return finding(
+                        Cause.PREFERRED_STORE,
+                        "the peer waits for a store in a better location; in %s at the"
+                                + " latest, a store in a worse one takes it",
+                        left)
+                .withStep("wait, or lower " + texts.setting(Setting.MAX_STORE_DOWN_TIME), false);
     }
 
     private boolean removalThrottled() {
@@ -155,11 +189,20 @@ final class TargetDiagnosis {
                     finding(Cause.LOW_SPACE, "%s", why)
                             .blocks(step("free disk space on " + stores + ", or add a store"));
             case STORE_DOWN, STORE_DISCONNECTED ->
-                    finding(Cause.TARGET_DOWN, "%s", why)
-                            .withStep(step("start " + stores), anySilent(ids));
+                    finding(Cause.TARGET_DOWN, "%s", why).blocks(step("start " + stores));
+            case STORE_UNHEARD ->
+                    finding(Cause.TARGET_UNHEARD, "%s", why)
+                            .withStep("wait for the store's first heartbeat", false);
+            case STORE_COPY_STALLED ->
+                    finding(Cause.TARGET_BUSY, "%s", why)
+                            .withStep("check the snapshot errors in the log of " + stores, false);
             case STORE_MAINTENANCE ->
                     finding(Cause.MAINTENANCE, "%s", why)
-                            .withStep("wait until the maintenance has ended", false);
+                            .withStep(
+                                    "wait until the maintenance has ended, or end it:"
+                                            + " pdctl store maintenance end "
+                                            + Long.toUnsignedString(ids.get(0)),
+                                    false);
             case STORE_NOT_MATCH_RULE ->
                     finding(
                                     Cause.RESERVED_STORE,
@@ -169,11 +212,6 @@ final class TargetDiagnosis {
             case STORE_ADD_PEER_THROTTLED -> throttled(reason, ids);
             default -> finding(Cause.TARGET_BUSY, "%s", why);
         };
-    }
-
-    /** Returns false if a new PD leader may just not have received the stores' heartbeats yet. */
-    private boolean anySilent(List<Long> ids) {
-        return ids.stream().anyMatch(id -> cluster.stores().get(id).silent(cluster.now()));
     }
 
     /** Reports the store with the highest limit, because that store takes the next peer first. */
@@ -203,8 +241,8 @@ final class TargetDiagnosis {
 
     /** Adds the alternative of keeping the store, if the peer is leaving an Offline store. */
     private String step(String step) {
-        Store old = cluster.stores().get(peer.replaces());
-        return old != null && old.removing() && !old.silent(cluster.now())
+        StoreAssessment old = cluster.assess(peer.replaces());
+        return old.is(State.LEAVING) && !old.absent()
                 ? step
                         + "; to keep the store: pdctl store cancel-delete "
                         + Long.toUnsignedString(old.id())

@@ -25,6 +25,7 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionFlow;
 import org.pdtoolkit.schedule.rule.LabelConstraint;
 import org.pdtoolkit.schedule.rule.Rule;
+import org.pdtoolkit.schedule.store.Maintenance;
 import org.pdtoolkit.schedule.store.NodeState;
 import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
@@ -370,5 +371,33 @@ class ExplanationsTest {
         assertFalse(
                 explanations.ofRegion(100).join().stream()
                         .anyMatch(f -> f.storeId() != 0 && f.reason().contains("down")));
+    }
+
+    @Test
+    void aNewLeaderWaitsForTheFirstHeartbeatOfATarget() {
+        offline(3);
+        Store target = new Store(cluster.stores().get(4).info());
+        target.inherit(cluster.now());
+        target.restoreLastHeartbeat(cluster.now() - 4 * MINUTE);
+        cluster.stores().put(target);
+        Finding finding = drain(3).get(1);
+        assertEquals(Cause.TARGET_UNHEARD, finding.cause());
+        assertFalse(finding.blocking());
+        String all = explanations.ofStore(3).join() + regionText() + explanations.ofStore(4).join();
+        assertFalse(all.contains("start store") || all.contains("within 20 seconds"), all);
+    }
+
+    @Test
+    void theWaitForABetterLocationIsNamedWithItsEnd() {
+        set(Setting.LOCATION_LABELS, List.of("zone"));
+        store(5, Map.of("zone", "z2"));
+        offline(1);
+        heartbeat(4, ROOMY, 10 * MINUTE);
+        assertTrue(drain(1).stream().noneMatch(Finding::blocking));
+        assertTrue(drain(1).toString().contains("better location; in 20m"), drain(1).toString());
+        heartbeat(4, ROOMY, 0);
+        long began = cluster.unixMillis() - 31 * MINUTE;
+        state.maintenance().set(4, new Maintenance(began, began + 600 * MINUTE, "admin", 0));
+        assertMoves(1);
     }
 }

@@ -170,7 +170,7 @@ final class DecisionMetrics implements DiagnosisListener {
             case STORE_REMOVING -> "store-state-offline-filter";
             case STORE_DOWN -> "store-state-down-filter";
             case STORE_MAINTENANCE -> "store-state-maintenance-filter";
-            case STORE_DISCONNECTED -> "store-state-disconnect-filter";
+            case STORE_DISCONNECTED, STORE_UNHEARD -> "store-state-disconnect-filter";
             case STORE_BUSY -> "store-state-busy-filter";
             case STORE_ADD_PEER_THROTTLED -> "store-state-exceed-add-limit-filter";
             case STORE_REMOVE_PEER_THROTTLED -> "store-state-exceed-remove-limit-filter";

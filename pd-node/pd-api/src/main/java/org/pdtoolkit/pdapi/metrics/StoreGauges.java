@@ -17,6 +17,7 @@ import org.pdtoolkit.schedule.region.StoreRegions;
 import org.pdtoolkit.schedule.region.StoreRegions.Part;
 import org.pdtoolkit.schedule.store.NodeState;
 import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreAssessment.State;
 import org.pdtoolkit.schedule.store.StoreLimits.Change;
 import org.pdtoolkit.schedule.store.StoreStats;
 
@@ -110,7 +111,7 @@ final class StoreGauges {
         } else if (store.silent(cluster.now())) {
             return "disconnected";
         }
-        return store.slow() ? "slow" : "up";
+        return cluster.assess(store).is(State.SLOW) ? "slow" : "up";
     }
 
     private void status(Store store, String type, double value) {

@@ -21,10 +21,17 @@ import org.pdtoolkit.schedule.store.Store;
  * @param replaces the store of the Offline or down peer to replace; 0 for an additional peer
  * @param target the selected store, or null if there is none
  * @param temporary whether a suitable store exists but is busy, throttled or disconnected
+ * @param waitMillis if the peer waits for a better store although another could take it, the time
+ *     after which it stops waiting; otherwise 0
  * @param skipped the reason why each store was skipped, by store id
  */
 public record MissingPeer(
-        Rule rule, long replaces, Store target, boolean temporary, Map<Long, Reason> skipped) {
+        Rule rule,
+        long replaces,
+        Store target,
+        boolean temporary,
+        long waitMillis,
+        Map<Long, Reason> skipped) {
 
     /** Returns the peers to add or replace: per rule, one additional peer and each replacement. */
     public static List<MissingPeer> of(Cluster cluster, Region region) {
@@ -65,6 +72,7 @@ public record MissingPeer(
                 replaces,
                 pick.store(),
                 pick.temporarilyUnavailable(),
+                pick.waitMillis(),
                 Collections.unmodifiableMap(skipped));
     }
 }

@@ -1,6 +1,7 @@
 package org.pdtoolkit.schedule.checker;
 
 import java.util.List;
+import java.util.function.Predicate;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
@@ -11,6 +12,7 @@ import org.pdtoolkit.schedule.operator.OperatorFactory;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.RegionFit;
+import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
@@ -62,6 +64,9 @@ final class OrphanRepair {
             operator = removeSpare();
         }
         if (operator == null) {
+            operator = removeLeaving();
+        }
+        if (operator == null) {
             for (Peer orphan : orphans) {
                 trail.onSkipped(
                         RuleChecker.NAME, Reason.REGION_UNHEALTHY, region.id(), orphan.storeId());
@@ -99,8 +104,7 @@ final class OrphanRepair {
     }
 
     private boolean disconnected(Peer peer) {
-        Store store = cluster.stores().get(peer.storeId());
-        return store == null || store.disconnected(cluster.now());
+        return !cluster.assess(peer.storeId()).connected();
     }
 
     /**
@@ -109,8 +113,7 @@ final class OrphanRepair {
      * heartbeat.
      */
     private boolean silent(Peer peer) {
-        Store store = cluster.stores().get(peer.storeId());
-        return store == null || store.silent(cluster.now());
+        return cluster.assess(peer.storeId()).absent();
     }
 
     private boolean unhealthy(Peer peer) {
@@ -122,6 +125,11 @@ final class OrphanRepair {
      * fits.
      */
     Operator replaceWithOrphan(Peer old) {
+        return replaceWithOrphan(old, store -> fit.canReplace(old.storeId(), store));
+    }
+
+    /** Like {@link #replaceWithOrphan(Peer)}, with the caller's test of the orphan's store. */
+    Operator replaceWithOrphan(Peer old, Predicate<Store> fits) {
         if (old.witness()) {
             return null;
         }
@@ -130,7 +138,7 @@ final class OrphanRepair {
                     || disconnected(orphan)
                     || cluster.stores().get(orphan.storeId()).inMaintenance()
                     || orphan.witness()
-                    || !fit.canReplace(old.storeId(), cluster.stores().get(orphan.storeId()))) {
+                    || !fits.test(cluster.stores().get(orphan.storeId()))) {
                 continue;
             }
             if (orphan.isLearner() == old.isLearner()) {
@@ -146,6 +154,30 @@ final class OrphanRepair {
             return builder.remove(old.storeId()).build();
         }
         return null;
+    }
+
+    /**
+     * Returns an operator that removes an orphan from an Offline store, or null. Such an orphan is
+     * kept only for a rule that it could serve, so that an unsatisfiable rule for another engine
+     * does not block the drain.
+     */
+    private Operator removeLeaving() {
+        for (Peer orphan : fit.orphans()) {
+            Store store = cluster.stores().get(orphan.storeId());
+            if (store != null
+                    && !store.up()
+                    && fit.rules().stream().noneMatch(served -> mayNeed(served, store))) {
+                return remove("remove-orphan-peer", orphan);
+            }
+        }
+        return null;
+    }
+
+    private boolean mayNeed(RegionFit.RuleFit served, Store store) {
+        boolean related =
+                served.rule().allows(store)
+                        || (served.rule().role() != Rule.Role.LEARNER && !store.info().tiflash());
+        return related && (!served.satisfied() || firstUnhealthy(served.peers()) != null);
     }
 
     /**

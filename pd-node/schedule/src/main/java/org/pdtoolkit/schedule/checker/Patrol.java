@@ -55,6 +55,8 @@ public final class Patrol {
     /** How long a store stays reserved for repairs beyond the next tick, which may be late. */
     private static final long RESERVED_MILLIS = 1_000;
 
+    private static final long OBSERVATION_MILLIS = 1_000;
+
     private final Cluster cluster;
     private final OperatorController operators;
     private final CheckerController check;
@@ -64,6 +66,11 @@ public final class Patrol {
 
     /** The region of the current check. */
     private Region checked;
+
+    /** The region whose urgency was last computed in this tick, and the result. */
+    private Region rated;
+
+    private Urgency rating;
 
     /** The stores that the current check has skipped for a temporary reason. */
     private final List<Throttle> throttles = new ArrayList<>();
@@ -80,6 +87,7 @@ public final class Patrol {
     private Region reached;
     private int batch;
     private long nextAt;
+    private long nextObservationAt;
     private long roundStartedAt;
     private long lastRoundMillis;
 
@@ -123,10 +131,15 @@ public final class Patrol {
      */
     public int tick(DiagnosisListener trail, BooleanSupplier enough) {
         long now = cluster.now();
+        if (now >= nextObservationAt) {
+            nextObservationAt = now + OBSERVATION_MILLIS;
+            StoreWaits.observe(cluster, storeId -> operators.influence(storeId).regionMib());
+        }
         if (now < nextAt || cluster.halted()) {
             return 0;
         }
         nextAt = now + cluster.settings().millis(Setting.PATROL_REGION_INTERVAL);
+        rated = null;
         check.fitCache().refresh();
         changed.tick(check.pending());
         rank(enough);
@@ -230,7 +243,7 @@ public final class Patrol {
         if ((turn != null || criticalOnly)
                 && !check.atReplicaLimit()
                 && operators.get(region.id()) == null) {
-            Urgency urgency = Urgency.of(cluster, region);
+            Urgency urgency = urgency(region);
             boolean behind = criticalOnly || turn.compareTo(urgency) < 0;
             if (behind && urgency.need() != Urgency.Need.NONE && !urgency.critical()) {
                 queue.add(region.id(), urgency);
@@ -248,7 +261,16 @@ public final class Patrol {
      */
     private boolean repairsEarly(Region region) {
         return cluster.regions().reported(region)
-                && (region.inJointState() || Urgency.of(cluster, region).repairable());
+                && (region.inJointState() || urgency(region).repairable());
+    }
+
+    /** Returns the region's urgency, computed only once for all stages of a check. */
+    private Urgency urgency(Region region) {
+        if (rated != region) {
+            rating = Urgency.of(cluster, region);
+            rated = region;
+        }
+        return rating;
     }
 
     private int checkPending(DiagnosisListener trail, int limit, BooleanSupplier enough) {
@@ -341,19 +363,19 @@ public final class Patrol {
 
     private void park(Region region, List<Throttle> stoppedBy) {
         check.pending().remove(region.id());
-        queue.park(region.id(), Urgency.of(cluster, region), stoppedBy);
+        queue.park(region.id(), urgency(region), stoppedBy);
     }
 
     /** Keeps the full scan from checking a region that cannot be repaired in every round. */
     private void blockIfNeeded(Region region) {
-        Urgency urgency = Urgency.of(cluster, region);
+        Urgency urgency = urgency(region);
         if (urgency.need() != Urgency.Need.NONE) {
             queue.block(region.id(), urgency);
         }
     }
 
     private boolean start(Region region, List<Operator> found, DiagnosisListener trail) {
-        Urgency urgency = Urgency.of(cluster, region);
+        Urgency urgency = urgency(region);
         long slots = cluster.settings().count(Setting.REPLICA_SCHEDULE_LIMIT);
         // Without a quorum an operator runs until its timeout, so leave half the limit to others.
         if (urgency.need() == Urgency.Need.QUORUM
@@ -406,6 +428,7 @@ public final class Patrol {
      * @return the region's next operators, or an empty list if none is possible or needed
      */
     public List<Operator> explain(Region region, DiagnosisListener trail) {
+        rated = null;
         Reason reason = null;
         if (cluster.halted() || cluster.failures().blocksScheduling()) {
             reason = Reason.SCHEDULING_HALTED;

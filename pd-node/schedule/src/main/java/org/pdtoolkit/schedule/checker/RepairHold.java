@@ -1,9 +1,12 @@
 package org.pdtoolkit.schedule.checker;
 
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreAssessment;
+import org.pdtoolkit.schedule.store.StoreAssessment.State;
 
 /** Decides whether a store's maintenance holds off the replacement of a down peer. */
 public final class RepairHold {
@@ -28,11 +31,8 @@ public final class RepairHold {
     }
 
     private static boolean failed(Cluster cluster, Region region, Peer peer) {
-        Store store = cluster.stores().get(peer.storeId());
-        if (store == null || store.removed()) {
-            return true;
-        }
-        return !store.inMaintenance()
-                && (region.down(peer.id()) != null || store.silent(cluster.now()));
+        StoreAssessment store = cluster.assess(peer.storeId());
+        boolean excused = store.is(State.MAINTENANCE) && !store.is(State.TOMBSTONE);
+        return !excused && Replicas.failed(cluster, region, peer);
     }
 }

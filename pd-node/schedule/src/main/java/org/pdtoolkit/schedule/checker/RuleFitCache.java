@@ -6,12 +6,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.pdtoolkit.schedule.cluster.Cluster;
-import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.store.NodeState;
 import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreAssessment;
+import org.pdtoolkit.schedule.store.StoreAssessment.State;
 import org.pdtoolkit.schedule.store.StoreInfo;
 
 /**
@@ -75,10 +76,11 @@ final class RuleFitCache {
                 settings == cluster.settings() && places.size() == cluster.stores().all().size();
         int i = 0;
         for (Store store : cluster.stores().all()) {
-            if (!store.up() || store.disconnected(cluster.now())) {
+            StoreAssessment known = cluster.assess(store);
+            if (!store.up() || !known.connected()) {
                 troubled.add(store.id());
             }
-            same = same && matches(store, places.get(i++));
+            same = same && matches(known, places.get(i++));
         }
         if (!same) {
             generation++;
@@ -86,7 +88,12 @@ final class RuleFitCache {
             places = new ArrayList<>();
             for (Store store : cluster.stores().all()) {
                 StoreInfo info = store.info();
-                places.add(new StoreInputs(store.id(), info.state(), info.labels(), open(store)));
+                places.add(
+                        new StoreInputs(
+                                store.id(),
+                                info.state(),
+                                info.labels(),
+                                open(cluster.assess(store))));
             }
         }
     }
@@ -100,11 +107,11 @@ final class RuleFitCache {
      * Returns whether the store can accept peers. Ignores temporary states such as busy, because a
      * region that is waiting for such a state to end is never cached.
      */
-    private boolean open(Store store) {
-        return !StoreFilter.lowSpace(cluster, store) && !StoreFilter.down(cluster, store);
+    private static boolean open(StoreAssessment store) {
+        return !store.is(State.LOW_SPACE) && !store.is(State.DOWN);
     }
 
-    private boolean matches(Store store, StoreInputs place) {
+    private static boolean matches(StoreAssessment store, StoreInputs place) {
         return store.id() == place.id
                 && open(store) == place.open
                 && store.info().state() == place.state

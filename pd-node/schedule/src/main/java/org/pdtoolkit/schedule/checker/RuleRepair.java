@@ -208,7 +208,22 @@ final class RuleRepair {
         // immediately. It can become a full peer later.
         boolean fast =
                 witnesses && !store.info().tiflash() && (why.equals("down") || rule.witness());
-        StorePicker.Pick pick = picker(rule, fast).toReplace(served.stores(), store.id());
+        StorePicker picker = picker(rule, fast);
+        if (!fit.orphans().isEmpty()
+                && !why.equals("swap-fit")
+                && picker.exhausted(served.stores(), store.id())) {
+            // An orphan occupies the only store that is left, so use it even in a worse location.
+            Operator operator =
+                    orphans.replaceWithOrphan(
+                            peer,
+                            other ->
+                                    other.up()
+                                            && picker.allows(other, served.stores(), store.id()));
+            if (operator != null) {
+                return operator;
+            }
+        }
+        StorePicker.Pick pick = picker.toReplace(served.stores(), store.id());
         if (pick.store() == null) {
             checker.noStore(region, pick);
             Operator operator = orphans.replaceWithOrphan(peer);

@@ -1,6 +1,9 @@
 package org.pdtoolkit.schedule.checker;
 
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
@@ -16,6 +19,8 @@ import org.pdtoolkit.schedule.rule.Isolation;
 import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreAssessment;
+import org.pdtoolkit.schedule.store.StoreAssessment.State;
 import org.pdtoolkit.schedule.store.StoreLimits;
 
 /**
@@ -26,16 +31,23 @@ import org.pdtoolkit.schedule.store.StoreLimits;
  * region waits, because a peer in a worse location would soon be moved again.
  *
  * <p>For the same reason, a peer on a working Offline store waits for a throttled store that is
- * much emptier than the available ones; see {@link #belongsElsewhere}.
+ * much emptier than the available ones; see {@link #hasRoomElsewhere}. {@link StoreWaits} ends both
+ * waits.
  */
 final class StorePicker {
     /**
      * @param store the selected store, or null if there is none
      * @param temporarilyUnavailable whether a suitable store exists but is temporarily unavailable
+     * @param waitMillis if another store could take the peer, how much longer the peer may wait for
+     *     a better one; otherwise 0
      */
-    record Pick(Store store, boolean temporarilyUnavailable) {
+    record Pick(Store store, boolean temporarilyUnavailable, long waitMillis) {
         static final Pick NONE = new Pick(null, false);
         static final Pick LATER = new Pick(null, true);
+
+        Pick(Store store, boolean temporarilyUnavailable) {
+            this(store, temporarilyUnavailable, 0);
+        }
     }
 
     /** Passed to {@link #find} as the minimum isolation score when any store is acceptable. */
@@ -90,7 +102,7 @@ final class StorePicker {
      * @param others the stores of the peers from which the new peer should be isolated
      */
     Pick toAdd(List<Store> others) {
-        return find(others, others, ANYWHERE, false);
+        return find(others, others, ANYWHERE, 0);
     }
 
     /** Selects a store to replace {@code old}, even if the isolation gets worse. */
@@ -98,20 +110,34 @@ final class StorePicker {
         List<Store> others = without(all, old);
         // If the region has no other peer, prefer a store in a different location from the old
         // store, but do not require one.
-        return find(others.isEmpty() ? all : others, others, ANYWHERE, canWait(old));
+        return find(others.isEmpty() ? all : others, others, ANYWHERE, drainWaitMillis(old));
     }
 
     /**
-     * Returns whether the peer is on an Offline store, and neither it nor the region is at risk.
+     * Returns how long the peer may wait for an emptier store: not at all, unless it is on an
+     * Offline store, and neither that store nor the region is at risk.
      */
-    private boolean canWait(long storeId) {
-        Store store = cluster.stores().get(storeId);
-        return !witness
-                && store != null
-                && store.removing()
-                && !store.slow()
-                && !StoreFilter.lowSpace(cluster, store)
-                && Urgency.of(cluster, region).need() == Urgency.Need.DRAIN;
+    private long drainWaitMillis(long storeId) {
+        StoreAssessment old = cluster.assess(storeId);
+        boolean safe =
+                !witness
+                        && old.is(State.LEAVING)
+                        && !old.is(State.SLOW)
+                        && !old.is(State.LOW_SPACE)
+                        && Urgency.of(cluster, region).need() == Urgency.Need.DRAIN;
+        return safe ? StoreWaits.drainMillisLeft(cluster, cluster.stores().get(storeId)) : 0;
+    }
+
+    /** Returns whether no store that could replace {@code old} is worth waiting for any longer. */
+    boolean exhausted(List<Store> all, long old) {
+        List<Store> others = without(all, old);
+        return cluster.stores().all().stream()
+                .allMatch(store -> rejectReason(store, others) != null || overdue(store));
+    }
+
+    /** Returns whether the rule allows a store in place of {@code old}, at any isolation score. */
+    boolean allows(Store store, List<Store> all, long old) {
+        return placementReason(store, without(all, old)) == null;
     }
 
     /** Selects a store with better isolation than {@code old}. */
@@ -124,7 +150,7 @@ final class StorePicker {
         // Search all stores only if the old store shares its top-level location with another peer.
         // Otherwise the isolation is already the best possible, as it is for most regions.
         return shares
-                ? find(others, others, Isolation.towards(old, others, rule.locationLabels()), false)
+                ? find(others, others, Isolation.towards(old, others, rule.locationLabels()), 0)
                 : Pick.NONE;
     }
 
@@ -132,64 +158,130 @@ final class StorePicker {
         return stores.stream().filter(store -> store.id() != id).toList();
     }
 
-    private Pick find(List<Store> ranked, List<Store> isolated, double above, boolean canWait) {
-        List<Store> furthest = new ArrayList<>();
-        double best = 0;
+    private Pick find(List<Store> ranked, List<Store> isolated, double above, long drainMillis) {
+        List<Store> suitable = new ArrayList<>();
         for (Store store : cluster.stores().all()) {
             Reason reason = rejectReason(store, isolated);
-            double distance = Isolation.towards(store, ranked, rule.locationLabels());
-            if (reason == null && distance <= above) {
+            if (reason == null && above != ANYWHERE && distance(store, ranked) <= above) {
                 reason = Reason.STORE_NOT_MATCH_ISOLATION;
             }
-            if (reason != null) {
-                recordSkip(store, reason);
-                continue;
-            }
-            if (furthest.isEmpty() || distance > best) {
-                furthest.forEach(worse -> recordSkip(worse, Reason.STORE_NOT_MATCH_ISOLATION));
-                furthest.clear();
-                best = distance;
-            }
-            if (distance == best) {
-                furthest.add(store);
+            if (reason == null) {
+                suitable.add(store);
             } else {
-                recordSkip(store, Reason.STORE_NOT_MATCH_ISOLATION);
+                recordSkip(store, reason);
             }
         }
-        if (furthest.isEmpty()) {
+        if (suitable.isEmpty()) {
             return Pick.NONE;
         }
-        Store emptiest = emptiestAvailable(withoutStalled(furthest));
-        if (emptiest == null) {
-            return Pick.LATER;
+        suitable = withoutOverdue(suitable);
+        List<Store> furthest = furthest(suitable, ranked);
+        List<Store> available = available(withoutStalled(furthest));
+        if (available.isEmpty()) {
+            return new Pick(null, true, locationWaitMillis(furthest, suitable));
         }
-        if (canWait && belongsElsewhere(emptiest, furthest, ranked, isolated)) {
-            recordSkip(emptiest, Reason.STORE_SCORE_DISALLOWED);
-            return Pick.LATER;
+        Store emptiest = emptiest(available, 0);
+        if (drainMillis == 0) {
+            return new Pick(emptiest, false);
         }
-        return new Pick(emptiest, false);
+        // A store can be the emptiest now, and much the fullest with this peer: its weight may be
+        // 0, or its disk small. Never wait while one of the emptier stores is available.
+        List<Store> better = available.stream().filter(emptierThan(emptiest)).toList();
+        Store target = better.isEmpty() ? emptiest : emptiest(better, regionMib());
+        Predicate<Store> awaited = emptierThan(target).and(store -> !available.contains(store));
+        if (furthest.stream().anyMatch(awaited) && hasRoomElsewhere(target, ranked, isolated)) {
+            recordSkip(target, Reason.STORE_SCORE_DISALLOWED);
+            return new Pick(null, true, drainMillis);
+        }
+        return new Pick(target, false);
+    }
+
+    private double distance(Store store, List<Store> ranked) {
+        return Isolation.towards(store, ranked, rule.locationLabels());
+    }
+
+    /** Returns the stores with the best isolation. */
+    private List<Store> furthest(List<Store> stores, List<Store> ranked) {
+        double[] distances = stores.stream().mapToDouble(s -> distance(s, ranked)).toArray();
+        double best = Arrays.stream(distances).max().orElseThrow();
+        List<Store> furthest = new ArrayList<>();
+        for (int i = 0; i < distances.length; i++) {
+            if (distances[i] == best) {
+                furthest.add(stores.get(i));
+            } else {
+                recordSkip(stores.get(i), Reason.STORE_NOT_MATCH_ISOLATION);
+            }
+        }
+        return furthest;
+    }
+
+    /** Drops the stores that have been awaited for too long, unless there are no others. */
+    private List<Store> withoutOverdue(List<Store> stores) {
+        if (stores.stream().allMatch(this::overdue)) {
+            return stores;
+        }
+        List<Store> timely = new ArrayList<>();
+        for (Store store : stores) {
+            if (overdue(store)) {
+                recordSkip(store, obstacle(store));
+            } else {
+                timely.add(store);
+            }
+        }
+        return timely;
+    }
+
+    private boolean overdue(Store store) {
+        return StoreWaits.locationMillisLeft(cluster, store) == 0 && obstacle(store) != null;
+    }
+
+    /** Returns what keeps peers off the store, other than its rate limit, or null. */
+    private Reason obstacle(Store store) {
+        if (StoreWaits.stalled(cluster, store, pendingMib)) {
+            return Reason.STORE_COPY_STALLED;
+        }
+        return StoreFilter.obstructed(cluster, store) ? unavailableReason(store) : null;
+    }
+
+    /** Returns when a worse location is taken, or 0 if there is none or only a limit is awaited. */
+    private long locationWaitMillis(List<Store> furthest, List<Store> suitable) {
+        long millis = 0;
+        for (Store store : furthest) {
+            if (furthest.size() == suitable.size() || obstacle(store) == null) {
+                return 0;
+            }
+            millis = Math.max(millis, StoreWaits.locationMillisLeft(cluster, store));
+        }
+        return suitable.stream().anyMatch(store -> obstacle(store) == null) ? millis : 0;
+    }
+
+    private double regionMib() {
+        return Math.max(1, region.flow().sizeMib());
+    }
+
+    /** Returns the difference in size from a store that balancing would not tolerate. */
+    private double gapMib(Store store) {
+        StoreRegions held = cluster.regions().onStore(store.id());
+        return Math.max(
+                GAP_REGIONS_MIN * (double) held.sizeMib() / Math.max(1, held.count()),
+                GAP_RATIO_MIN * (double) held.sizeMib());
+    }
+
+    /** Matches the working stores to which balancing would move the peer from {@code target}. */
+    private Predicate<Store> emptierThan(Store target) {
+        double level = score(target, regionMib());
+        double more = regionMib() + gapMib(target);
+        return store -> score(store, more) < level && worthWaiting(store, target);
     }
 
     /**
      * Returns whether balancing would have to undo a move to {@code available}. That is the case if
      * the emptier stores in equally good locations have room for all data of the Offline stores
-     * there, before they are as full as {@code available}. One of them must be among the {@code
-     * candidates}, and is then worth waiting for.
+     * there, before they are as full as {@code available}.
      */
-    private boolean belongsElsewhere(
-            Store available, List<Store> candidates, List<Store> ranked, List<Store> isolated) {
-        StoreRegions held = cluster.regions().onStore(available.id());
-        double mib = Math.max(1, region.flow().sizeMib());
-        double gap =
-                Math.max(
-                        GAP_REGIONS_MIN * (double) held.sizeMib() / Math.max(1, held.count()),
-                        GAP_RATIO_MIN * (double) held.sizeMib());
-        double level = score(available, mib);
-        Predicate<Store> emptier =
-                store -> score(store, mib + gap) < level && worthWaiting(store, available);
-        if (candidates.stream().noneMatch(emptier)) {
-            return false;
-        }
+    private boolean hasRoomElsewhere(Store available, List<Store> ranked, List<Store> isolated) {
+        Predicate<Store> emptier = emptierThan(available);
+        double level = score(available, regionMib());
         double best = Isolation.towards(available, ranked, rule.locationLabels());
         double leaving = 0;
         List<Store> receivers = new ArrayList<>();
@@ -206,7 +298,7 @@ final class StorePicker {
             }
         }
         // Estimate the share of the leaving data that brings each store's score up to the level.
-        double amount = Math.max(mib + gap, leaving);
+        double amount = Math.max(regionMib() + gapMib(available), leaving);
         double room = 0;
         for (Store store : receivers) {
             double now = score(store, 0);
@@ -217,15 +309,14 @@ final class StorePicker {
 
     /** Returns whether the store takes peers at a useful rate, although perhaps not right now. */
     private boolean worthWaiting(Store store, Store available) {
-        Reason reason =
-                StoreFilter.check(cluster, store, StoreFilter.Role.REGION_TARGET, priority());
+        Reason reason = unavailableReason(store);
         boolean copying =
                 pendingMib.applyAsLong(store.id()) > 0
                         && (reason == Reason.STORE_SNAPSHOT_THROTTLED
                                 || reason == Reason.STORE_PENDING_PEER_THROTTLED);
         return (reason == null || reason == Reason.STORE_ADD_PEER_THROTTLED || copying)
                 && !store.copyStalled(cluster.now())
-                && !store.slow()
+                && !cluster.assess(store).is(State.SLOW)
                 && SLOWER_MAX * addRate(store) >= addRate(available);
     }
 
@@ -235,14 +326,13 @@ final class StorePicker {
     }
 
     /**
-     * Drops the stores whose running copies do not finish, if another store works. Otherwise their
+     * Drops the stores whose copies do not finish, if another store works. Otherwise their
      * operators would use up {@code replica-schedule-limit} until they time out.
      */
     private List<Store> withoutStalled(List<Store> stores) {
-        Predicate<Store> stalled =
-                store -> store.copyStalled(cluster.now()) && pendingMib.applyAsLong(store.id()) > 0;
-        Store stuck = stores.stream().filter(stalled).findFirst().orElse(null);
-        if (stuck == null || stores.stream().noneMatch(other -> worthWaiting(other, stuck))) {
+        Predicate<Store> stalled = store -> StoreWaits.stalled(cluster, store, pendingMib);
+        if (stores.stream().noneMatch(stalled)
+                || stores.stream().allMatch(store -> obstacle(store) != null)) {
             return stores;
         }
         stores.stream().filter(stalled).forEach(s -> recordSkip(s, Reason.STORE_COPY_STALLED));
@@ -279,19 +369,27 @@ final class StorePicker {
         return !ruled || rule.allows(store) ? null : Reason.STORE_NOT_MATCH_RULE;
     }
 
-    private Store emptiestAvailable(List<Store> stores) {
+    private Reason unavailableReason(Store store) {
         StoreFilter.Role role =
                 witness ? StoreFilter.Role.SCATTER_TARGET : StoreFilter.Role.REGION_TARGET;
-        Store emptiest = null;
+        return StoreFilter.check(cluster, store, role, priority());
+    }
+
+    private List<Store> available(List<Store> stores) {
+        List<Store> free = new ArrayList<>();
         for (Store store : stores) {
-            Reason reason = StoreFilter.check(cluster, store, role, priority());
-            if (reason != null) {
+            Reason reason = unavailableReason(store);
+            if (reason == null) {
+                free.add(store);
+            } else {
                 recordSkip(store, reason);
-            } else if (emptiest == null || score(store) < score(emptiest)) {
-                emptiest = store;
             }
         }
-        return emptiest;
+        return free;
+    }
+
+    private Store emptiest(List<Store> stores, double moreMib) {
+        return Collections.min(stores, Comparator.comparingDouble(store -> score(store, moreMib)));
     }
 
     /**

@@ -39,23 +39,21 @@ record Urgency(Need need, int spare, int live) implements Comparable<Urgency> {
             wantedVoters += rule.role() == Rule.Role.LEARNER ? 0 : rule.count();
         }
         int voters = 0;
-        int live = 0;
-        int working = 0;
         boolean due = false;
         for (Peer peer : region.peers()) {
             Store store = cluster.stores().get(peer.storeId());
             due |= store == null || !store.up() || Replicas.lost(cluster, region, peer);
-            boolean works =
-                    store != null
-                            && !store.removed()
-                            && !store.silent(cluster.now())
-                            && region.down(peer.id()) == null;
             voters += peer.isLearner() ? 0 : 1;
-            live += works && !peer.isLearner() ? 1 : 0;
-            working += works ? 1 : 0;
         }
         if (!due && voters >= wantedVoters && region.peers().size() >= wanted) {
             return NONE;
+        }
+        int live = 0;
+        int working = 0;
+        for (Peer peer : region.peers()) {
+            boolean works = !Replicas.failed(cluster, region, peer);
+            live += works && !peer.isLearner() ? 1 : 0;
+            working += works ? 1 : 0;
         }
         int spare = live - (voters / 2 + 1);
         if (spare < 0) {

@@ -262,6 +262,10 @@ public final class AffinityGroups {
 
     private Reason unavailableReason(Store store) {
         Reason reason = StoreFilter.check(cluster, store, Role.LEADER_TARGET, Priority.LOW);
+        if (reason == Reason.STORE_UNHEARD) {
+            // PD's API has one word for both.
+            return Reason.STORE_DISCONNECTED;
+        }
         return reason == null && StoreFilter.lowSpace(cluster, store)
                 ? Reason.STORE_LOW_SPACE
                 : reason;

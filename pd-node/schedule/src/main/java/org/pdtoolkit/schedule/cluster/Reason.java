@@ -17,6 +17,8 @@ public enum Reason {
     STORE_DOWN("StoreDown"),
     STORE_MAINTENANCE("StoreInMaintenance"),
     STORE_DISCONNECTED("StoreDisconnected"),
+    /** The PD leader is new, and the store's first heartbeat to it is not overdue. */
+    STORE_UNHEARD("StoreNotYetHeard"),
     STORE_BUSY("StoreBusy"),
     STORE_ADD_PEER_THROTTLED("StoreAddPeerThrottled"),
     STORE_REMOVE_PEER_THROTTLED("StoreRemovePeerThrottled"),
@@ -87,6 +89,7 @@ public enum Reason {
         return switch (this) {
             case STORE_MAINTENANCE,
                     STORE_DISCONNECTED,
+                    STORE_UNHEARD,
                     STORE_BUSY,
                     STORE_ADD_PEER_THROTTLED,
                     STORE_REMOVE_PEER_THROTTLED,

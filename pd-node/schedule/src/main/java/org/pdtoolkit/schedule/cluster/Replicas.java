@@ -46,6 +46,11 @@ public final class Replicas {
                         && down.seconds() > millis / 1_000);
     }
 
+    /** Returns whether the region reports the peer as down, or its store is known not to run. */
+    public static boolean failed(Cluster cluster, Region region, Peer peer) {
+        return region.down(peer.id()) != null || cluster.assess(peer.storeId()).absent();
+    }
+
     /**
      * Returns the region's placement rules. If they are disabled, a single rule is derived from the
      * replication settings.

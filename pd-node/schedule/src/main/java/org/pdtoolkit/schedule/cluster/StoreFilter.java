@@ -1,12 +1,16 @@
 package org.pdtoolkit.schedule.cluster;
 
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.StoreRegions;
 import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreAssessment;
+import org.pdtoolkit.schedule.store.StoreAssessment.State;
 import org.pdtoolkit.schedule.store.StoreLimits;
 import org.pdtoolkit.schedule.store.StoreLimits.Change;
 
@@ -23,33 +27,30 @@ public final class StoreFilter {
 
     private static final List<String> SPECIAL_USES = List.of(HOT_REGION_USE, RESERVED_USE);
 
-    /** A store with fewer regions than this is assumed to belong to a new cluster. */
-    private static final int NEW_STORE_REGIONS = 100;
-
-    private static final long NEW_STORE_AVAILABLE_BYTES = 8L << 30;
-
-    private static final List<State> STATES = List.of(State.values());
+    /** The reason to report for each state of an assessment, in the order of precedence. */
+    private static final List<Map.Entry<State, Reason>> REASONS =
+            List.of(
+                    Map.entry(State.TOMBSTONE, Reason.STORE_REMOVED),
+                    Map.entry(State.LEAVING, Reason.STORE_REMOVING),
+                    Map.entry(State.MAINTENANCE, Reason.STORE_MAINTENANCE),
+                    Map.entry(State.DOWN, Reason.STORE_DOWN),
+                    Map.entry(State.EVICTED, Reason.STORE_REJECT_LEADER),
+                    Map.entry(State.SILENT, Reason.STORE_DISCONNECTED),
+                    Map.entry(State.UNHEARD, Reason.STORE_UNHEARD),
+                    Map.entry(State.FULL, Reason.STORE_LOW_SPACE),
+                    Map.entry(State.CATCHING_UP, Reason.STORE_BUSY),
+                    Map.entry(State.BUSY, Reason.STORE_BUSY));
 
     @FunctionalInterface
     private interface Test {
         boolean rejects(Cluster cluster, Store store, Priority priority);
     }
 
-    /**
-     * A store state that disqualifies the store as a source or target, with the reason to report.
-     */
-    private enum State {
-        REMOVED(Reason.STORE_REMOVED, (c, s, p) -> s.removed()),
-        REMOVING(Reason.STORE_REMOVING, (c, s, p) -> s.removing()),
-        MAINTENANCE(Reason.STORE_MAINTENANCE, (c, s, p) -> s.inMaintenance()),
-        DOWN(Reason.STORE_DOWN, (c, s, p) -> down(c, s)),
+    /** A limit or a setting that disqualifies a store, whatever its state. */
+    private enum Limit {
         LEADER_OUT_PAUSED(Reason.STORE_REJECT_LEADER, (c, s, p) -> s.leaderOutPaused()),
-        LEADER_IN_PAUSED(Reason.STORE_REJECT_LEADER, (c, s, p) -> s.leaderInPaused()),
-        EVICTED(Reason.STORE_REJECT_LEADER, (c, s, p) -> s.evicted()),
-        DISCONNECTED(Reason.STORE_DISCONNECTED, (c, s, p) -> s.disconnected(c.now())),
-        /** The store's free space is unknown until its first heartbeat to this PD leader. */
-        UNHEARD(Reason.STORE_DISCONNECTED, (c, s, p) -> s.inherited() && !s.hasHeartbeatInTerm()),
-        BUSY(Reason.STORE_BUSY, (c, s, p) -> s.stats().busy()),
+        /** Unlike {@link State#EVICTED}, this leaves out an administrator's eviction. */
+        FLAGGED(Reason.STORE_REJECT_LEADER, (c, s, p) -> s.evicted()),
         REMOVE_LIMIT(
                 Reason.STORE_REMOVE_PEER_THROTTLED,
                 (c, s, p) -> overLimit(c, s, Change.REMOVE_PEER, p)),
@@ -65,84 +66,67 @@ public final class StoreFilter {
         private final Reason reason;
         private final Test test;
 
-        State(Reason reason, Test test) {
+        Limit(Reason reason, Test test) {
             this.reason = reason;
             this.test = test;
         }
     }
 
+    private static final List<Limit> LIMITS = List.of(Limit.values());
+
     /**
-     * The use for which a store is being considered. Each constant lists the store states that rule
-     * out this use, in the order in which they are checked.
+     * The use for which a store is being considered, with the states and limits that rule it out.
+     * No role excludes a store that is only low on space: the checkers do that, while balancing may
+     * still relieve a fuller store.
      */
     public enum Role {
-        LEADER_SOURCE(State.REMOVED, State.DOWN, State.LEADER_OUT_PAUSED, State.DISCONNECTED),
-        LEADER_TARGET(
-                State.REMOVED,
-                State.REMOVING,
-                State.MAINTENANCE,
-                State.DOWN,
-                State.LEADER_IN_PAUSED,
-                State.EVICTED,
-                State.DISCONNECTED,
-                State.BUSY,
-                State.REJECTS_LEADERS),
-        REGION_SOURCE(State.MAINTENANCE, State.BUSY, State.REMOVE_LIMIT, State.SNAPSHOTS),
+        LEADER_SOURCE(
+                EnumSet.of(State.TOMBSTONE, State.DOWN, State.SILENT, State.UNHEARD)::contains,
+                Limit.LEADER_OUT_PAUSED),
+        LEADER_TARGET(State::preventsLeader, Limit.REJECTS_LEADERS),
+        REGION_SOURCE(
+                EnumSet.of(State.MAINTENANCE, State.CATCHING_UP, State.BUSY)::contains,
+                Limit.REMOVE_LIMIT,
+                Limit.SNAPSHOTS),
         REGION_TARGET(
-                State.REMOVED,
-                State.REMOVING,
-                State.MAINTENANCE,
-                State.DOWN,
-                State.DISCONNECTED,
-                State.UNHEARD,
-                State.BUSY,
-                State.ADD_LIMIT,
-                State.RESERVED,
-                State.SNAPSHOTS,
-                State.PENDING_PEERS),
+                StoreFilter::preventsCopy,
+                Limit.ADD_LIMIT,
+                Limit.RESERVED,
+                Limit.SNAPSHOTS,
+                Limit.PENDING_PEERS),
         /**
          * The destination of a hot peer. Stores whose leaders are being evicted are also excluded.
          */
         HOT_REGION_TARGET(
-                State.REMOVED,
-                State.REMOVING,
-                State.MAINTENANCE,
-                State.DOWN,
-                State.DISCONNECTED,
-                State.BUSY,
-                State.ADD_LIMIT,
-                State.SNAPSHOTS,
-                State.PENDING_PEERS,
-                State.EVICTED),
+                StoreFilter::preventsCopy,
+                Limit.ADD_LIMIT,
+                Limit.SNAPSHOTS,
+                Limit.PENDING_PEERS,
+                Limit.FLAGGED),
         /**
          * The destination of a scattered peer or of a witness. Neither is an ordinary data move, so
          * store limits are not checked.
          */
-        SCATTER_TARGET(
-                State.REMOVED,
-                State.REMOVING,
-                State.MAINTENANCE,
-                State.DOWN,
-                State.DISCONNECTED,
-                State.BUSY);
+        SCATTER_TARGET(StoreFilter::preventsCopy);
 
-        private final List<State> states;
+        private final Predicate<State> excludes;
+        private final List<Limit> limits;
 
-        Role(State... states) {
-            this.states = List.of(states);
+        Role(Predicate<State> excludes, Limit... limits) {
+            this.excludes = excludes;
+            this.limits = List.of(limits);
         }
     }
 
     private StoreFilter() {}
 
+    private static boolean preventsCopy(State state) {
+        return state.preventsPeer() || state == State.FULL;
+    }
+
     /** Returns the first reason to exclude the store, or null if it passes. */
     public static Reason check(Cluster cluster, Store store, Role role, Priority priority) {
-        for (State state : role.states) {
-            if (state.test.rejects(cluster, store, priority)) {
-                return state.reason;
-            }
-        }
-        return null;
+        return first(cluster, store, role, priority, reason -> true);
     }
 
     /**
@@ -150,50 +134,79 @@ public final class StoreFilter {
      * disconnected.
      */
     public static Reason checkPermanent(Cluster cluster, Store store, Role role) {
-        for (State state : role.states) {
-            if (!state.reason.temporary() && state.test.rejects(cluster, store, Priority.LOW)) {
-                return state.reason;
+        return first(cluster, store, role, Priority.LOW, reason -> !reason.temporary());
+    }
+
+    /** Returns whether a temporary state keeps peers off the store, other than its rate limit. */
+    public static boolean obstructed(Cluster cluster, Store store) {
+        Predicate<Reason> counts =
+                reason -> reason.temporary() && reason != Reason.STORE_ADD_PEER_THROTTLED;
+        return first(cluster, store, Role.REGION_TARGET, Priority.HIGH, counts) != null;
+    }
+
+    private static Reason first(
+            Cluster cluster, Store store, Role role, Priority priority, Predicate<Reason> counts) {
+        StoreAssessment known = cluster.assess(store);
+        for (int i = 0; !known.healthy() && i < REASONS.size(); i++) {
+            State state = REASONS.get(i).getKey();
+            if (known.is(state)
+                    && role.excludes.test(state)
+                    && counts.test(REASONS.get(i).getValue())
+                    && !exempt(cluster, store, role, state)) {
+                return REASONS.get(i).getValue();
+            }
+        }
+        for (Limit limit : role.limits) {
+            if (counts.test(limit.reason) && limit.test.rejects(cluster, store, priority)) {
+                return limit.reason;
             }
         }
         return null;
     }
 
+    private static boolean exempt(Cluster cluster, Store store, Role role, State state) {
+        return switch (state) {
+            // As in PD, a registration or a recent persisted heartbeat shows that the store runs. A
+            // repair also needs its free space, which is not persisted.
+            case UNHEARD ->
+                    !store.disconnected(cluster.now())
+                            && (role != Role.REGION_TARGET || !store.inherited());
+            // TiKV moves leaders between full stores, so evictions work if all stores are full.
+            case FULL -> !cluster.assess(store).outOfSpace() || allOutOfSpace(cluster, store);
+            default -> false;
+        };
+    }
+
+    private static boolean allOutOfSpace(Cluster cluster, Store like) {
+        return cluster.stores().all().stream()
+                .filter(other -> other.info().tiflash() == like.info().tiflash())
+                .map(cluster::assess)
+                .allMatch(other -> !other.connected() || other.outOfSpace());
+    }
+
     /** Returns whether the store is still in a state for which a repair skipped it. */
     public static boolean applies(Cluster cluster, Store store, Reason reason) {
-        for (State state : STATES) {
-            if (state.reason == reason && state.test.rejects(cluster, store, Priority.HIGH)) {
+        for (Limit limit : LIMITS) {
+            if (limit.reason == reason && limit.test.rejects(cluster, store, Priority.HIGH)) {
+                return true;
+            }
+        }
+        for (Map.Entry<State, Reason> state : REASONS) {
+            if (state.getValue() == reason && cluster.assess(store).is(state.getKey())) {
                 return true;
             }
         }
         return false;
     }
 
-    /**
-     * Returns whether the store has sent no heartbeat for {@code max-store-down-time}, so that its
-     * peers must be replaced.
-     */
+    /** Returns whether the store is {@link State#DOWN}, so that its peers must be replaced. */
     public static boolean down(Cluster cluster, Store store) {
-        return store.silentMillis(cluster.now())
-                > cluster.settings().millis(Setting.MAX_STORE_DOWN_TIME);
+        return cluster.assess(store).is(State.DOWN);
     }
 
-    /**
-     * Returns whether the store has too little free space for new peers. A store with few regions
-     * and more than 8 GiB free is exempt; otherwise small disks in a new cluster would count as
-     * full from the start.
-     */
+    /** Returns whether the store is {@link State#LOW_SPACE}, so that repairs give it no peers. */
     public static boolean lowSpace(Cluster cluster, Store store) {
-        long capacity = store.stats().capacityBytes();
-        long available = store.stats().availableBytes();
-        // The store's own count matters while the region cache is incomplete.
-        int regions =
-                Math.max(
-                        cluster.regions().onStore(store.id()).count(), store.stats().regionCount());
-        boolean fresh = available > NEW_STORE_AVAILABLE_BYTES && regions < NEW_STORE_REGIONS;
-        return capacity != 0
-                && !fresh
-                && (double) available / capacity
-                        < 1 - cluster.settings().ratio(Setting.LOW_SPACE_RATIO);
+        return cluster.assess(store).is(State.LOW_SPACE);
     }
 
     /** Returns whether the store has a label with the {@code reject-leader} property. */

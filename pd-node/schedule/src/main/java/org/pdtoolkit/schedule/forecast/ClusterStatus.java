@@ -8,9 +8,13 @@ import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.checker.Checker;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.region.StoreRegions;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
 import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreAssessment;
+import org.pdtoolkit.schedule.store.StoreAssessment.State;
+import org.pdtoolkit.schedule.store.StoreInfo;
 import org.pdtoolkit.schedule.store.StoreStats;
 
 /**
@@ -28,15 +32,43 @@ public record ClusterStatus(Map<Long, StoreStatus> stores, List<String> halts, b
      *
      * @param stats the last heartbeat; its capacity is 0 if there has been none
      * @param regions the store's peers in the region cache
-     * @param silentMillis see {@link Store#silentMillis}
-     * @param evicted whether a scheduler keeps leaders off the store
+     * @param obstructedMillis see {@link Store#obstructedMillis}
+     * @param leavingMillis see {@link Store#leavingMillis}
      */
     public record StoreStatus(
-            StoreStats stats, int regions, long regionMib, long silentMillis, boolean evicted) {
+            StoreStats stats,
+            int regions,
+            long regionMib,
+            StoreAssessment assessment,
+            long obstructedMillis,
+            long leavingMillis) {
         static final StoreStatus UNKNOWN = new StoreStatus(StoreStats.NONE, 0, 0, 0, false);
 
+        /** Creates the status that a client can read from PD's API. */
+        public StoreStatus(StoreStats stats, int regions, long regionMib, StoreAssessment known) {
+            this(stats, regions, regionMib, known, 0, 0);
+        }
+
+        /** Creates the status of a store of which only its silence and its eviction are known. */
+        public StoreStatus(
+                StoreStats stats, int regions, long regionMib, long silentMillis, boolean evicted) {
+            this(
+                    stats,
+                    regions,
+                    regionMib,
+                    StoreAssessment.builder(StoreInfo.of(0, "", Map.of()), Settings.DEFAULTS)
+                            .silentMillis(silentMillis)
+                            .state(State.EVICTED, evicted)
+                            .build());
+        }
+
+        /** Returns whether a scheduler keeps leaders off the store. */
+        public boolean evicted() {
+            return assessment.is(State.EVICTED);
+        }
+
         boolean silent() {
-            return silentMillis > Store.DISCONNECTED_MILLIS;
+            return assessment.is(State.SILENT);
         }
     }
 
@@ -60,8 +92,9 @@ public record ClusterStatus(Map<Long, StoreStatus> stores, List<String> halts, b
                             store.stats(),
                             regions.count(),
                             regions.sizeMib(),
-                            store.silentMillis(cluster.now()),
-                            store.leaderInPaused() || store.evicted()));
+                            cluster.assess(store),
+                            store.obstructedMillis(cluster.now(), cluster.unixMillis()),
+                            store.leavingMillis(cluster.now())));
         }
         List<String> halts = new ArrayList<>();
         if (cluster.recovering()) {

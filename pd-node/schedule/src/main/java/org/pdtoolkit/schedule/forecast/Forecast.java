@@ -9,7 +9,6 @@ import java.util.function.Predicate;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.Replicas;
-import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.forecast.AffectedRegions.Action;
 import org.pdtoolkit.schedule.forecast.ClusterStatus.StoreStatus;
 import org.pdtoolkit.schedule.forecast.Obstacles.Finding;
@@ -25,6 +24,7 @@ import org.pdtoolkit.schedule.region.RegionFlow;
 import org.pdtoolkit.schedule.region.RegionReader;
 import org.pdtoolkit.schedule.rule.RegionFit;
 import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreAssessment.State;
 
 /**
  * Predicts whether the checkers can complete a {@link ClusterChange}, and at what cost. Pass every
@@ -197,7 +197,7 @@ public final class Forecast {
     private void retry(List<Tracked> blocked, List<Tracked> all) {
         boolean progress = !blocked.isEmpty();
         for (int round = 0; round < ROUNDS_MAX && progress; round++) {
-            progress = round == 0 && awaitSilentStores(blocked);
+            progress = round == 0 && awaitDeadlines(blocked);
             run.restartBalancing();
             for (Tracked tracked : blocked) {
                 while (unblock(tracked, all)) {
@@ -228,23 +228,23 @@ public final class Forecast {
     }
 
     /**
-     * The checkers wait for a silent store, as a target or with a peer that a change depends on,
-     * until it counts as down. Returns whether that lets a blocked region continue.
+     * The checkers wait for a store that is silent or in maintenance, as a target or with a peer
+     * that a change depends on. Lets those waits end in turn, and returns whether that lets a
+     * blocked region continue.
      */
-    private boolean awaitSilentStores(List<Tracked> blocked) {
-        long millis = 0;
-        for (Store store : cluster.stores().all()) {
-            if (!store.removed() && !model.live(store.id()) && !StoreFilter.down(cluster, store)) {
-                millis = Math.max(millis, model.millisUntilDown(store.id()));
-                model.markDown(store.id());
+    private boolean awaitDeadlines(List<Tracked> blocked) {
+        boolean progress = false;
+        for (ModelCluster.Deadline deadline : model.deadlines()) {
+            deadline.pass().run();
+            List<Tracked> left =
+                    blocked.stream().filter(one -> !obstacles.find(one).isEmpty()).toList();
+            if (left.stream().anyMatch(run::canContinue)) {
+                timeline.waitUntil(deadline.millis() / 1_000.0, deadline.cause());
+                left.forEach(run::repair);
+                progress = true;
             }
         }
-        if (millis == 0 || blocked.stream().noneMatch(run::canContinue)) {
-            return false;
-        }
-        timeline.waitUntil(millis / 1_000.0, "max-store-down-time");
-        blocked.forEach(run::repair);
-        return true;
+        return progress;
     }
 
     private void countMoves(Tracked tracked) {
@@ -304,6 +304,7 @@ public final class Forecast {
                         Math.round(run.caused.peers + run.balanced.peers),
                         Math.round(run.caused.mib + run.balanced.mib),
                         timeline.seconds(),
+                        timeline.lowerBound(),
                         timeline.limitedBy(),
                         model.usage()));
     }
@@ -316,7 +317,7 @@ public final class Forecast {
             StoreStatus now = status.store(store.id());
             if (store.up()
                     && !now.silent()
-                    && now.stats().capacityBytes() == 0
+                    && (now.assessment().is(State.UNHEARD) || now.stats().capacityBytes() == 0)
                     && !store.info().tiflashCompute()) {
                 unheard.add(store.id());
             }

@@ -1,9 +1,11 @@
 package org.pdtoolkit.schedule.forecast;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.pdtoolkit.schedule.checker.StoreWaits;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.forecast.ClusterStatus.StoreStatus;
@@ -13,16 +15,21 @@ import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Quorum;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.store.Maintenance;
 import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreAssessment;
+import org.pdtoolkit.schedule.store.StoreAssessment.State;
 import org.pdtoolkit.schedule.store.StoreStats;
 
 /**
  * The private cluster on which a forecast runs the checkers. It has the stores, settings and rules
- * from after the change, and each store's totals instead of its regions. Stores are never busy, and
- * a store that sends no heartbeats is assumed to stay away.
+ * from after the change, and each store's totals instead of its regions. Stores are never busy, a
+ * store that sends no heartbeats is assumed to stay away, and a maintenance lasts until it expires.
  */
 final class ModelCluster {
     private static final long MIB = 1L << 20;
+
+    private static final String DOWN_TIME = "max-store-down-time";
 
     /** The model's clock, which stands still. It is later than any store's silence is long. */
     private static final long NOW = 1L << 50;
@@ -69,7 +76,19 @@ final class ModelCluster {
             held.peers = now.regions();
             held.mib = now.regionMib();
             contents.put(store.id(), held);
-            report(store, NOW - Math.min(now.silentMillis(), NOW));
+            report(store, NOW - Math.min(now.assessment().silentMillis(), NOW));
+            if (now.leavingMillis() > 0) {
+                store.leavingSince(NOW - now.leavingMillis());
+            }
+            if (now.assessment().presumedDown()) {
+                store.obstructedSince(0);
+            } else if (now.obstructedMillis() > 0) {
+                store.obstructedSince(NOW - now.obstructedMillis());
+            }
+            if (now.assessment().is(State.MAINTENANCE)) {
+                long left = now.assessment().endsWithinMillis(State.MAINTENANCE).orElse(NOW);
+                store.maintenance(new Maintenance(NOW, NOW + left, "", 0));
+            }
         }
     }
 
@@ -123,18 +142,60 @@ final class ModelCluster {
 
     boolean live(long storeId) {
         Store store = cluster.stores().get(storeId);
-        return store != null && !store.removed() && !store.disconnected(NOW);
+        return store != null && cluster.assess(store).connected();
     }
 
-    /** Returns how long it takes until a silent store counts as down. */
-    long millisUntilDown(long storeId) {
-        long silent = cluster.stores().get(storeId).silentMillis(NOW);
-        return Math.max(0, cluster.settings().millis(Setting.MAX_STORE_DOWN_TIME) - silent);
+    /**
+     * A change of a store that only takes time.
+     *
+     * @param cause names the wait for users
+     */
+    record Deadline(long millis, String cause, Runnable pass) {}
+
+    /** Returns the times at which the checkers stop waiting for a store, the earliest first. */
+    List<Deadline> deadlines() {
+        List<Deadline> all = new ArrayList<>();
+        for (Store store : cluster.stores().all()) {
+            StoreAssessment known = cluster.assess(store);
+            if (store.removed()) {
+                continue;
+            }
+            boolean silent = known.is(State.SILENT) && !known.is(State.DOWN);
+            if (silent) {
+                all.add(new Deadline(known.millisUntilDown(), DOWN_TIME, () -> report(store, 0)));
+            }
+            String maintenance = "the maintenance of " + Phrases.stores(List.of(store.id()));
+            if (silent || store.inMaintenance()) {
+                all.add(
+                        new Deadline(
+                                StoreWaits.locationMillisLeft(cluster, store),
+                                silent ? DOWN_TIME : maintenance + ", for at most " + DOWN_TIME,
+                                () -> store.obstructedSince(0)));
+            }
+            if (store.inMaintenance()) {
+                all.add(
+                        new Deadline(
+                                known.endsWithinMillis(State.MAINTENANCE).orElseThrow(),
+                                maintenance + ", unless it is ended before it expires",
+                                () -> store.maintenance(null)));
+            }
+        }
+        all.sort(Comparator.comparingLong(Deadline::millis));
+        return all;
     }
 
-    /** Lets {@code max-store-down-time} pass for a silent store. */
-    void markDown(long storeId) {
-        report(cluster.stores().get(storeId), 0);
+    /** Returns how long the peers of Offline stores may wait for an emptier store; 0 if not. */
+    long drainWaitMillis() {
+        return cluster.stores().all().stream()
+                .filter(Store::removing)
+                .mapToLong(store -> StoreWaits.drainMillisLeft(cluster, store))
+                .max()
+                .orElse(0);
+    }
+
+    /** Lets {@link #drainWaitMillis} pass. */
+    void endDrainWaits() {
+        cluster.stores().all().forEach(store -> store.leavingSince(0));
     }
 
     boolean hasQuorum(Region region) {

@@ -56,6 +56,8 @@ public record Outcome(
      * The work that the change causes. For a blocked change, this is the part that is possible.
      *
      * @param peers the number of peers to copy
+     * @param lowerBound whether {@code seconds} depends on how fast the stores copy data, which is
+     *     assumed and not measured, so that the change may take much longer
      * @param limitedBy the limit that determines {@code seconds}; empty if there is no work
      */
     public record Plan(
@@ -64,6 +66,7 @@ public record Outcome(
             long peers,
             long sizeMib,
             long seconds,
+            boolean lowerBound,
             String limitedBy,
             List<StoreUsage> stores) {}
 
@@ -84,6 +87,7 @@ public record Outcome(
         json.put("peers", plan.peers());
         json.put("size_mib", plan.sizeMib());
         json.put("seconds", plan.seconds());
+        json.put("lower_bound", plan.lowerBound());
         json.put("limited_by", plan.limitedBy());
         json.put("stores", plan.stores().stream().map(Outcome::tree).toList());
         return json;

@@ -115,7 +115,7 @@ final class RepairRun {
      * Returns the region's next operator, or null. In a running cluster, a peer goes to the first
      * suitable store whose limit admits it. So the checkers first run with all limits exhausted,
      * which makes them name the suitable stores, and then with the earliest of those opened. If
-     * they prefer to wait for an emptier store, the next ones are opened.
+     * they prefer to wait for an emptier store, the next ones are opened, until that wait ends.
      */
     private Operator next(Region region) {
         Set<Long> suitable = new TreeSet<>();
@@ -127,8 +127,14 @@ final class RepairRun {
                                 suitable.add(storeId);
                             }
                         });
-        while (!suitable.isEmpty()) {
+        for (boolean waits = false; !suitable.isEmpty(); waits = true) {
             List<Long> open = timeline.firstAvailable(suitable);
+            double deadline = waits ? model.drainWaitMillis() / 1_000.0 : 0;
+            if (deadline > 0 && timeline.admitsAt(open.get(0)) > deadline) {
+                model.endDrainWaits();
+                timeline.waitUntil(deadline, "");
+                return next(region);
+            }
             open.forEach(this::open);
             found = checkers.explain(region, DiagnosisListener.SILENT);
             open.forEach(this::close);

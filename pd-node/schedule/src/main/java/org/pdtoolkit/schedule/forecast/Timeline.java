@@ -18,7 +18,8 @@ import org.pdtoolkit.schedule.store.StoreLimits.Change;
  * Estimates when a sequence of operators has finished. Each limit is a queue that the operators
  * pass in order, and the longest queue determines the time.
  *
- * <p>PD does not know how fast a store copies data, so that speed is an assumption.
+ * <p>PD does not know how fast a store copies data, so that speed is an assumption. It is TiKV's
+ * maximum, and an estimate that depends on it is a {@link #lowerBound}.
  */
 final class Timeline {
     /** TiKV's default for {@code server.snap-io-max-bytes-per-sec}. */
@@ -29,11 +30,24 @@ final class Timeline {
 
     private static final double SECONDS_PER_MINUTE = 60;
 
+    /** Stores that are this much slower than assumed must not double an estimate. */
+    private static final double SLOWER = 4;
+
     /** The times in seconds until which a store is occupied. */
     private static final class Queues {
         private double add;
         private double remove;
         private double copy;
+
+        /** The total time of the copies, without the waits in {@link #copy}. */
+        private double copyWork;
+
+        Queues delayTo(double second) {
+            add = Math.max(add, second);
+            remove = Math.max(remove, second);
+            copy = Math.max(copy, second);
+            return this;
+        }
     }
 
     private final Cluster limits;
@@ -42,6 +56,16 @@ final class Timeline {
     /** The time until which the slots of {@code replica-schedule-limit} are occupied. */
     private double slots;
 
+    /** The end of the last wait for a store, before which no later operator starts. */
+    private double waitedUntil;
+
+    private String waitedFor = "";
+
+    /** The seconds that the stores work on the change, if no store limit made them pause. */
+    private double workSeconds;
+
+    private double workSlots;
+    private boolean copies;
     private double seconds;
     private Supplier<String> limitedBy = () -> "";
 
@@ -77,7 +101,9 @@ final class Timeline {
             String cause = slots < duration ? "" : "replica-schedule-limit (" + parallel + ")";
             extend(slots + duration, () -> cause);
         }
+        workSeconds = awaited ? Math.max(workSeconds, workSlots + duration) : workSeconds;
         slots += weight * duration / parallel;
+        workSlots += weight * duration / parallel;
         for (Map.Entry<Long, StoreInfluence> store : influence.stores().entrySet()) {
             long id = store.getKey();
             StoreInfluence costs = store.getValue();
@@ -90,18 +116,29 @@ final class Timeline {
             }
             if (awaited && costs.regionMib() > 0) {
                 extend(queues.copy + duration, () -> copySpeed(id));
+                workSeconds = Math.max(workSeconds, queues.copyWork + duration);
             }
+            copies |= awaited && costs.regions() > 0;
             queues.add += weight * wait(id, Change.ADD_PEER, costs.addCost());
             queues.remove += weight * wait(id, Change.REMOVE_PEER, costs.removeCost());
-            queues.copy += weight * Math.max(0, costs.regionMib()) / COPY_MIB_PER_SECOND;
+            double copy = weight * Math.max(0, costs.regionMib()) / COPY_MIB_PER_SECOND;
+            queues.copy += copy;
+            queues.copyWork += copy;
         }
+    }
+
+    /** Returns the time at which the store's add-peer limit admits the next peer. */
+    double admitsAt(long storeId) {
+        return queues(storeId).add;
     }
 
     /** Delays all later operators until the given time. */
     void waitUntil(double second, String cause) {
         slots = Math.max(slots, second);
-        for (Queues queues : stores.values()) {
-            queues.add = Math.max(queues.add, second);
+        stores.values().forEach(queues -> queues.delayTo(second));
+        if (second > waitedUntil) {
+            waitedUntil = second;
+            waitedFor = cause;
         }
         extend(second, () -> cause);
     }
@@ -121,7 +158,7 @@ final class Timeline {
     }
 
     private Queues queues(long storeId) {
-        return stores.computeIfAbsent(storeId, id -> new Queues());
+        return stores.computeIfAbsent(storeId, id -> new Queues().delayTo(waitedUntil));
     }
 
     private String limit(long storeId, Change change) {
@@ -143,6 +180,11 @@ final class Timeline {
 
     /** Names the limit that determines {@link #seconds}; empty if no operator has to wait. */
     String limitedBy() {
-        return limitedBy.get();
+        return !waitedFor.isEmpty() && 2 * waitedUntil > seconds ? waitedFor : limitedBy.get();
+    }
+
+    /** Returns whether the speed of snapshots decides the time, rather than a limit or a wait. */
+    boolean lowerBound() {
+        return copies && SLOWER * workSeconds > 2 * seconds;
     }
 }

@@ -14,7 +14,7 @@ import org.pdtoolkit.schedule.region.Quorum;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.RegionFit;
 import org.pdtoolkit.schedule.rule.Rule;
-import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreAssessment.State;
 
 /**
  * Safety checks for commands. Operators are safe when they are built, but stores can fail and
@@ -52,6 +52,27 @@ public final class Hazards {
      * @param votersMin the minimum number of voters that must remain; see {@link #votersMin}
      */
     public static Hazard of(Cluster cluster, Region region, Command.Action action, int votersMin) {
+        return of(cluster, region, action, votersMin, peer -> region.isPending(peer.id()));
+    }
+
+    /**
+     * Returns whether an unsafe command would be safe if the pending peers on running stores had
+     * caught up. A new TiKV leader reports healthy followers as pending until they have answered
+     * it.
+     */
+    static boolean onlyPending(
+            Cluster cluster, Region region, Command.Action action, int votersMin) {
+        Predicate<Peer> lagging =
+                peer -> region.isPending(peer.id()) && !cluster.assess(peer.storeId()).connected();
+        return of(cluster, region, action, votersMin, lagging) == null;
+    }
+
+    private static Hazard of(
+            Cluster cluster,
+            Region region,
+            Command.Action action,
+            int votersMin,
+            Predicate<Peer> lagging) {
         List<Command.PeerChange> changes = changes(action);
         if (changes == null) {
             return null;
@@ -65,16 +86,18 @@ public final class Hazards {
         if (after < before && after < votersMin) {
             return Hazard.LOSES_REPLICA;
         }
-        Predicate<Peer> healthy =
-                peer -> region.down(peer.id()) == null && !region.isPending(peer.id());
-        Predicate<Peer> reachable = healthy.and(peer -> connected(cluster, peer));
-        Predicate<Peer> stays = peer -> !inMaintenance(cluster, peer);
+        Predicate<Peer> healthy = peer -> region.down(peer.id()) == null && !lagging.test(peer);
+        Predicate<Peer> reachable = healthy.and(peer -> cluster.assess(peer.storeId()).connected());
+        Predicate<Peer> stays = peer -> !cluster.assess(peer.storeId()).is(State.MAINTENANCE);
+        Predicate<Peer> writes =
+                reachable.and(peer -> !cluster.assess(peer.storeId()).outOfSpace());
         // Check the region leader's view on its own too. A store that has not reached this PD
         // leader, as after an election, may still be part of the region's quorum. A store in
         // maintenance may or may not be running, so check both cases.
         boolean loses =
                 losesQuorum(region, then, healthy)
                         || losesQuorum(region, then, reachable)
+                        || losesQuorum(region, then, writes)
                         || losesQuorum(region, then, stays)
                         || losesQuorum(region, then, healthy.and(stays))
                         || losesQuorum(region, then, reachable.and(stays));
@@ -225,15 +248,5 @@ public final class Hazards {
 
     private static int count(List<Peer> peers, Predicate<Peer> which) {
         return (int) peers.stream().filter(which).count();
-    }
-
-    private static boolean inMaintenance(Cluster cluster, Peer peer) {
-        Store store = cluster.stores().get(peer.storeId());
-        return store != null && store.inMaintenance();
-    }
-
-    private static boolean connected(Cluster cluster, Peer peer) {
-        Store store = cluster.stores().get(peer.storeId());
-        return store != null && !store.disconnected(cluster.now());
     }
 }

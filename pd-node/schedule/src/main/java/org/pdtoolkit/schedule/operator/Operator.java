@@ -67,6 +67,7 @@ public final class Operator {
     private OperatorKind countedAs;
     private Operator partner;
     private Influence total;
+    private boolean preempts;
 
     Operator(
             String description,
@@ -331,6 +332,20 @@ public final class Operator {
     boolean cancel(CancelReason reason, long now) {
         info.putIfAbsent("cancel-reason", reason.text());
         return end(Status.CANCELED, now);
+    }
+
+    /** Records that this operator has replaced one whose last command may still take effect. */
+    void markPreempting() {
+        preempts = true;
+    }
+
+    /**
+     * Returns whether the operator continues after a configuration change that it did not make. An
+     * eviction must outlast the command of the operator that it replaced. Otherwise, on a slow
+     * store, the two would cancel each other for ever.
+     */
+    boolean survivesConfChange() {
+        return preempts && steps.stream().allMatch(TransferLeader.class::isInstance);
     }
 
     boolean replace(long now) {

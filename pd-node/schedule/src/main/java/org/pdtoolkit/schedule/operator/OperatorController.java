@@ -18,7 +18,8 @@ import org.pdtoolkit.schedule.store.Store;
 /**
  * Runs operators, at most one per region. An operator starts immediately ({@link #add}) or enters
  * the waiting queue ({@link #offer}). Each region heartbeat then advances the operator, and the
- * next command is sent in response. Commands are resent if no heartbeat arrives.
+ * next command is sent in response. Commands are resent if no heartbeat arrives, at growing
+ * intervals.
  *
  * <p>This corresponds to PD's operator controller (pkg/schedule/operator/operator_controller.go).
  * Unlike PD, it also cancels an operator when a store needed by any remaining step is removed or
@@ -27,6 +28,9 @@ import org.pdtoolkit.schedule.store.Store;
  * <p>Not thread-safe; use only on the "regions" thread. Time comes from {@link Cluster#now()}.
  */
 public final class OperatorController {
+    /** How long a step may wait for pending peers that make its command unsafe. */
+    private static final long PENDING_WAIT_MILLIS = 30_000;
+
     private final Cluster cluster;
     private final Map<Long, Operator> running = new LinkedHashMap<>();
     private final Map<OperatorKind, Integer> counts = new EnumMap<>(OperatorKind.class);
@@ -196,6 +200,7 @@ public final class OperatorController {
         Operator old = running.get(operator.regionId());
         if (old != null) {
             old.replace(cluster.now());
+            operator.markPreempting();
             end(old);
         }
         running.put(operator.regionId(), operator);
@@ -288,6 +293,9 @@ public final class OperatorController {
             watch.onEvent(operator, OperatorEvent.PROMOTE_SUCCESS);
             end(operator);
         } else if (operator.status() == Operator.Status.TIMEOUT) {
+            if (operator.steps().get(operator.currentStep()) instanceof AddLearner add) {
+                target(add).ifPresent(target -> target.onCopyTimeout(cluster.now()));
+            }
             watch.onEvent(operator, OperatorEvent.PROMOTE_TIMEOUT);
             cancel(operator, CancelReason.TIMEOUT);
         } else if (operator.mergePrepared(region)) {
@@ -299,7 +307,7 @@ public final class OperatorController {
             influence.update(operator, region);
             CancelReason against = staleCheck.cancelReason(operator, step, region, reported);
             if (against == null) {
-                send(operator, step, region);
+                send(operator, step, region, reported);
                 resends.schedule(operator, cluster.now());
             } else {
                 boolean away = against == CancelReason.STORE_UNAVAILABLE;
@@ -310,19 +318,24 @@ public final class OperatorController {
         }
     }
 
-    private void send(Operator operator, Step step, Region region) {
+    private void send(Operator operator, Step step, Region region, boolean reported) {
         Command.Action action =
                 step.command(region, Feature.JOINT_CONSENSUS.supported(cluster.settings()));
         if (action == null || region.leader() == null) {
             return;
         }
         Hazards.Hazard hazard = Hazards.of(cluster, region, action, operator.votersMin());
+        long storeId = region.leader().storeId();
         if (hazard == null) {
-            commands.add(new Command(region, action));
-            if (step instanceof AddLearner add) {
-                target(add).ifPresent(target -> target.onPeerSent(cluster.now()));
+            if (reported || !resends.tooSoon(operator, storeId, cluster.now())) {
+                commands.add(new Command(region, action));
+                resends.onSent(operator, storeId, cluster.now(), reported);
+                if (step instanceof AddLearner add) {
+                    target(add).ifPresent(target -> target.onPeerSent(cluster.now()));
+                }
             }
-        } else {
+        } else if (cluster.now() - operator.stepStartedAt() >= PENDING_WAIT_MILLIS
+                || !Hazards.onlyPending(cluster, region, action, operator.votersMin())) {
             operator.info("hazard", hazard.text());
             watch.onEvent(operator, OperatorEvent.UNSAFE);
             cancel(operator, CancelReason.UNSAFE);
@@ -369,6 +382,7 @@ public final class OperatorController {
     private void end(Operator operator) {
         running.remove(operator.regionId());
         count(operator, -1);
+        resends.onEnded(operator);
         influence.remove(operator);
         costs.release(operator);
         watch.onEvent(operator, OperatorEvent.REMOVE);

@@ -6,15 +6,22 @@ import java.util.Map;
 import java.util.PriorityQueue;
 
 /**
- * Schedules the next check of each running operator, so that its command is resent if its region
- * sends no heartbeat. The delay is measured from the last check. PD measures it from the operator's
- * start, and so resends commands that it has only just sent.
+ * Schedules the next check of each running operator, and decides when its command is repeated if
+ * its region sends no heartbeat. The delay is measured from the last check. PD measures it from the
+ * operator's start, and so resends commands that it has only just sent.
+ *
+ * <p>The delay between the repeats of one command doubles. A store's gRPC library buffers every
+ * command, so repeats at a fixed rate would keep a slow store from ever catching up.
  */
 final class ResendQueue {
     private static final long FAST_MILLIS = 2_000;
     private static final long SLOW_MILLIS = 5_000;
+    private static final long REPEAT_MILLIS_MAX = 30_000;
 
     private record Resend(long at, Operator operator) {}
+
+    /** An operator's last command, and how long after it the same one may follow. */
+    private record Sent(int step, long storeId, long at, long delayMillis) {}
 
     private final PriorityQueue<Resend> queue =
             new PriorityQueue<>(Comparator.comparingLong(Resend::at));
@@ -24,19 +31,57 @@ final class ResendQueue {
      */
     private final Map<Long, Resend> last = new HashMap<>();
 
+    private final Map<Long, Sent> sent = new HashMap<>();
+
     /** Schedules the operator's next check, with a shorter delay for fast steps. */
     void schedule(Operator operator, long now) {
         if (!operator.status().ended()) {
-            Step step = operator.steps().get(operator.currentStep());
-            boolean fast =
-                    step instanceof TransferLeader
-                            || step instanceof PromoteLearner
-                            || step instanceof EnterJoint
-                            || step instanceof LeaveJoint;
-            Resend resend = new Resend(now + (fast ? FAST_MILLIS : SLOW_MILLIS), operator);
+            Resend resend = new Resend(now + interval(operator), operator);
             last.put(operator.regionId(), resend);
             queue.add(resend);
         }
+    }
+
+    private static long interval(Operator operator) {
+        Step step = operator.steps().get(operator.currentStep());
+        boolean fast =
+                step instanceof TransferLeader
+                        || step instanceof PromoteLearner
+                        || step instanceof EnterJoint
+                        || step instanceof LeaveJoint;
+        return fast ? FAST_MILLIS : SLOW_MILLIS;
+    }
+
+    /** Returns whether the store was sent the current step's command too recently to repeat it. */
+    boolean tooSoon(Operator operator, long storeId, long now) {
+        Sent before = sameCommand(operator, storeId);
+        return before != null && now - before.at < before.delayMillis;
+    }
+
+    /**
+     * Records that the current step's command was sent to a store.
+     *
+     * @param reported whether it answers a heartbeat, which does not lengthen the delay
+     */
+    void onSent(Operator operator, long storeId, long now, boolean reported) {
+        Sent before = sameCommand(operator, storeId);
+        long delay =
+                before == null
+                        ? interval(operator)
+                        : Math.min(REPEAT_MILLIS_MAX, before.delayMillis * (reported ? 1 : 2));
+        sent.put(operator.regionId(), new Sent(operator.currentStep(), storeId, now, delay));
+    }
+
+    private Sent sameCommand(Operator operator, long storeId) {
+        Sent before = sent.get(operator.regionId());
+        return before != null && before.step == operator.currentStep() && before.storeId == storeId
+                ? before
+                : null;
+    }
+
+    /** Forgets the commands of an operator that has ended. */
+    void onEnded(Operator operator) {
+        sent.remove(operator.regionId());
     }
 
     /** Removes and returns the next running operator that is due, or null if there is none. */

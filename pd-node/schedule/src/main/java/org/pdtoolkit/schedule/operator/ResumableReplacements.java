@@ -9,6 +9,8 @@ import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreAssessment;
+import org.pdtoolkit.schedule.store.StoreAssessment.State;
 
 /**
  * Tracks peer replacements whose operator ended before the new learner had caught up. PD removes
@@ -68,10 +70,11 @@ final class ResumableReplacements {
                 || !(undoes(found, earlier) || repeats(found, earlier))) {
             return found;
         }
-        Store store = cluster.stores().get(earlier.learner.storeId());
-        if (store == null
-                || store.inMaintenance()
-                || store.disconnected(cluster.now())
+        StoreAssessment store = cluster.assess(earlier.learner.storeId());
+        if (!store.connected()
+                || store.is(State.MAINTENANCE)
+                || store.is(State.LEAVING)
+                || store.outOfSpace()
                 || region.down(earlier.learner.id()) != null) {
             return found;
         }

@@ -30,7 +30,7 @@ final class StaleOperatorCheck {
             return CancelReason.STALE_STATUS;
         }
         long growth = region.epoch().confVer() - operator.epoch().confVer();
-        if (reported && growth > operator.confVerGrowth(region)) {
+        if (reported && growth > operator.confVerGrowth(region) && !operator.survivesConfChange()) {
             return CancelReason.EPOCH_NOT_MATCH;
         }
         if (current instanceof AddLearner add && closedToPeers(add.peer().storeId())) {
@@ -40,6 +40,10 @@ final class StaleOperatorCheck {
             // Do not cancel an admin operator because of an unreachable store: the administrator
             // may know that the store will return.
             return null;
+        }
+        if (current instanceof AddLearner add
+                && cluster.assess(add.peer().storeId()).outOfSpace()) {
+            return CancelReason.STORE_UNAVAILABLE;
         }
         for (Step step :
                 operator.steps().subList(operator.currentStep(), operator.steps().size())) {

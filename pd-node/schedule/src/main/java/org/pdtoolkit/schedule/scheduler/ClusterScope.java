@@ -52,7 +52,7 @@ record ClusterScope(Cluster cluster, List<KeySpan> spans) implements BalanceScop
     @Override
     public int maxDisconnectedPeerCount() {
         return cluster.stores().all().stream()
-                .filter(store -> store.disconnected(cluster.now()))
+                .filter(store -> !cluster.assess(store).connected())
                 .mapToInt(store -> cluster.regions().onStore(store.id()).count())
                 .max()
                 .orElse(0);

@@ -12,6 +12,7 @@ import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreAssessment.State;
 
 /**
  * Evicts leaders from a store with a slow disk and, if enabled, from a store with a slow network.
@@ -107,7 +108,7 @@ final class EvictSlowStore implements Scheduler {
     private long slowDisk() {
         List<Store> slow =
                 cluster.stores().all().stream()
-                        .filter(store -> store.up() && store.slow())
+                        .filter(store -> store.up() && cluster.assess(store).is(State.SLOW))
                         .toList();
         return slow.size() == 1 && slow.get(0).stats().slowScore() >= EVICT_SCORE
                 ? slow.get(0).id()

@@ -24,12 +24,13 @@ public final class Store {
     /** The largest change in free space, as a fraction of the capacity, that can be noise. */
     private static final double SPACE_NOISE_MAX = 0.05;
 
-    private static final long SLOW_SCORE = 80;
-
     /** The time that a store is given to create a peer after PD has sent the command. */
     private static final long PEER_CREATION_MILLIS = 2_000;
 
     private static final long COPY_STALLED_MILLIS = 60_000;
+
+    /** How long a copy that has timed out counts against the store. */
+    private static final long COPY_FAILED_MILLIS = 600_000;
 
     /** Returned by {@link #lastHeartbeat()} if there has been no heartbeat. */
     public static final long NEVER = Long.MIN_VALUE;
@@ -57,6 +58,9 @@ public final class Store {
     /** When PD sent the first new peer since a peer last caught up here, or {@link #NEVER}. */
     private long copyAwaitedSince = NEVER;
 
+    private long copyFailedAt = NEVER;
+    private long obstructedSince = NEVER;
+    private long leavingSince = NEVER;
     private long reservedUntil = NEVER;
     private boolean drained;
     private final HullAverage availableBytes = new HullAverage(AVERAGED_HEARTBEATS);
@@ -244,6 +248,64 @@ public final class Store {
     /** Records that a new peer on this store has received its data. */
     public void onPeerCaughtUp() {
         copyAwaitedSince = NEVER;
+        copyFailedAt = NEVER;
+    }
+
+    /** Records that an operator has timed out while it waited for a new peer on this store. */
+    public void onCopyTimeout(long now) {
+        copyFailedAt = now;
+    }
+
+    /** Returns whether a copy has timed out recently, and none has finished for a while. */
+    public boolean copyFailed(long now) {
+        return millisSince(copyFailedAt, now) < COPY_FAILED_MILLIS && copyStalled(now);
+    }
+
+    /**
+     * Keeps the times for {@link #obstructedMillis} and {@link #leavingMillis}. Call this
+     * regularly.
+     *
+     * @param obstructed whether something temporary other than its limit keeps peers off the store
+     */
+    public void observe(boolean obstructed, long now) {
+        obstructedSince = since(obstructedSince, obstructed, now);
+        leavingSince = since(leavingSince, removing(), now);
+    }
+
+    /** Sets the start of {@link #obstructedMillis}, for a forecast. */
+    public void obstructedSince(long at) {
+        obstructedSince = at;
+    }
+
+    /** Sets the start of {@link #leavingMillis}, for a forecast. */
+    public void leavingSince(long at) {
+        leavingSince = at;
+    }
+
+    private static long since(long before, boolean holds, long now) {
+        if (!holds) {
+            return NEVER;
+        }
+        return before == NEVER ? now : before;
+    }
+
+    /**
+     * Returns for how long the store has been unable to take peers. A silence and a maintenance
+     * count from their persisted times, so that a PD leader change does not start them again.
+     */
+    public long obstructedMillis(long now, long unixMillis) {
+        long millis = obstructedSince == NEVER ? 0 : now - obstructedSince;
+        if (silent(now) && lastHeartbeat != NEVER) {
+            millis = Math.max(millis, heartbeatAgeMillis(now));
+        }
+        return maintenance == null
+                ? millis
+                : Math.max(millis, unixMillis - maintenance.sinceMillis());
+    }
+
+    /** Returns for how long this PD leader has seen the store Offline; 0 if it is not. */
+    public long leavingMillis(long now) {
+        return leavingSince == NEVER ? 0 : now - leavingSince;
     }
 
     /**
@@ -401,9 +463,5 @@ public final class Store {
      */
     public boolean evicted() {
         return evictedAsSlow || evictedAsStopping || evictedByTrend;
-    }
-
-    public boolean slow() {
-        return evictedByTrend || stats.slowScore() >= SLOW_SCORE;
     }
 }

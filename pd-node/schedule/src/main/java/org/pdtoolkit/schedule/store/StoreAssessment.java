@@ -84,6 +84,16 @@ public final class StoreAssessment {
         public String text() {
             return text;
         }
+
+        /** Returns whether a store in this state cannot take a new peer. */
+        public boolean preventsPeer() {
+            return (NO_PEER & bit(this)) != 0;
+        }
+
+        /** Returns whether a store in this state cannot take a leader. */
+        public boolean preventsLeader() {
+            return (NO_LEADER & bit(this)) != 0;
+        }
     }
 
     private static final State[] STATES = State.values();
@@ -154,6 +164,11 @@ public final class StoreAssessment {
         return (states & bit(state)) != 0;
     }
 
+    /** Returns whether no state holds. */
+    public boolean healthy() {
+        return states == 0;
+    }
+
     /** Returns the states that hold, the most serious first. A healthy store has none. */
     public List<State> states() {
         List<State> all = new ArrayList<>();
@@ -176,6 +191,20 @@ public final class StoreAssessment {
     /** Returns whether the store is known not to run: silent, a tombstone or unregistered. */
     public boolean absent() {
         return (states & ABSENT) != 0;
+    }
+
+    /** Returns whether this PD leader knows that the store runs. */
+    public boolean connected() {
+        return !absent() && !is(State.UNHEARD);
+    }
+
+    /**
+     * Returns whether the store is full by {@code low-space-ratio} too. Only then does scheduling
+     * act on a full disk: PD cannot see TiKV's real reserve, so the setting is the way to overrule
+     * it.
+     */
+    public boolean outOfSpace() {
+        return is(State.FULL) && is(State.LOW_SPACE);
     }
 
     /**
@@ -353,7 +382,7 @@ public final class StoreAssessment {
             boolean fresh =
                     availableBytes > NEW_STORE_AVAILABLE_BYTES && regions < NEW_STORE_REGIONS;
             double free = (double) availableBytes / capacityBytes;
-            boolean low = !fresh && free < 1 - settings.ratio(Setting.LOW_SPACE_RATIO);
+            boolean low = (full || !fresh) && free < 1 - settings.ratio(Setting.LOW_SPACE_RATIO);
             return when(State.FULL, full) | when(State.LOW_SPACE, low);
         }
 

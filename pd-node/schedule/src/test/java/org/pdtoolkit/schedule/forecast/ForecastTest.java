@@ -1,6 +1,7 @@
 package org.pdtoolkit.schedule.forecast;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -22,6 +23,7 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionFlow;
 import org.pdtoolkit.schedule.rule.LabelConstraint;
 import org.pdtoolkit.schedule.rule.Rule;
+import org.pdtoolkit.schedule.store.Maintenance;
 import org.pdtoolkit.schedule.store.NodeState;
 import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreInfo;
@@ -313,5 +315,57 @@ class ForecastTest {
                 forecast.finish(0).regions().stream()
                         .map(one -> one.action() + " " + one.count())
                         .toList());
+    }
+
+    private void maintenance(long id, long millis) {
+        long now = cluster.unixMillis();
+        state.maintenance().set(id, new Maintenance(now, now + millis, "admin", 0));
+    }
+
+    @Test
+    void aDrainWaitsForTheMaintenanceOfItsOnlyTarget() {
+        maintenance(1, 7_200_000);
+        Outcome.Plan plan = forecast(drain(4)).plan();
+        assertEquals(Verdict.FINISHES, plan.verdict());
+        assertEquals(7_260, plan.seconds(), 6);
+        assertTrue(
+                plan.limitedBy().startsWith("the maintenance of store 1, unless"),
+                plan.limitedBy());
+    }
+
+    @Test
+    void aWorseLocationEndsTheWaitForAMaintenance() {
+        set(cluster, Setting.ISOLATION_LEVEL, "");
+        Fixture.store(cluster, 5, Map.of("zone", "z2"));
+        maintenance(1, 7_200_000);
+        assertEquals(1_860, forecast(drain(4)).plan().seconds(), 6);
+        maintenance(1, 600_000);
+        assertEquals(660, forecast(drain(4)).plan().seconds(), 6);
+    }
+
+    @Test
+    void aMaintenanceThatNoPeerNeedsCostsNoTime() {
+        Fixture.store(cluster, 5, Map.of("zone", "z1"));
+        maintenance(1, 7_200_000);
+        assertEquals(60, forecast(drain(4)).plan().seconds(), 6);
+    }
+
+    @Test
+    void theTimeIsALowerBoundUnlessALimitDecidesIt() {
+        assertTrue(forecast(drain(4)).plan().lowerBound());
+        Consumer<Cluster> limited = after -> set(after, Setting.DEFAULT_ADD_PEER_LIMIT, 15.0);
+        assertFalse(forecast(drain(4).andThen(limited)).plan().lowerBound());
+    }
+
+    @Test
+    void theWaitForAnEmptierStoreEnds() {
+        regions(2_400, "1*,2,3", "4,2*,3");
+        cluster.stores().all().forEach(store -> disk(store.id(), 1_000, 700, 0));
+        Fixture.store(cluster, 5, Map.of("zone", "z1"));
+        disk(5, 1_000, 1_000, 0);
+        sampleMax = 10_000;
+        Consumer<Cluster> limited = after -> set(after, Setting.DEFAULT_ADD_PEER_LIMIT, 15.0);
+        // Of 1,200 peers, 450 go to the new store alone, and the others to both stores.
+        assertEquals(1_800 + 750 * 2, forecast(drain(4).andThen(limited)).plan().seconds(), 30);
     }
 }

@@ -401,12 +401,69 @@ class OperatorControllerTest {
         operators.add(operator(region(1, "{1*,2}"), "x", lead(1, 2)));
         operators.add(operator(region(2, "{1*}"), "x", add(2)));
         assertEquals(2, operators.takeCommands().size());
-        int[] sent = {0, 1, 0, 1, 1, 1};
+        int[] sent = {0, 1, 0, 0, 1, 1};
         for (int second = 1; second <= sent.length; second++) {
             pass(1_000);
             operators.tick();
             assertEquals(sent[second - 1], operators.takeCommands().size(), "second " + second);
         }
+    }
+
+    private List<Integer> secondsWithACommand(int seconds) {
+        List<Integer> sent = new ArrayList<>();
+        for (int second = 1; second <= seconds; second++) {
+            pass(1_000);
+            operators.tick();
+            if (!operators.takeCommands().isEmpty()) {
+                sent.add(second);
+            }
+        }
+        return sent;
+    }
+
+    @Test
+    void repeatsBackOffUntilTheNextStep() {
+        Region region = region(1, "{1*,2,3}");
+        operators.add(operator(region, "x", add(4), lead(1, 2)));
+        operators.takeCommands();
+        assertEquals(List.of(5, 15, 35, 65, 95), secondsWithACommand(100));
+        report(region, "{1*,2,3,4L}", 2);
+        assertEquals(1, operators.takeCommands().size());
+        assertEquals(List.of(2, 6, 14, 30), secondsWithACommand(50));
+    }
+
+    @Test
+    void aStepWaitsBrieflyForPendingPeers() {
+        Operator brief = promotionAfterALeaderMove(1);
+        Operator lasting = promotionAfterALeaderMove(2);
+        assertEquals(List.of(), secondsWithACommand(10));
+        report(cluster.regions().get(1), "{1,2*,3,4L}", 1);
+        assertEquals(1, operators.takeCommands().size());
+        secondsWithACommand(22);
+        assertEquals(Status.STARTED, brief.status());
+        assertEquals(CancelReason.UNSAFE.text(), reason(lasting));
+    }
+
+    /** Starts a promotion that is unsafe, because the new leader reports two peers as pending. */
+    private Operator promotionAfterALeaderMove(long id) {
+        Region region = region(id, "{1*,2,3,4L}");
+        Operator operator = operator(region, "x", lead(1, 2), new PromoteLearner(Peer.voter(4, 4)));
+        operators.add(operator);
+        operators.takeCommands();
+        report(region, "{1,2*,3p,4Lp}", 1);
+        return operator;
+    }
+
+    @Test
+    void anEvictionOutlastsTheCommandOfTheOperatorThatItReplaced() {
+        Region region = region(1, "{1*,2,3}");
+        operators.add(operator(region, "repair", add(4)));
+        Operator eviction = operator(region, "evict", lead(1, 2)).priority(Priority.URGENT);
+        operators.add(eviction);
+        operators.takeCommands();
+        report(region, "{1*,2,3,4Lp}", 2);
+        assertEquals(Status.STARTED, eviction.status());
+        assertEquals(2, operators.takeCommands().get(0).region().epoch().confVer());
     }
 
     @Test

@@ -75,10 +75,7 @@ enum PlantedBug {
      */
     NEW_PEERS_VOTE_AT_ONCE(
             "lost its quorum",
-            patch(
-                    "operator/Hazards.java",
-                    "return quorum(cluster, region, region.peers())",
-                    "return false"),
+            patch("operator/Hazards.java", "return loses ?", "return false ?"),
             patch("operator/AddLearner.java", "&& !region.isPending(peer.id())", ""));
 
     private final String symptom;

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.schedule.checker.StoreWaits;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
@@ -249,7 +250,7 @@ class RepairTest {
         rig.delete(1);
         // The operators of the first minute wait for their timeout.
         rig.until(4 * MINUTE, () -> rig.peers(1) <= 17);
-        rig.until(30 * MINUTE, () -> rig.peers(1) <= 1);
+        rig.until(30 * MINUTE, () -> rig.peers(1) == 0);
     }
 
     @ParameterizedTest
@@ -298,5 +299,18 @@ class RepairTest {
         rig.run(RepairRig.DOWN_MILLIS - 21_000);
         assertEquals(List.<Move>of(), rig.moves);
         rig.until(25_000, () -> !rig.moves.isEmpty());
+    }
+
+    @Test
+    void theWaitForTheNewStoreEnds() {
+        RepairRig rig = new RepairRig(Shape.PLAIN, SEED, 6, 3, 120);
+        rig.set(Setting.REGION_SCHEDULE_LIMIT, 0L);
+        rig.set(Setting.DEFAULT_ADD_PEER_LIMIT, 1.0);
+        rig.addStore(7, 1);
+        rig.moves.clear();
+        rig.delete(1);
+        rig.run(StoreWaits.DRAIN_MILLIS - MINUTE);
+        assertTrue(rig.moves.stream().allMatch(move -> move.store() == 7));
+        rig.until(10 * MINUTE, () -> rig.peers(1) == 0);
     }
 }
