@@ -98,6 +98,19 @@ public final class SimulatedRegion {
         return changes.size() == 1 ? changeOne(changes.get(0), copied) : enterJoint(changes);
     }
 
+    /** Keeps the new peers on some stores from receiving their data in the next seconds. */
+    public void delayCopies(LongPredicate stores, long now) {
+        readyAt.values().removeIf(at -> at <= now);
+        if (!readyAt.isEmpty()) {
+            peers.values().stream()
+                    .filter(peer -> stores.test(peer.storeId()))
+                    .forEach(
+                            peer ->
+                                    readyAt.computeIfPresent(
+                                            peer.id(), (id, at) -> Math.max(at, now + 5_000)));
+        }
+    }
+
     /** Moves the leader to the store, if its peer is eligible. */
     public boolean lead(long storeId, long now) {
         Peer next = peers.get(storeId);

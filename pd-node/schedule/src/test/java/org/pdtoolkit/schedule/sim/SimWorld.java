@@ -1,11 +1,15 @@
 package org.pdtoolkit.schedule.sim;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.SimulatedRegion;
@@ -29,6 +33,26 @@ final class SimWorld {
 
     /** The time at which each dead store stopped, by store id. */
     final Map<Long, Long> dead = new TreeMap<>();
+
+    /** The stores with a full disk, which refuse leadership and receive no snapshots. */
+    final Set<Long> full = new TreeSet<>();
+
+    /** The stores that look healthy, but on which no snapshot arrives. */
+    final Set<Long> stalled = new TreeSet<>();
+
+    /** The time that each slow store takes for one queued command, by store id. */
+    final Map<Long, Long> slow = new TreeMap<>();
+
+    /** The commands that each store has buffered. A running store drops none. */
+    private final Map<Long, Deque<Command>> queues = new TreeMap<>();
+
+    /** The time until which each store works on its last command. */
+    private final Map<Long, Long> occupiedUntil = new TreeMap<>();
+
+    /** The store of each region's leader, and the time until which it knows no follower's log. */
+    private record Tenure(long storeId, long unsureUntil) {}
+
+    private final Map<Long, Tenure> tenures = new TreeMap<>();
 
     private final SplittableRandom random;
     private final LongSupplier ids;
@@ -81,7 +105,7 @@ final class SimWorld {
         return i == count - 1 ? KEYS : KEYS / count * (i + 1);
     }
 
-    private void add(Region region) {
+    void add(Region region) {
         regions.put(region.id(), new SimulatedRegion(region, this::alive));
     }
 
@@ -100,6 +124,66 @@ final class SimWorld {
             }
         }
         return full.build();
+    }
+
+    /** Like {@link #report}, but a new leader reports its followers as pending for seconds. */
+    Region reportWithLag(long id) {
+        Region report = report(id);
+        if (report == null) {
+            return null;
+        }
+        long leader = report.leader().storeId();
+        Tenure tenure = tenures.get(id);
+        if (tenure == null || tenure.storeId() != leader) {
+            tenure = new Tenure(leader, tenure == null ? 0 : now + random.nextInt(5_000));
+            tenures.put(id, tenure);
+        }
+        if (now >= tenure.unsureUntil()) {
+            return report;
+        }
+        Region.Builder unsure = report.toBuilder();
+        report.peers().stream()
+                .filter(peer -> peer.storeId() != leader && !report.isPending(peer.id()))
+                .filter(peer -> (peer.id() + leader) % 3 != 0)
+                .forEach(unsure::pending);
+        return unsure.build();
+    }
+
+    /** Returns the number of peers on a store. */
+    long peers(long storeId) {
+        return regions.values().stream().filter(r -> r.report(now).peerOn(storeId) != null).count();
+    }
+
+    /** Buffers a command in the store of the region's leader. */
+    void enqueue(Command command) {
+        queues.computeIfAbsent(command.region().leader().storeId(), id -> new ArrayDeque<>())
+                .add(command);
+    }
+
+    /**
+     * Executes as many buffered commands as the stores have time for. Returns the changed regions.
+     */
+    List<Long> executeQueued() {
+        List<Long> changed = new ArrayList<>();
+        queues.forEach(
+                (store, queue) -> {
+                    if (!alive(store)) {
+                        queue.clear();
+                    }
+                    while (!queue.isEmpty() && occupiedUntil.getOrDefault(store, 0L) <= now) {
+                        occupiedUntil.put(store, now + slow.getOrDefault(store, 0L));
+                        Command command = queue.remove();
+                        SimulatedRegion region = regions.get(command.region().id());
+                        if (region != null && region.quorum(now)) {
+                            changed.addAll(execute(command));
+                        }
+                    }
+                });
+        if (!full.isEmpty() || !stalled.isEmpty()) {
+            LongPredicate stuck = id -> full.contains(id) || stalled.contains(id);
+            regions.values().forEach(region -> region.delayCopies(stuck, now));
+        }
+        return changed;
     }
 
     /**
@@ -143,6 +227,11 @@ final class SimWorld {
         }
         if (command.action() instanceof Command.Split) {
             return split(id);
+        }
+        if (command.action() instanceof Command.TransferLeader transfer
+                && full.contains(transfer.to().storeId())
+                && !full.contains(region.leader())) {
+            return List.of();
         }
         long size = region.report(now).flow().sizeMib();
         long copied = now + 1_000 + size * 1_000 / MIB_PER_SECOND + random.nextInt(20_000);

@@ -1,0 +1,63 @@
+package org.pdtoolkit.schedule.sim;
+
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs {@link ProgressSimulation}. {@code -Dsim.first} and {@code -Dsim.seeds} select seeds. */
+class ProgressSimulationTest {
+    /** Returns the first violation in 200 seeds, or null. Called on code with a planted bug. */
+    static String firstViolation(int first) {
+        return LongStream.range(first, first + 200L)
+                .mapToObj(ProgressSimulation::violation)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static void finish(int seeds) {
+        long first = Long.getLong("sim.first", 1);
+        List<String> violations =
+                LongStream.range(first, first + Long.getLong("sim.seeds", seeds))
+                        .mapToObj(ProgressSimulation::violation)
+                        .filter(Objects::nonNull)
+                        .toList();
+        assertTrue(
+                violations.isEmpty(),
+                () -> violations.size() + " seeds failed\n" + String.join("\n\n", violations));
+    }
+
+    /**
+     * Seeds with an eviction that cancels a drain on a slow store, and with an unsafe promotion.
+     */
+    @Tag("slow")
+    @ParameterizedTest
+    @ValueSource(longs = {1_409, 1_492, 1_593})
+    void rareSeedsFinish(long seed) {
+        assertNull(ProgressSimulation.violation(seed));
+    }
+
+    @Test
+    void theFirstSeedsFinish() {
+        finish(3);
+    }
+
+    @Test
+    @Tag("slow")
+    void everyPossibleDrainAndRepairFinishes() {
+        finish(200);
+    }
+
+    @Test
+    @Tag("long")
+    void thousandsOfSeedsFinish() {
+        finish(2_000);
+    }
+}
