@@ -70,6 +70,8 @@
     <test.simulations>org/pdtoolkit/storage/**/*Test.java, org/pdtoolkit/raft/**/*Test.java,
       org/pdtoolkit/schedule/**/*Test.java, org/pdtoolkit/placement/**/*Test.java,
       org/pdtoolkit/tests/sim/**/*Test.java</test.simulations>
+    <!-- JUnit's limit for each test method. It only ends a test that hangs; no test may depend on it. -->
+    <test.timeout>20m</test.timeout>
     <!-- scripts/test sets this to keep the reports of its parts apart. -->
     <test.part>.</test.part>
     <!-- Number of JVMs that run the test classes of a module concurrently. -->
@@ -290,6 +292,9 @@
             <forkCount>${test.forks}</forkCount>
             <reportsDirectory>${project.build.directory}/surefire-reports/${test.part}</reportsDirectory>
             <trimStackTrace>true</trimStackTrace>
+            <systemPropertyVariables>
+              <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
+            </systemPropertyVariables>
             <!-- The locale of the launchers. It determines how the JVM encodes file names and system errors. -->
             <environmentVariables>
               <LC_ALL>C.UTF-8</LC_ALL>
@@ -332,6 +337,9 @@
           <configuration>
             <!-- Only pd-node/tests has tests for Failsafe. -->
             <skipITs>true</skipITs>
+            <systemPropertyVariables>
+              <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
+            </systemPropertyVariables>
             <environmentVariables>
               <LC_ALL>C.UTF-8</LC_ALL>
             </environmentVariables>
@@ -578,7 +586,7 @@
       </build>
     </profile>
     <profile>
-      <!-- A class that is named with -Dtest also runs its slow tests. -->
+      <!-- A class that is named with -Dtest also runs its slow tests, with any number of seeds. -->
       <id>named-tests</id>
       <activation>
         <property>
@@ -587,6 +595,7 @@
       </activation>
       <properties>
         <test.unit.excluded.groups>${test.excluded.groups}</test.unit.excluded.groups>
+        <test.timeout>7d</test.timeout>
         <test.jvm.computing>${test.jvm.optimizing}</test.jvm.computing>
       </properties>
     </profile>

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.support.Ports;
 
 /** Runs the installation guide. Commands that need root run in a {@link ScratchSystem}. */
-@Tag("long")
 class InstallGuideTest {
     private static final String BUILD = "Build the packages";
     private static final String DEB = "From the Debian package";
@@ -165,6 +164,7 @@ class InstallGuideTest {
 
     /** Builds the last commit in a clone, so the jars of the other tests stay as they are. */
     @Test
+    @Tag("long")
     void aCloneInstallsAndBuildsPackagesThatNeedNoJava() throws IOException {
         Shell shell = new Shell(directory, List.of());
         shell.run("git clone --quiet 'file://" + GuideHost.ROOT + "' 'a clone'");

@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.check.TsoHistory;
@@ -27,7 +26,6 @@ import org.pdtoolkit.tests.support.Await;
  * <p>The release is built from this repository's history into {@code target/releases}. The system
  * property {@code upgrade.from} names a built checkout to use instead.
  */
-@Tag("long")
 class RollingUpgradeTest {
     /** The commit of the previous release, 0.3.0. */
     private static final String RELEASE = "f949d81";
