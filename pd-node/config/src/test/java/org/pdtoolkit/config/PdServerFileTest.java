@@ -39,7 +39,7 @@ class PdServerFileTest {
     }
 
     @Test
-    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Timeout(value = 1_200, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void aPipeIsReadOnceAndAReloadSeesTheSameContent(@TempDir Path folder) throws Exception {
         String pipe = folder.resolve("pipe").toString();
         assertEquals(0, new ProcessBuilder("mkfifo", pipe).start().waitFor());

@@ -6,9 +6,7 @@ import static org.pdtoolkit.member.TestCluster.put;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.Alarm;
@@ -19,7 +17,6 @@ import org.pdtoolkit.storage.OrderedStore;
 import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.storage.Storage;
 
-@Timeout(value = 90, unit = TimeUnit.SECONDS)
 class CorruptionCheckTest {
     @TempDir Path directory;
 

@@ -13,14 +13,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.OpResult;
 
 /** Tests that writes sent to the other members all succeed during a planned leader change. */
-@Timeout(120)
 @Tag("slow")
 class HandoverTest {
     private static final int WRITERS = 4;
@@ -94,7 +92,7 @@ class HandoverTest {
 
     @Test
     void noWriteFailsWhenLeadershipIsTransferred() throws Exception {
-        try (TestCluster cluster = TestCluster.started(directory)) {
+        try (TestCluster cluster = TestCluster.steady(directory)) {
             List<Load> loads = new ArrayList<>();
             for (NodeRuntime node : cluster.nodes()) {
                 loads.add(new Load(node, cluster.nameOf(node)));

@@ -17,11 +17,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,11 +32,11 @@ import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.kv.group.MemberChanges.Changed;
 import org.pdtoolkit.member.group.ReconfigurationRules;
 import org.pdtoolkit.member.start.NodeStartException;
+import org.pdtoolkit.tests.support.Await;
 
 /**
  * Tests adding, promoting and removing members. Health checks are off unless a test covers them.
  */
-@Timeout(value = 120, unit = TimeUnit.SECONDS)
 @Tag("slow")
 class MembershipChangeTest {
     @TempDir Path directory;
@@ -382,13 +381,11 @@ class MembershipChangeTest {
             Changed first = get(node.members().add(urls, true));
             get(node.members().remove(first.member().id()));
             assertNull(member(node, "m2"));
-            long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
-            Changed second = null;
-            while (second == null) {
-                assertTrue(System.nanoTime() < deadline);
-                var again = node.members().add(urls, true);
-                second = again.handle((changed, failure) -> changed).get();
-            }
+            Changed second =
+                    Await.success(
+                            "a new id",
+                            () -> get(node.members().add(urls, true)),
+                            ExecutionException.class::isInstance);
             assertNotEquals(first.member().id(), second.member().id());
         }
     }

@@ -24,7 +24,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KvError;
@@ -37,7 +36,6 @@ import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageException;
 
 /** Tests restarting members with their own data dir, an empty one, or the wrong configuration. */
-@Timeout(value = 90, unit = TimeUnit.SECONDS)
 @Tag("slow")
 class NodeRestartTest {
     private static final Set<String> OUR_THREADS =

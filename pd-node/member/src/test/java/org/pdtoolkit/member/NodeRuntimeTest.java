@@ -21,7 +21,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyRange;
@@ -34,7 +33,6 @@ import org.pdtoolkit.kv.WatchRequest;
 import org.pdtoolkit.kv.group.Member;
 
 /** Tests the normal operation of three members in one JVM. */
-@Timeout(value = 90, unit = TimeUnit.SECONDS)
 @Tag("slow")
 class NodeRuntimeTest {
     @TempDir Path directory;
@@ -133,7 +131,7 @@ class NodeRuntimeTest {
 
     @Test
     void everyMemberWritesAndReadsWhatWasAcknowledgedAnywhere() throws Exception {
-        try (TestCluster cluster = TestCluster.started(directory)) {
+        try (TestCluster cluster = TestCluster.steady(directory)) {
             List<NodeRuntime> nodes = cluster.nodes();
             long revision = 0;
             for (int i = 0; i < 60; i++) {
@@ -181,7 +179,7 @@ class NodeRuntimeTest {
 
     @Test
     void leadershipIsHandedOver() throws Exception {
-        try (TestCluster cluster = TestCluster.started(directory)) {
+        try (TestCluster cluster = TestCluster.steady(directory)) {
             NodeRuntime old = cluster.leader();
             NodeRuntime next = cluster.followers().get(0);
             put(old, "key", "before");
@@ -243,7 +241,7 @@ class NodeRuntimeTest {
         try (TestCluster cluster = TestCluster.started(directory)) {
             NodeRuntime leader = cluster.leader();
             NodeRuntime follower = cluster.followers().get(0);
-            ReplicatedKv.Lease lease = get(follower.kv().leaseGrant(0, 1));
+            ReplicatedKv.Lease lease = get(follower.kv().leaseGrant(0, 3));
             assertTrue(lease.id() > 0);
             long ttl = lease.ttl();
             Op.Put leased = Op.Put.of(Bytes.utf8("leased"), Bytes.utf8("v"), lease.id());
@@ -253,13 +251,12 @@ class NodeRuntimeTest {
             assertEquals(0, get(leader.kv().leaseKeepAlive(lease.id() ^ 1)).ttl());
 
             Recorder recorder = watch(follower, "leased");
-            assertEquals(ttl, get(leader.kv().leaseKeepAlive(lease.id())).ttl());
             long renewed = System.nanoTime();
+            assertEquals(ttl, get(leader.kv().leaseKeepAlive(lease.id())).ttl());
             long gone = get(recorder.deleted);
             long millis = TimeUnit.NANOSECONDS.toMillis(gone - renewed);
-            // Allow 500 ms of slack, because the renewal took effect slightly before its response
-            // arrived.
-            assertTrue(millis > ttl * 1_000 - 500, "gone after " + millis + " ms of " + ttl + " s");
+
+            assertTrue(millis >= ttl * 1_000, "gone after " + millis + " ms of " + ttl + " s");
             assertNull(read(leader, "leased"));
             assertEquals("stays", read(follower, "other"));
             assertEquals(KvError.LEASE_NOT_FOUND, error(leader.kv().put(leased)));

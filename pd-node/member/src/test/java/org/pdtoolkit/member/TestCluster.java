@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -36,6 +37,8 @@ import org.pdtoolkit.member.start.NodeOptions;
 import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.member.start.RuntimeOptions;
 import org.pdtoolkit.member.start.StoreBounds;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Elections;
 import org.pdtoolkit.tests.support.Ports;
 
 /** Runs members in this JVM with real loopback sockets, files and threads. */
@@ -48,8 +51,6 @@ final class TestCluster implements AutoCloseable {
      * check after a restart runs.
      */
     private static final long CORRUPT_CHECK_MILLIS = 600_000;
-
-    private static final int PATIENCE_SECONDS = 20;
 
     private final Path directory;
     private final RuntimeOptions numbers;
@@ -117,6 +118,17 @@ final class TestCluster implements AutoCloseable {
 
     static TestCluster started(Path directory, long snapshotCount) throws Exception {
         TestCluster cluster = new TestCluster(directory, 3, snapshotCount);
+        cluster.startAll();
+        return cluster;
+    }
+
+    /**
+     * Starts three members that keep their leader on a busy machine, for tests without elections.
+     */
+    static TestCluster steady(Path directory) throws Exception {
+        TestCluster cluster = new TestCluster(directory, 3, 10_000);
+        int ticks = Elections.SLOW_SECONDS * 1_000 / cluster.numbers.tickMillis();
+        cluster.urls.keySet().forEach(name -> cluster.electionTicks(name, ticks));
         cluster.startAll();
         return cluster;
     }
@@ -234,10 +246,7 @@ final class TestCluster implements AutoCloseable {
     void settle() throws Exception {
         await(() -> nodes().stream().allMatch(n -> n.peersUp() == nodes.size() - 1));
         for (NodeRuntime node : nodes()) {
-            long deadline = deadline();
-            while (!settled(node)) {
-                assertTrue(System.nanoTime() < deadline, "no leader");
-            }
+            Await.until("a write through " + nameOf(node), () -> settled(node));
         }
     }
 
@@ -252,8 +261,14 @@ final class TestCluster implements AutoCloseable {
 
     /** Returns the leader, once a quorum has confirmed it. */
     NodeRuntime leader() throws Exception {
-        await(() -> nodes().stream().anyMatch(TestCluster::leads));
-        return nodes().stream().filter(TestCluster::leads).findFirst().orElseThrow();
+        return Await.value(
+                        "a leader",
+                        () -> {
+                            assertNobodyGaveUp();
+                            return nodes().stream().filter(TestCluster::leads).findFirst();
+                        },
+                        Optional::isPresent)
+                .orElseThrow();
     }
 
     static boolean leads(NodeRuntime node) {
@@ -266,39 +281,33 @@ final class TestCluster implements AutoCloseable {
         return nodes().stream().filter(n -> n != leader).toList();
     }
 
-    private static long deadline() {
-        return System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+    private void assertNobodyGaveUp() {
+        assertTrue(fatal.isEmpty(), () -> "a member gave up: " + fatal);
     }
 
-    /**
-     * Polls until a condition holds. Between polls, sends a read to each member instead of
-     * sleeping.
-     */
-    void await(BooleanSupplier condition) throws Exception {
-        long deadline = deadline();
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() < deadline, "it does not come true");
-            assertTrue(fatal.isEmpty(), () -> "a member gave up: " + fatal);
-            for (NodeRuntime node : nodes()) {
-                try {
-                    node.kv().range(Op.Range.of(Bytes.utf8("any"))).get(20, TimeUnit.MILLISECONDS);
-                } catch (ExecutionException | TimeoutException notNow) {
-                    continue;
-                }
-            }
-        }
+    /** Waits until a condition holds, and fails at once if a member reports a fatal error. */
+    void await(BooleanSupplier condition) {
+        Await.until(
+                "a state of the members",
+                () -> {
+                    if (condition.getAsBoolean()) {
+                        return true;
+                    }
+                    assertNobodyGaveUp();
+                    return false;
+                });
     }
 
     /** Waits until a member reports a fatal error, and returns that error. */
     Throwable awaitFatal() throws InterruptedException {
-        Throwable reason = fatal.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        Throwable reason = fatal.poll(Await.SECONDS, TimeUnit.SECONDS);
         assertNotNull(reason, "no member gives up");
         fatal.add(reason);
         return reason;
     }
 
     static <T> T get(CompletableFuture<T> future) throws Exception {
-        return future.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        return future.get(Await.SECONDS, TimeUnit.SECONDS);
     }
 
     static OpResult.Put put(NodeRuntime node, String key, String value) throws Exception {
@@ -336,6 +345,6 @@ final class TestCluster implements AutoCloseable {
     public void close() {
         nodes().forEach(NodeRuntime::close);
         nodes.clear();
-        assertTrue(fatal.isEmpty(), () -> "a member gave up: " + fatal);
+        assertNobodyGaveUp();
     }
 }

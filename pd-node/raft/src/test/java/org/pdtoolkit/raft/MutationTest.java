@@ -37,9 +37,10 @@ class MutationTest {
 
     /**
      * Time limit for a test run with an injected bug. A test that hangs does not count as having
-     * caught the bug.
+     * caught the bug. The limit is long, because scripts/test runs this class at the lowest
+     * priority.
      */
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration LIMIT = Duration.ofHours(2);
 
     @TestFactory
     Stream<DynamicTest> everyPlantedBugIsCaught() {

@@ -31,6 +31,7 @@ import javax.net.SocketFactory;
 import org.pdtoolkit.net.support.RawHttp;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFiles;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.diagnosticspb.DiagnosticsGrpc;
 import org.pdtoolkit.wire.etcdserverpb.AuthGrpc;
 import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
@@ -47,7 +48,6 @@ import org.pdtoolkit.wire.v3lockpb.LockGrpc;
 
 /** A client that calls any RPC or route of one node by name. Not thread-safe. */
 final class ApiClient implements AutoCloseable {
-    private static final int TIMEOUT_SECONDS = 60;
     private static final Map<String, MethodDescriptor<?, ?>> METHODS =
             Stream.of(
                             AuthGrpc.getServiceDescriptor(),
@@ -169,7 +169,7 @@ final class ApiClient implements AutoCloseable {
         ClientCall<Q, A> call =
                 channel.newCall(
                         method,
-                        CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+                        CallOptions.DEFAULT.withDeadlineAfter(Await.SECONDS, TimeUnit.SECONDS));
         call.start(
                 new ClientCall.Listener<>() {
                     @Override

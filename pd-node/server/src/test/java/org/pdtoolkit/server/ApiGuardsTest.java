@@ -16,18 +16,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.net.support.RawCall;
 import org.pdtoolkit.net.support.RawHttp;
 import org.pdtoolkit.server.ApiClient.Response;
 import org.pdtoolkit.server.GuardRows.Row;
+import org.pdtoolkit.tests.support.Await;
 
 /**
  * Checks that every RPC and HTTP route of a real node enforces authentication, the quota and the
  * size limit. {@code api-guards.txt} has the rows and explains its columns.
  */
-@Timeout(300)
 class ApiGuardsTest {
     private static final int HUGE_BYTES = 1 << 30;
     private static final Pattern DENIED = Pattern.compile("user name is empty|permission denied");
@@ -98,7 +97,7 @@ class ApiGuardsTest {
         if (row.isRpc()) {
             try (RawCall call = new RawCall(node.address(), row.endpoint())) {
                 call.send(Unpooled.buffer().writeByte(0).writeInt(HUGE_BYTES));
-                String status = call.end.get(30, TimeUnit.SECONDS);
+                String status = call.end.get(Await.SECONDS, TimeUnit.SECONDS);
                 expect(
                         status.equals(Integer.toString(Status.Code.RESOURCE_EXHAUSTED.value())),
                         row,

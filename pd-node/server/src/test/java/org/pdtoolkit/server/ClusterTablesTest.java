@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.net.support.RawHttp;
 import org.pdtoolkit.server.observe.Logging;
@@ -17,7 +16,6 @@ import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.Version;
 
 /** Sends the requests behind TiDB's {@code cluster_*} tables to a real node. */
-@Timeout(300)
 class ClusterTablesTest {
     private static final String SERVER_INFO = "diagnosticspb.Diagnostics/server_info";
 

@@ -21,7 +21,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,7 +46,6 @@ import org.pdtoolkit.wire.pdpb.RequestHeader;
  * Starts complete nodes and tests which regions they know after a restart and after a leader
  * change.
  */
-@Timeout(120)
 class ClusterWiringTest {
 
     private static final Region FIRST = region(2, "", "m", 3);

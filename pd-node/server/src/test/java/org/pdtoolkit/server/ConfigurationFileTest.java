@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.net.support.RawHttp;
@@ -36,7 +35,6 @@ import org.pdtoolkit.wire.pdpb.RequestHeader;
 /**
  * Tests the effect of a configuration file on a complete node, at the first start and at a restart.
  */
-@Timeout(120)
 class ConfigurationFileTest {
 
     private static final String FILE =

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.pdapi.access.ApiRoute;
 import org.pdtoolkit.pdapi.access.EndpointTable;
@@ -27,7 +26,6 @@ import org.pdtoolkit.server.GuardRows.Row;
  * follower.
  */
 @Tag("slow")
-@Timeout(120)
 class EndpointTableTest {
     /** The writes that {@code api-guards.txt} lists as storing nothing. */
     private static final Pattern WRITES_TO_MEMORY =

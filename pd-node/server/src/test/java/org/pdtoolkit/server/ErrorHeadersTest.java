@@ -25,7 +25,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
@@ -41,7 +40,6 @@ import org.pdtoolkit.wire.RequestErrors;
 
 /** Tests that an error's code and hint reach the client, also through a follower and a proxy. */
 @Tag("slow")
-@Timeout(120)
 class ErrorHeadersTest {
     private static final String CODE = "pd-error-code";
     private static final String HINT = "pd-error-hint";
@@ -56,7 +54,6 @@ class ErrorHeadersTest {
     private record Outcome(String status, String code, String hint) {}
 
     @BeforeAll
-    @Timeout(300)
     static void start(@TempDir Path directory) {
         cluster = new RoleCluster(directory, false);
         cluster.start();

@@ -8,7 +8,6 @@ import io.grpc.CallOptions;
 import io.grpc.stub.ClientCalls;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,7 +27,6 @@ import org.pdtoolkit.wire.pdpb.TsoRequest;
  * Tests that force-new-cluster skips the ids and timestamps that a lost majority may have issued.
  */
 @Tag("slow")
-@Timeout(120)
 class ForcedMarginsTest {
     private static final String FORCE = "--force-new-cluster";
     private static final long MARGIN_MILLIS = RecoveryPlan.LEAD_MILLIS;

@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.tests.support.Await;
@@ -27,7 +26,6 @@ import org.pdtoolkit.wire.JsonTree;
 
 /** Follows a real node's event history through the procedures that change its data directory. */
 @Tag("slow")
-@Timeout(300)
 class HistoryDataTest {
     private static final Path RELEASE = Path.of("src/test/testdata/released/0.3.0");
     private static final String EVENTS = "/pd/api/v1/history/events?kind=member";

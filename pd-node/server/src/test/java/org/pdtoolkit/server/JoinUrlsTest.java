@@ -21,7 +21,6 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,7 +36,6 @@ import org.pdtoolkit.tools.storage.Tool;
 
 /** Tests the lists that {@code --join} accepts, with complete nodes in this process. */
 @Tag("slow")
-@Timeout(120)
 class JoinUrlsTest {
     /** Stands for an address in a flag, such as {@code <pd1-peer>}. */
     private static final Pattern ADDRESS = Pattern.compile("<[a-z0-9-]+>");

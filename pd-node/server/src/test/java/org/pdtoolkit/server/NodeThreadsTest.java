@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.net.work.FailureLog;
+import org.pdtoolkit.tests.support.Await;
 
 class NodeThreadsTest {
     @Test
@@ -29,7 +30,7 @@ class NodeThreadsTest {
                             () -> {
                                 throw broken;
                             });
-            assertEquals(broken, fatal.poll(20, TimeUnit.SECONDS));
+            assertEquals(broken, fatal.poll(Await.SECONDS, TimeUnit.SECONDS));
             assertTrue(
                     FailureLog.entries().stream()
                             .anyMatch(
@@ -42,7 +43,7 @@ class NodeThreadsTest {
                             () -> {
                                 throw bug;
                             });
-            assertEquals(bug, fatal.poll(20, TimeUnit.SECONDS));
+            assertEquals(bug, fatal.poll(Await.SECONDS, TimeUnit.SECONDS));
         }
     }
 
@@ -61,13 +62,13 @@ class NodeThreadsTest {
                         runs.incrementAndGet();
                         several.countDown();
                     });
-            assertTrue(several.await(20, TimeUnit.SECONDS));
+            assertTrue(several.await(Await.SECONDS, TimeUnit.SECONDS));
 
             threads.stopOwners();
 
             // Once the timer has run another task, any periodic task that was in progress has
             // finished.
-            threads.timer().submit(() -> {}).get(20, TimeUnit.SECONDS);
+            threads.timer().submit(() -> {}).get(Await.SECONDS, TimeUnit.SECONDS);
             int before = runs.get();
             threads.timer().schedule(() -> {}, 50, TimeUnit.MILLISECONDS).get();
             assertEquals(before, runs.get());

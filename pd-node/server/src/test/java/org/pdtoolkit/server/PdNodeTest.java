@@ -26,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,12 +36,13 @@ import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.net.support.RawHttp;
 import org.pdtoolkit.pdapi.access.OpenApi;
 import org.pdtoolkit.placement.PdLeadership;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Elections;
 import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.RangeRequest;
 
 /** Tests a complete node and the lifecycle of its components. */
-@Timeout(60)
 class PdNodeTest {
     private static final int LEASE_SECONDS = 1;
     private static final int LOOK_MILLIS = 20;
@@ -59,6 +59,7 @@ class PdNodeTest {
                             "--data-dir=" + directory.resolve("data"),
                             "--client-urls=" + client,
                             "--peer-urls=" + peer,
+                            "--election-interval=" + Elections.SLOW_SECONDS + "s",
                             "--lease=" + LEASE_SECONDS
                         },
                         Map.of());
@@ -115,7 +116,7 @@ class PdNodeTest {
                 NettyChannelBuilder.forAddress(uri.getHost(), uri.getPort()).usePlaintext().build();
         try {
             KVGrpc.newBlockingStub(channel)
-                    .withDeadlineAfter(30, TimeUnit.SECONDS)
+                    .withDeadlineAfter(Await.SECONDS, TimeUnit.SECONDS)
                     .range(RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build());
             return Status.Code.OK;
         } catch (StatusRuntimeException e) {
@@ -143,9 +144,7 @@ class PdNodeTest {
                         failure -> released.countDown());
         try {
             PdLeadership leadership = placement.join();
-            while (!leadership.serving()) {
-                assertFalse(released.await(LOOK_MILLIS, TimeUnit.MILLISECONDS), "node failed");
-            }
+            Await.until("a serving leader", () -> leadership.serving() || released.getCount() == 0);
             setup.join()
                     .threads()
                     .timer()
@@ -154,7 +153,7 @@ class PdNodeTest {
                                 blocked.countDown();
                                 awaitQuietly(released);
                             });
-            assertTrue(blocked.await(10, TimeUnit.SECONDS));
+            assertTrue(blocked.await(Await.SECONDS, TimeUnit.SECONDS));
             int looks = 2 * LEASE_SECONDS * 1_000 / LOOK_MILLIS;
             for (int look = 0; look < looks; look++) {
                 assertTrue(leadership.serving(), "lease lost at look " + look);

@@ -8,13 +8,11 @@ import java.nio.file.Path;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.server.ApiClient.Response;
 
 /** Tests the storage quota on a real node whose KV store is filled through PD's own APIs. */
 @Tag("slow")
-@Timeout(300)
 class QuotaTest {
     private static final int QUOTA_BYTES = 2_000_000;
     private static final String VALUE = "v".repeat(50_000);

@@ -23,7 +23,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -40,7 +39,6 @@ import org.pdtoolkit.storage.support.StorageFormat;
 import org.pdtoolkit.tools.storage.Tool;
 
 /** Tests compatibility with the data directories, snapshots and exports of earlier releases. */
-@Timeout(180)
 class ReleasedDataTest {
     /** The samples that each release wrote, described in the README.md of that directory. */
     private static final Path RELEASES = Path.of("src/test/testdata/released");
@@ -173,7 +171,12 @@ class ReleasedDataTest {
                         "--timestamp-margin=" + years);
         assertEquals(0, restored.code(), restored.err());
         assertEquals(keysIn(snapshot.resolveSibling("file-expected.json")), keys("file", data));
-        assertTrue(historyOf(data).endsWith("not begun (restore)"), historyOf(data));
+        // Since 0.4.0, a snapshot names the lineage that it was saved from.
+        boolean older = snapshot.getParent().getFileName().toString().matches("0\\.[23]\\.0");
+        assertTrue(
+                historyOf(data)
+                        .matches(".*not begun \\(restore" + (older ? "" : " from \\d+") + "\\)"),
+                historyOf(data));
         ReleasedCluster cluster = new ReleasedCluster(snapshot, "file");
         try (SingleNode node = new SingleNode(data, "file")) {
             cluster.assertRecords(node);

@@ -15,7 +15,6 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.cluster.access.Role;
 import org.pdtoolkit.pdapi.access.EndpointTable;
@@ -28,7 +27,6 @@ import org.pdtoolkit.server.GuardRows.Row;
  * as every role: to the leader, through a follower and through a proxy. {@link ApiGuardsTest}
  * checks that every endpoint has a row there.
  */
-@Timeout(900)
 class RoleMatrixTest {
     private static final String NO_CREDENTIALS = "";
 

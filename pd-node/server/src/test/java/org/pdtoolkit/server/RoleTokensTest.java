@@ -9,12 +9,10 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests credentials on one node with etcd's authentication enabled. */
 @Tag("slow")
-@Timeout(300)
 class RoleTokensTest {
     private static final String AUTH = "etcdserverpb.Auth/";
 

@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.access.Role;
@@ -42,7 +41,6 @@ import org.pdtoolkit.wire.JsonTree;
 
 /** Tests how real members with mutual TLS identify callers, and what they audit. */
 @Tag("slow")
-@Timeout(300)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RolesTest {
     private static final String STORES = "GET /pd/api/v1/stores";
@@ -59,7 +57,6 @@ class RolesTest {
     private String follower;
 
     @BeforeAll
-    @Timeout(300)
     static void start(@TempDir Path directory) {
         cluster = new RoleCluster(directory, true);
         cluster.start();

@@ -23,7 +23,6 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,7 +46,6 @@ import org.pdtoolkit.wire.etcdserverpb.MemberUpdateRequest;
 
 /** Tests {@code pd-node storage repair} against real members. */
 @Tag("slow")
-@Timeout(300)
 class StorageRepairTest {
     private static final String COMMAND = "pd-node storage repair";
 

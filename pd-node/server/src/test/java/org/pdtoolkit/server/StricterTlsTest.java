@@ -42,6 +42,7 @@ import org.pdtoolkit.net.support.ClientPorts;
 import org.pdtoolkit.net.support.RawHttp;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFiles;
+import org.pdtoolkit.tests.support.Await;
 
 /**
  * Tests the flags that restrict TLS, by connecting as a client or peer and checking whether the
@@ -49,7 +50,6 @@ import org.pdtoolkit.net.tls.TlsFiles;
  */
 @Tag("slow")
 class StricterTlsTest {
-    private static final int PATIENCE_MILLIS = 20_000;
 
     /** Abbreviations for cipher suite names that are too long for the test table. */
     private static final Map<String, String> SUITES =
@@ -245,9 +245,9 @@ class StricterTlsTest {
                                     .getSocketFactory()
                                     .createSocket(
                                             plain, "127.0.0.1", server.getLocalPort(), true)) {
-                socket.setSoTimeout(PATIENCE_MILLIS);
+                socket.setSoTimeout(Await.MILLIS);
                 socket.getOutputStream().write(1);
-                return came.get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+                return came.get(Await.MILLIS, TimeUnit.MILLISECONDS);
             } catch (IOException e) {
                 return false;
             }

@@ -17,7 +17,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
@@ -303,7 +302,7 @@ class KeyspacesTest {
         assertEquals(KeyspaceState.DISABLED, directory.named("shop").orElseThrow().getState());
         assertFalse(keyspaces.isSplit(directory.named("shop").orElseThrow()));
         splitAtFirstKeyspace();
-        assertEquals(KeyspaceState.ENABLED, created.get(30, TimeUnit.SECONDS).getState());
+        assertEquals(KeyspaceState.ENABLED, created.get().getState());
         assertTrue(keyspaces.isSplit(directory.named("shop").orElseThrow()));
     }
 
@@ -346,7 +345,7 @@ class KeyspacesTest {
                 keyspaces.create(OptionalLong.empty(), "shop", Map.of());
         keyspaces.updateState("shop", KeyspaceState.ARCHIVED).join();
         splitAtFirstKeyspace();
-        assertEquals(KeyspaceState.ARCHIVED, created.get(30, TimeUnit.SECONDS).getState());
+        assertEquals(KeyspaceState.ARCHIVED, created.get().getState());
     }
 
     @Test
@@ -367,9 +366,7 @@ class KeyspacesTest {
         cluster.failure = notLeader;
         splitAtFirstKeyspace();
         assertEquals(
-                notLeader,
-                assertThrows(ExecutionException.class, () -> created.get(30, TimeUnit.SECONDS))
-                        .getCause());
+                notLeader, assertThrows(ExecutionException.class, () -> created.get()).getCause());
     }
 
     @Test
@@ -378,9 +375,7 @@ class KeyspacesTest {
                 "{\"check-region-split-interval\":\"1ms\",\"wait-region-split-timeout\":\"20ms\"}");
         CompletableFuture<KeyspaceMeta> created =
                 keyspaces.create(OptionalLong.empty(), "shop", Map.of());
-        Throwable failure =
-                assertThrows(ExecutionException.class, () -> created.get(30, TimeUnit.SECONDS))
-                        .getCause();
+        Throwable failure = assertThrows(ExecutionException.class, () -> created.get()).getCause();
         assertEquals(
                 "[PD:keyspace:ErrRegionSplitTimeout]region split timeout", failure.getMessage());
         assertTrue(directory.named("shop").isEmpty());

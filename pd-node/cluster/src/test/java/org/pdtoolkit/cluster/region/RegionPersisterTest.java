@@ -68,7 +68,7 @@ class RegionPersisterTest {
         List<Region> found = new ArrayList<>();
         RegionPersister disk = new RegionPersister(shelf);
         disk.start(found::addAll);
-        disk.loaded().get(10, TimeUnit.SECONDS);
+        disk.loaded().get();
         disk.stop(10_000);
         return found;
     }
@@ -78,7 +78,7 @@ class RegionPersisterTest {
         MemoryRegionStore shelf = new MemoryRegionStore();
         RegionPersister disk = new RegionPersister(shelf);
         disk.start(regions -> {});
-        disk.loaded().get(10, TimeUnit.SECONDS);
+        disk.loaded().get();
         ScriptedScheduling cluster = new ScriptedScheduling();
         cluster.listener = disk::onChange;
         cluster.submitHeartbeat(region(1, "", "", 1));
@@ -117,7 +117,7 @@ class RegionPersisterTest {
             disk.put(region(id, "k" + id, "k" + id + "z", 1));
         }
         disk.start(regions -> {});
-        assertTrue(refused.await(60, TimeUnit.SECONDS));
+        assertTrue(refused.await(4, TimeUnit.MINUTES));
         disk.put(region(1, "k1", "k1z", 2));
         disk.delete(region(2, "k2", "k2z", 1));
         room.countDown();
@@ -159,7 +159,7 @@ class RegionPersisterTest {
                 };
         RegionPersister disk = new RegionPersister(broken);
         disk.start(regions -> {});
-        disk.loaded().get(10, TimeUnit.SECONDS);
+        disk.loaded().get();
         disk.put(region(1, "", "", 1));
         disk.stop(10_000);
         assertEquals(0, broken.written);

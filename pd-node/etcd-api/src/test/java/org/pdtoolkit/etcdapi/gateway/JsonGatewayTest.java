@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.support.ClientPorts;
 import org.pdtoolkit.net.support.RawHttp;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.ErrorCatalogue;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.LeaseGrpc;
@@ -318,16 +319,18 @@ class JsonGatewayTest {
             } while (chunks.get() != before);
             assertTrue(before < 500, before + " chunks were produced for a client that waits");
         }
-        assertTrue(cancelled.await(20, TimeUnit.SECONDS), "the call outlives its client");
+        assertTrue(
+                cancelled.await(Await.SECONDS, TimeUnit.SECONDS), "the call outlives its client");
     }
 
     @Test
     void aCallThatWaitsEndsWhenItsClientLeaves() throws IOException, InterruptedException {
         try (RawHttp http = new RawHttp(address())) {
             http.send("POST", "/v3/kv/range", Map.of(), "{\"key\":\"d2FpdA==\"}");
-            assertNotNull(ranges.poll(20, TimeUnit.SECONDS));
+            assertNotNull(ranges.poll(Await.SECONDS, TimeUnit.SECONDS));
         }
-        assertTrue(cancelled.await(20, TimeUnit.SECONDS), "the call outlives its client");
+        assertTrue(
+                cancelled.await(Await.SECONDS, TimeUnit.SECONDS), "the call outlives its client");
     }
 
     @Test

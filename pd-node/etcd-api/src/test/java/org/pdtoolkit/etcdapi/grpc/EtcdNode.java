@@ -32,6 +32,7 @@ import org.pdtoolkit.net.auth.PasswordHasher;
 import org.pdtoolkit.net.auth.SimpleTokens;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.support.ClientPorts;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.Ports;
 
 /**
@@ -138,7 +139,7 @@ final class EtcdNode implements AutoCloseable {
                             throw new IllegalStateException(fatal);
                         });
         runtime.start();
-        runtime.ready().get(30, TimeUnit.SECONDS);
+        runtime.ready().get(Await.SECONDS, TimeUnit.SECONDS);
         return new EtcdNode(runtime, consensus);
     }
 

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.net.support.FixedConsensus;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.LeaseGrpc;
 import org.pdtoolkit.wire.etcdserverpb.LeaseKeepAliveRequest;
@@ -99,9 +100,10 @@ class InterceptorsTest {
         open.onNext(LeaseKeepAliveRequest.newBuilder().setID(5).build());
         assertEquals(-1, ttlOf(5));
         GROUP.leaderId = 0;
-        assertEquals("UNAVAILABLE: etcdserver: no leader", wanting.get(20, TimeUnit.SECONDS));
+        assertEquals(
+                "UNAVAILABLE: etcdserver: no leader", wanting.get(Await.SECONDS, TimeUnit.SECONDS));
         indifferent.onCompleted();
-        assertEquals("OK: null", other.get(20, TimeUnit.SECONDS));
+        assertEquals("OK: null", other.get(Await.SECONDS, TimeUnit.SECONDS));
     }
 
     private static long ttlOf(long id) {

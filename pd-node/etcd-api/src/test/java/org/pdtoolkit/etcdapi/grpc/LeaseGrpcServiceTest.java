@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.LeaseGrantRequest;
 import org.pdtoolkit.wire.etcdserverpb.LeaseGrantResponse;
@@ -168,7 +169,7 @@ class LeaseGrpcServiceTest {
         private final LinkedBlockingQueue<String> seen = new LinkedBlockingQueue<>();
 
         String next() throws InterruptedException {
-            return seen.poll(20, TimeUnit.SECONDS);
+            return seen.poll(Await.SECONDS, TimeUnit.SECONDS);
         }
 
         @Override

@@ -14,8 +14,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.LeaseGrantRequest;
 import org.pdtoolkit.wire.etcdserverpb.LeaseGrpc;
@@ -34,7 +34,6 @@ import org.pdtoolkit.wire.v3lockpb.LockResponse;
 import org.pdtoolkit.wire.v3lockpb.UnlockRequest;
 
 /** Tests the Lock and Election services. */
-@Timeout(60)
 class LockAndElectionTest {
     @TempDir static Path directory;
     private static EtcdNode node;
@@ -84,9 +83,7 @@ class LockAndElectionTest {
     }
 
     private static void awaitCount(String name, long count) {
-        while (count(name) != count) {
-            Thread.onSpinWait();
-        }
+        Await.until(count + " keys of " + name, () -> count(name) == count);
     }
 
     private static CampaignRequest candidate(String name, String value, long lease) {

@@ -13,7 +13,6 @@ import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
@@ -25,16 +24,15 @@ import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.member.content.ContentFormat;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.etcdserverpb.CompactionRequest;
 import org.pdtoolkit.wire.etcdserverpb.DefragmentRequest;
 import org.pdtoolkit.wire.etcdserverpb.DefragmentResponse;
@@ -52,7 +50,6 @@ import org.pdtoolkit.wire.etcdserverpb.StatusRequest;
 import org.pdtoolkit.wire.etcdserverpb.StatusResponse;
 
 /** Tests status, hashes, alarms and snapshots. */
-@Timeout(value = 90, unit = TimeUnit.SECONDS)
 class MaintenanceGrpcServiceTest {
     private static final int BLOB_BYTES = 32 << 10;
 
@@ -186,19 +183,17 @@ class MaintenanceGrpcServiceTest {
      * freed only after a delay.
      */
     private static Iterator<SnapshotResponse> snapshot() {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (true) {
-            try {
-                Iterator<SnapshotResponse> messages =
-                        maintenance.snapshot(SnapshotRequest.getDefaultInstance());
-                assertTrue(messages.hasNext());
-                return messages;
-            } catch (StatusRuntimeException e) {
-                assertEquals("etcdserver: too many requests", e.getStatus().getDescription());
-                assertTrue(System.nanoTime() - deadline < 0, "places that are not given back");
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
-            }
-        }
+        return Await.success(
+                "a free slot",
+                () -> {
+                    Iterator<SnapshotResponse> messages =
+                            maintenance.snapshot(SnapshotRequest.getDefaultInstance());
+                    assertTrue(messages.hasNext());
+                    return messages;
+                },
+                e ->
+                        "etcdserver: too many requests"
+                                .equals(Status.fromThrowable(e).getDescription()));
     }
 
     /**
@@ -220,7 +215,8 @@ class MaintenanceGrpcServiceTest {
             }
             for (int i = 0; i < 200; i++) {
                 assertEquals(
-                        "UNKNOWN: etcdserver: too many requests", ends.poll(30, TimeUnit.SECONDS));
+                        "UNKNOWN: etcdserver: too many requests",
+                        ends.poll(Await.SECONDS, TimeUnit.SECONDS));
             }
             put("meanwhile", "1");
             assertTrue(ends.isEmpty(), "there is room for eighteen");
@@ -228,7 +224,7 @@ class MaintenanceGrpcServiceTest {
             stalled.shutdownNow();
         }
         for (int i = 0; i < 18; i++) {
-            assertNotNull(ends.poll(30, TimeUnit.SECONDS));
+            assertNotNull(ends.poll(Await.SECONDS, TimeUnit.SECONDS));
         }
         clientsThatGoAwayOccupyNoThread();
     }

@@ -9,6 +9,7 @@ import io.grpc.stub.ClientResponseObserver;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.etcdserverpb.WatchCancelRequest;
 import org.pdtoolkit.wire.etcdserverpb.WatchCreateRequest;
 import org.pdtoolkit.wire.etcdserverpb.WatchGrpc;
@@ -84,7 +85,7 @@ final class WatchClient implements AutoCloseable {
     }
 
     WatchResponse take() throws InterruptedException {
-        Object taken = responses.poll(30, TimeUnit.SECONDS);
+        Object taken = responses.poll(Await.SECONDS, TimeUnit.SECONDS);
         assertNotNull(taken, "no response");
         requests.request(1);
         if (taken instanceof WatchResponse response) {

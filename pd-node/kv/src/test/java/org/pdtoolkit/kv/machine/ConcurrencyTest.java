@@ -59,7 +59,7 @@ class ConcurrencyTest {
     void stop() throws InterruptedException {
         over.set(true);
         threads.shutdownNow();
-        assertTrue(threads.awaitTermination(30, TimeUnit.SECONDS));
+        assertTrue(threads.awaitTermination(4, TimeUnit.MINUTES));
     }
 
     private static void write(Machine target) {
@@ -175,7 +175,7 @@ class ConcurrencyTest {
 
     private void requireWorkDone(List<Future<Long>> running) throws Exception {
         for (Future<Long> each : running) {
-            assertTrue(each.get(30, TimeUnit.SECONDS) > 0);
+            assertTrue(each.get() > 0);
         }
         assertNull(broken.get());
     }

@@ -2,9 +2,10 @@ package org.pdtoolkit.kv.txn;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTimeout;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.time.Duration;
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -210,9 +211,12 @@ class OpValidatorTest {
         assertEquals(null, verdict(new Op.Txn(List.of(), List.of(put("a")), List.of(put("a")))));
     }
 
-    /** Validating a maximum-size request must be fast, however it is nested. */
+    /**
+     * Validating a maximum-size request must be cheap, however it is nested. Copying the keys of
+     * the earlier transactions for each inner one would allocate hundreds of MiB.
+     */
     @Test
-    void aWideAndDeepTransactionIsCheckedInReasonableTime() {
+    void aWideAndDeepTransactionIsCheckedWithLittleWork() {
         List<Op> outer = new ArrayList<>();
         for (int i = 0; i < 60; i++) {
             List<Op> inner = new ArrayList<>();
@@ -222,9 +226,13 @@ class OpValidatorTest {
             }
             outer.add(new Op.Txn(List.of(), inner, List.of()));
         }
-        assertTimeout(
-                Duration.ofSeconds(2),
-                () -> OpValidator.check(new Op.Txn(List.of(), outer, List.of()), OPS_MAX));
+        Op.Txn txn = new Op.Txn(List.of(), outer, List.of());
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+        OpValidator.check(txn, OPS_MAX);
+        long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+
+        assertTrue(allocated < 16 << 20, allocated + " bytes allocated");
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.SocketException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -17,7 +18,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -32,12 +32,12 @@ import org.pdtoolkit.member.peer.PeerFrame.Type;
 import org.pdtoolkit.member.peer.PeerTransport.Timeouts;
 import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.MessageType;
+import org.pdtoolkit.tests.support.Await;
 
 /** Tests how the peer port of member 1 handles valid and invalid incoming connections. */
-@Timeout(value = 60, unit = TimeUnit.SECONDS)
 class PeerPortTest {
     private static final Timeouts LONG = new Timeouts(60_000, 10_000, 10_000);
-    private static final int HANDSHAKE_MILLIS = 150;
+    private static final int HANDSHAKE_MILLIS = 1_500;
 
     private TestPeer peer;
 
@@ -318,12 +318,12 @@ class PeerPortTest {
     @ParameterizedTest
     @ValueSource(strings = {"nothing", "a trickle"})
     void aConnectionWithoutAHelloTimesOut(String what) throws Exception {
+        long started = System.nanoTime();
         try (TestPeer impatient =
                         new TestPeer(1, new Timeouts(HANDSHAKE_MILLIS, 1_000, 10_000), 1L, 2L);
                 RawPeer greeted = new RawPeer(impatient.address());
                 RawPeer silent = new RawPeer(impatient.address())) {
             greeted.hello(Stream.CONTROL, 2, 1).flush().expect(Type.WELCOME);
-            long started = System.nanoTime();
             if (what.equals("nothing")) {
                 silent.expectClosed();
             } else {
@@ -333,7 +333,7 @@ class PeerPortTest {
                 silent.expectClosed();
             }
             long took = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - started);
-            assertTrue(took >= HANDSHAKE_MILLIS / 2, "hung up after " + took + " ms");
+            assertTrue(took >= HANDSHAKE_MILLIS - 1, "hung up after " + took + " ms");
             // The connection that sent its HELLO stays open beyond the handshake timeout.
             greeted.queue(heartbeat(2, 1)).flush();
             assertEquals(heartbeat(2, 1), TestPeer.next(impatient.messages));
@@ -399,16 +399,15 @@ class PeerPortTest {
         }
     }
 
-    private void awaitRoom() throws IOException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-        while (true) {
-            try (RawPeer caller = call()) {
-                caller.hello(Stream.CONTROL, 2, 1).flush().expect(Type.WELCOME);
-                return;
-            } catch (EOFException | java.net.SocketException notYet) {
-                assertTrue(System.nanoTime() < deadline, "no room after a connection has ended");
-            }
-        }
+    private void awaitRoom() {
+        Await.success(
+                "room after a connection has ended",
+                () -> {
+                    try (RawPeer caller = call()) {
+                        return caller.hello(Stream.CONTROL, 2, 1).flush().expect(Type.WELCOME);
+                    }
+                },
+                e -> e instanceof EOFException || e instanceof SocketException);
     }
 
     @Test
@@ -482,7 +481,7 @@ class PeerPortTest {
         peer.removed.add(9L);
         try (TestPeer removed = new TestPeer(9, LONG, 1L)) {
             removed.connect(peer);
-            assertTrue(removed.ownRemoval.await(30, TimeUnit.SECONDS));
+            assertTrue(removed.ownRemoval.await(Await.SECONDS, TimeUnit.SECONDS));
         }
         peer.assertNoMessage();
     }

@@ -23,7 +23,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.member.peer.PeerFrame.Type;
@@ -34,10 +33,10 @@ import org.pdtoolkit.raft.Entry;
 import org.pdtoolkit.raft.EntryType;
 import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.MessageType;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.Ports;
 
 /** Tests messages and snapshots between two members. */
-@Timeout(value = 60, unit = TimeUnit.SECONDS)
 class PeerTransportTest {
     private static final Timeouts PATIENCE = new Timeouts(10_000, 10_000, 10_000);
     private static final int STALL_MILLIS = 300;
@@ -107,7 +106,7 @@ class PeerTransportTest {
             one.sendUntilReceived(heartbeat(1, 2, 0), two);
             two.removed.add(1L);
             two.connect();
-            assertTrue(one.ownRemoval.await(30, TimeUnit.SECONDS));
+            assertTrue(one.ownRemoval.await(Await.SECONDS, TimeUnit.SECONDS));
         }
     }
 

@@ -14,10 +14,10 @@ import java.net.SocketException;
 import java.util.List;
 import java.util.function.Consumer;
 import org.pdtoolkit.raft.Message;
+import org.pdtoolkit.tests.support.Await;
 
 /** A client of the peer port that sends raw bytes chosen by the test. */
 final class RawPeer implements AutoCloseable {
-    private static final int PATIENCE_MILLIS = 20_000;
 
     /** A received frame. */
     record ReceivedFrame(PeerFrame.Type type, byte[] payload) {}
@@ -27,8 +27,8 @@ final class RawPeer implements AutoCloseable {
     private final ByteArrayOutputStream unsent = new ByteArrayOutputStream();
 
     RawPeer(InetSocketAddress address) throws IOException {
-        socket.connect(address, PATIENCE_MILLIS);
-        socket.setSoTimeout(PATIENCE_MILLIS);
+        socket.connect(address, Await.MILLIS);
+        socket.setSoTimeout(Await.MILLIS);
         socket.setTcpNoDelay(true);
         in = new DataInputStream(socket.getInputStream());
     }

@@ -21,7 +21,6 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.member.peer.PeerFrame.Stream;
@@ -30,16 +29,16 @@ import org.pdtoolkit.member.peer.PeerTransport.Timeouts;
 import org.pdtoolkit.member.peer.TestPeer.SnapshotReport;
 import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.MessageType;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.Ports;
 
 /**
  * Tests peers that disappear without closing their connections, and return at another address or
  * URL.
  */
-@Timeout(value = 60, unit = TimeUnit.SECONDS)
 @Tag("slow")
 class SilentPeerTest {
-    private static final int SILENCE_MILLIS = 400;
+    private static final int SILENCE_MILLIS = 1_000;
     private static final Timeouts PATIENCE = new Timeouts(10_000, 10_000, SILENCE_MILLIS);
 
     private static Message heartbeat(long from, long to) {
@@ -187,16 +186,12 @@ class SilentPeerTest {
                                 names)) {
             URI url = URI.create("http://two.invalid:" + two.address().getPort());
             one.setPeers(Map.of(2L, List.of(url)));
-            while (one.peersUp() == 0 || !two.messages.isEmpty()) {
-                Thread.onSpinWait();
-            }
+            Await.until("a connection", () -> one.peersUp() > 0 && two.messages.isEmpty());
             two.removed.add(1L);
             two.connect();
             TestPeer.next(listener.unreachable);
             two.removed.clear();
-            while (one.peersUp() == 0) {
-                Thread.onSpinWait();
-            }
+            Await.until("a new connection", () -> one.peersUp() > 0);
         } finally {
             silence.complete(null);
         }

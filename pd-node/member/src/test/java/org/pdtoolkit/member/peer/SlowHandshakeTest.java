@@ -17,7 +17,6 @@ import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.pdtoolkit.member.peer.PeerTransport.PeerTls;
 import org.pdtoolkit.member.peer.PeerTransport.Timeouts;
 
@@ -25,7 +24,6 @@ import org.pdtoolkit.member.peer.PeerTransport.Timeouts;
  * Tests probing a peer that listens but is too busy to complete a TLS handshake, like a JVM that
  * has just started.
  */
-@Timeout(value = 60, unit = TimeUnit.SECONDS)
 class SlowHandshakeTest {
     private static final int HANDSHAKE_RECORD = 22;
     private static final Timeouts PATIENCE = new Timeouts(800, 10_000, 10_000);

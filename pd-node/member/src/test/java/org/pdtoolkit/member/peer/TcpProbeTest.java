@@ -1,7 +1,6 @@
 package org.pdtoolkit.member.peer;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -12,20 +11,16 @@ import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
+import org.pdtoolkit.tests.support.Await;
 
-@Timeout(60)
 class TcpProbeTest {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
     @Test
-    void theKernelAcceptsForAProcessThatDoesNotRun() throws IOException, InterruptedException {
+    void theKernelAcceptsForAProcessThatDoesNotRun() throws IOException {
         try (ServerSocket paused = new ServerSocket(0, 10, LOOPBACK);
                 MachineProbe probe = TcpProbe.start(paused.getLocalSocketAddress())) {
-            while (!probe.isAccepted()) {
-                Thread.sleep(1);
-            }
-            assertTrue(probe.isAccepted());
+            Await.until("an accepted connection", probe::isAccepted);
         }
     }
 

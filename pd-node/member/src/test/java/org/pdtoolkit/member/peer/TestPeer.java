@@ -32,6 +32,7 @@ import org.pdtoolkit.member.group.Lineage;
 import org.pdtoolkit.raft.ConfState;
 import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.Snapshot;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.Ports;
 
 /** A member that has only a transport, and records its callbacks in queues. */
@@ -43,8 +44,6 @@ final class TestPeer implements PeerHandler, AutoCloseable {
 
     static final Snapshot SNAPSHOT =
             new Snapshot(77, 5, ConfState.ofVoters(List.of(1L, 2L)), new byte[0]);
-
-    private static final int PATIENCE_SECONDS = 20;
 
     /**
      * A received snapshot: its Raft message, the data received so far, and whether it was
@@ -151,19 +150,17 @@ final class TestPeer implements PeerHandler, AutoCloseable {
     }
 
     /** Resends a message until it arrives, which shows that its stream is up. */
-    void sendUntilReceived(Message message, TestPeer receiver) throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
-        while (System.nanoTime() < deadline) {
-            send(message);
-            if (receiver.messages.poll(20, TimeUnit.MILLISECONDS) != null) {
-                return;
-            }
-        }
-        fail(message.type() + " does not arrive");
+    void sendUntilReceived(Message message, TestPeer receiver) {
+        Await.until(
+                "the arrival of " + message.type(),
+                () -> {
+                    send(message);
+                    return receiver.messages.poll(20, TimeUnit.MILLISECONDS) != null;
+                });
     }
 
     static <T> T next(BlockingQueue<T> queue) throws InterruptedException {
-        T value = queue.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        T value = queue.poll(Await.SECONDS, TimeUnit.SECONDS);
         assertNotNull(value, "nothing came");
         return value;
     }

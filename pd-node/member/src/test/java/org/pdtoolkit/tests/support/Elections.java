@@ -8,11 +8,14 @@ import java.util.stream.Stream;
  * leader answers "not leader" as soon as a busy machine delays its followers by 0.7 s.
  */
 public final class Elections {
+    public static final int SLOW_SECONDS = 5;
+
     /**
      * Keeps the leader in place. A single member still starts at once, and a new cluster of three
      * after about a second.
      */
-    public static final List<String> SLOW = List.of("--election-interval=5s", "--lease=20");
+    public static final List<String> SLOW =
+            List.of("--election-interval=" + SLOW_SECONDS + "s", "--lease=20");
 
     private Elections() {}
 

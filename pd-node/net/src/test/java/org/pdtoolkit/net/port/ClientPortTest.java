@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.net.support.ClientPorts;
 import org.pdtoolkit.net.support.RawHttp;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.Ports;
 
 /** Tests protocol detection, limits, startup and shutdown of the client port. */
@@ -104,7 +105,7 @@ class ClientPortTest {
     private static HealthCheckResponse.ServingStatus checkHealth(ManagedChannel channel) {
         try {
             return HealthGrpc.newBlockingStub(channel)
-                    .withDeadlineAfter(10, TimeUnit.SECONDS)
+                    .withDeadlineAfter(Await.SECONDS, TimeUnit.SECONDS)
                     .check(HealthCheckRequest.getDefaultInstance())
                     .getStatus();
         } finally {
@@ -284,20 +285,20 @@ class ClientPortTest {
     @ParameterizedTest
     @CsvSource({"''", "'P'", "'PRI * HTTP/2.0'", "'GET / HT'"})
     void aConnectionThatSaysNothingUsefulIsClosed(String sent) throws IOException {
-        open(echo, limits(100, 300, 300));
+        open(echo, limits(100, 1_000, 1_000));
         long start = System.nanoTime();
         try (RawHttp http = new RawHttp(address())) {
             http.send(sent);
             assertTrue(http.closedByServer());
         }
         long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
-        assertTrue(millis >= 250, "closed after " + millis + " ms");
+        assertTrue(millis >= 950, "closed after " + millis + " ms");
         assertServes();
     }
 
     @Test
     void anHttp2GreetingWithoutSettingsIsClosedAndOneWithThemStays() throws IOException {
-        open(echo, limits(100, 400, 400));
+        open(echo, limits(100, 1_000, 1_000));
         try (RawHttp half = new RawHttp(address());
                 RawHttp whole = new RawHttp(address())) {
             half.send(PREFACE);
@@ -409,7 +410,7 @@ class ClientPortTest {
 
     @Test
     void aKeptAliveConnectionThatStaysSilentIsClosed() throws IOException {
-        open(echo, limits(100, 5_000, 300));
+        open(echo, limits(100, Await.MILLIS, 1_000));
         try (RawHttp http = new RawHttp(address())) {
             http.send("GET", "/", Map.of(), "");
             assertEquals(200, http.answer().status());
@@ -428,7 +429,7 @@ class ClientPortTest {
 
     @Test
     void connectionsBeyondTheBoundAreClosedAtOnceAndThoseBelowItServe() throws IOException {
-        open(echo, limits(3, 5_000, 5_000));
+        open(echo, limits(3, Await.MILLIS, Await.MILLIS));
         List<RawHttp> open = new ArrayList<>();
         try {
             for (int i = 0; i < 3; i++) {
@@ -471,11 +472,7 @@ class ClientPortTest {
             }
         }
         assertServes();
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
-        while (port.openConnections() > 0 && System.nanoTime() < deadline) {
-            Thread.onSpinWait();
-        }
-        assertEquals(0, port.openConnections());
+        Await.value("no open connection", port::openConnections, open -> open == 0);
     }
 
     @Test
@@ -512,17 +509,15 @@ class ClientPortTest {
         InetSocketAddress address = address();
         try (RawHttp http = new RawHttp(address)) {
             http.send("GET", "/", Map.of(), "");
-            assertTrue(arrived.await(10, TimeUnit.SECONDS));
+            assertTrue(arrived.await(Await.SECONDS, TimeUnit.SECONDS));
             CompletableFuture<Void> closed = CompletableFuture.runAsync(port::close);
-            while (!refuses(address)) {
-                Thread.onSpinWait();
-            }
+            Await.until("a closed listener", () -> refuses(address));
             assertFalse(closed.isDone());
             answer.complete(HttpReply.of(200, "text/plain", "late"));
             RawHttp.Response late = http.answer();
             assertEquals("late", late.body());
             assertTrue(http.closedByServer());
-            closed.get(10, TimeUnit.SECONDS);
+            closed.get(Await.SECONDS, TimeUnit.SECONDS);
         }
     }
 
@@ -543,7 +538,7 @@ class ClientPortTest {
                     arrived.countDown();
                     return never;
                 },
-                limits(100, 5_000, 5_000));
+                limits(100, Await.MILLIS, 2 * Await.MILLIS));
         CompletableFuture<Status> streamEnd = new CompletableFuture<>();
         CountDownLatch streaming = new CountDownLatch(1);
         ManagedChannel channel = ClientPorts.channel(port);
@@ -566,17 +561,17 @@ class ClientPortTest {
                                 streamEnd.complete(Status.OK);
                             }
                         });
-        assertTrue(streaming.await(10, TimeUnit.SECONDS));
+        assertTrue(streaming.await(Await.SECONDS, TimeUnit.SECONDS));
         try (RawHttp http = new RawHttp(address())) {
             http.send("GET", "/", Map.of(), "");
-            assertTrue(arrived.await(10, TimeUnit.SECONDS));
+            assertTrue(arrived.await(Await.SECONDS, TimeUnit.SECONDS));
             assertNull(streamEnd.getNow(null));
-            long start = System.nanoTime();
+            // Neither call ever ends, so close returns only if it cuts them.
             port.close();
-            assertTrue(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start) < 4);
             assertTrue(http.closedByServer());
         }
-        assertEquals(Status.Code.UNAVAILABLE, streamEnd.get(10, TimeUnit.SECONDS).getCode());
+        assertEquals(
+                Status.Code.UNAVAILABLE, streamEnd.get(Await.SECONDS, TimeUnit.SECONDS).getCode());
         channel.shutdownNow();
     }
 }

@@ -50,6 +50,7 @@ import org.pdtoolkit.net.support.Certificates;
 import org.pdtoolkit.net.support.ClientPorts;
 import org.pdtoolkit.net.support.RawHttp;
 import org.pdtoolkit.net.tls.TlsFiles;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.Ports;
 
 /** Tests the client port with TLS. */
@@ -149,7 +150,7 @@ class ClientPortTlsTest {
                 NettyChannelBuilder.forAddress(address()).sslContext(context.build()).build();
         try {
             return HealthGrpc.newBlockingStub(channel)
-                    .withDeadlineAfter(10, TimeUnit.SECONDS)
+                    .withDeadlineAfter(Await.SECONDS, TimeUnit.SECONDS)
                     .check(HealthCheckRequest.getDefaultInstance())
                     .getStatus()
                     .name();
@@ -251,17 +252,16 @@ class ClientPortTlsTest {
         Files.writeString(files.certificate(), renewed.getCertificatePathPEM());
         Files.writeString(files.key(), renewed.getPrivateKeyPEM());
 
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
-        String shown = "";
-        while (!shown.equals("CN=renewed")) {
-            assertTrue(System.nanoTime() < end, "the old certificate is still shown");
-            try (SSLSocket socket = connect(Optional.of(certificates.node()), "http/1.1")) {
-                X509Certificate leaf =
-                        (X509Certificate) socket.getSession().getPeerCertificates()[0];
-                shown = leaf.getSubjectX500Principal().getName();
-            }
-            TimeUnit.MILLISECONDS.sleep(50);
-        }
+        Await.value(
+                "the renewed certificate",
+                () -> {
+                    try (SSLSocket socket = connect(Optional.of(certificates.node()), "http/1.1")) {
+                        X509Certificate leaf =
+                                (X509Certificate) socket.getSession().getPeerCertificates()[0];
+                        return leaf.getSubjectX500Principal().getName();
+                    }
+                },
+                "CN=renewed"::equals);
         assertEquals("SERVING", callHealth(Optional.of(certificates.node())));
     }
 

@@ -30,10 +30,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.pdtoolkit.kv.group.MemberUrl;
 import org.pdtoolkit.net.support.ClientPorts;
+import org.pdtoolkit.tests.support.Await;
 
 /** Checks the status with which the calls on a channel from {@link Outbound} end. */
 class ConnectionErrorTest {
-    private static final int WAIT_SECONDS = 20;
     private static final MethodDescriptor<byte[], byte[]> METHOD =
             MethodDescriptor.newBuilder(RawBytesMarshaller.INSTANCE, RawBytesMarshaller.INSTANCE)
                     .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
@@ -85,7 +85,7 @@ class ConnectionErrorTest {
 
     @AfterEach
     void close() throws InterruptedException {
-        channel.shutdownNow().awaitTermination(WAIT_SECONDS, TimeUnit.SECONDS);
+        channel.shutdownNow().awaitTermination(Await.SECONDS, TimeUnit.SECONDS);
         port.close();
         loops.shutdownGracefully(0, 0, TimeUnit.SECONDS).sync();
     }
@@ -104,7 +104,7 @@ class ConnectionErrorTest {
     }
 
     private ServerCall<byte[], byte[]> accept() throws InterruptedException {
-        ServerCall<byte[], byte[]> call = accepted.poll(WAIT_SECONDS, TimeUnit.SECONDS);
+        ServerCall<byte[], byte[]> call = accepted.poll(Await.SECONDS, TimeUnit.SECONDS);
         assertNotNull(call, "the server did not receive the call");
         return call;
     }
@@ -122,7 +122,7 @@ class ConnectionErrorTest {
         writer.sendMessage(new byte[] {1});
 
         for (CompletableFuture<Status> end : List.of(writerEnd, idleEnd)) {
-            Status status = end.get(WAIT_SECONDS, TimeUnit.SECONDS);
+            Status status = end.get(Await.SECONDS, TimeUnit.SECONDS);
             assertEquals(Status.Code.UNAVAILABLE, status.getCode(), status::toString);
         }
     }
@@ -135,7 +135,7 @@ class ConnectionErrorTest {
 
         accept().close(code.toStatus().withDescription("channel closed"), new Metadata());
 
-        Status status = end.get(WAIT_SECONDS, TimeUnit.SECONDS);
+        Status status = end.get(Await.SECONDS, TimeUnit.SECONDS);
         assertEquals(code, status.getCode());
         assertEquals("channel closed", status.getDescription());
     }

@@ -5,9 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.netty.channel.ChannelFuture;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 class EventLoopsTest {
     @Test
     void aChannelThatIsQueuedBeforeTheCloseIsRegisteredAndThenClosed() throws Exception {

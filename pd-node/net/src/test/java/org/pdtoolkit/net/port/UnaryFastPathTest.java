@@ -42,7 +42,6 @@ import java.util.function.BiConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.net.support.ClientPorts;
@@ -50,7 +49,6 @@ import org.pdtoolkit.net.support.RawCall;
 
 /** Calls a method on the unary fast path with gRPC's own client, which enforces the protocol. */
 @Tag("slow")
-@Timeout(120)
 class UnaryFastPathTest {
     private static final MethodDescriptor.Marshaller<BytesValue> BYTES =
             ProtoUtils.marshaller(BytesValue.getDefaultInstance());

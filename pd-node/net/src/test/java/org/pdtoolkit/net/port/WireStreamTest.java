@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.net.support.ClientPorts;
 import org.pdtoolkit.net.support.RawCall;
+import org.pdtoolkit.tests.support.Await;
 
 /**
  * Tests a service that reads all messages through a WireStream and is sometimes slower than its
@@ -35,7 +36,6 @@ import org.pdtoolkit.net.support.RawCall;
  */
 @Tag("slow")
 class WireStreamTest {
-    private static final int PATIENCE_SECONDS = 20;
 
     private static final MethodDescriptor<byte[], byte[]> METHOD =
             MethodDescriptor.newBuilder(RawBytesMarshaller.INSTANCE, RawBytesMarshaller.INSTANCE)
@@ -151,7 +151,7 @@ class WireStreamTest {
         }
         int frameMax = 1 << 6 + random.nextInt(9);
         call.sendInPieces(all, frameMax, new Random(random.nextLong()));
-        assertEquals("0", call.end.get(PATIENCE_SECONDS, TimeUnit.SECONDS));
+        assertEquals("0", call.end.get(Await.SECONDS, TimeUnit.SECONDS));
         assertEquals(sent, taken);
     }
 
@@ -164,7 +164,7 @@ class WireStreamTest {
 
         call.sendInPieces(all, 1 << 20, new Random(1));
 
-        assertEquals("0", call.end.get(PATIENCE_SECONDS, TimeUnit.SECONDS));
+        assertEquals("0", call.end.get(Await.SECONDS, TimeUnit.SECONDS));
         assertEquals(20_000, taken.size());
         assertTrue(
                 keptMax * 100 <= 2 * WireStream.KEPT_BYTES_MAX + 100, keptMax + " messages waited");
@@ -176,7 +176,7 @@ class WireStreamTest {
         RawCall.write(message, "plain".getBytes(StandardCharsets.US_ASCII));
         call.send(message.copy());
         call.send(message.setByte(0, 1));
-        assertEquals("13", call.end.get(PATIENCE_SECONDS, TimeUnit.SECONDS));
+        assertEquals("13", call.end.get(Await.SECONDS, TimeUnit.SECONDS));
         assertEquals(List.of("5 112"), taken.subList(0, 1));
     }
 
@@ -186,7 +186,7 @@ class WireStreamTest {
         RawCall.write(message, "plain".getBytes(StandardCharsets.US_ASCII));
         message.writeByte(0).writeInt(PortLimits.defaults().messageBytesMax() + 1);
         call.send(message);
-        assertEquals("8", call.end.get(PATIENCE_SECONDS, TimeUnit.SECONDS), "exhausted");
+        assertEquals("8", call.end.get(Await.SECONDS, TimeUnit.SECONDS), "exhausted");
         assertEquals("5 112", taken.get(0));
     }
 }

@@ -8,15 +8,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Assumptions;
+import org.pdtoolkit.tests.support.Await;
 
 /** A fake systemd notification socket that records the messages it receives. Not thread-safe. */
 public final class NotifyListener implements AutoCloseable {
-    private static final long LOOK_NANOS = 5_000_000;
 
     private final String address;
     private final Socket socket;
@@ -72,19 +71,13 @@ public final class NotifyListener implements AutoCloseable {
     }
 
     /** Waits for a line with the given prefix and returns the first match. */
-    public String await(String beginning, Duration patience) {
-        long end = System.nanoTime() + patience.toNanos();
-        while (true) {
-            for (String line : received()) {
-                if (line.startsWith(beginning)) {
-                    return line;
-                }
-            }
-            if (System.nanoTime() - end > 0) {
-                throw new AssertionError("not told " + beginning + ", but " + received);
-            }
-            LockSupport.parkNanos(LOOK_NANOS);
-        }
+    public String await(String beginning) {
+        Predicate<String> wanted = line -> line.startsWith(beginning);
+        return Await.value(beginning, this::received, lines -> lines.stream().anyMatch(wanted))
+                .stream()
+                .filter(wanted)
+                .findFirst()
+                .orElseThrow();
     }
 
     @Override

@@ -13,10 +13,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.pdtoolkit.tests.support.Await;
 
 /** A bare HTTP/1.1 client over one socket: sends exactly the bytes it is given. */
 public final class RawHttp implements AutoCloseable {
-    private static final int TIMEOUT_MILLIS = 20_000;
 
     private final Socket socket;
     private final InputStream in;
@@ -35,12 +35,12 @@ public final class RawHttp implements AutoCloseable {
     public RawHttp(Socket socket) throws IOException {
         this.socket = socket;
         this.in = new BufferedInputStream(socket.getInputStream());
-        socket.setSoTimeout(TIMEOUT_MILLIS);
+        socket.setSoTimeout(Await.MILLIS);
     }
 
     private static Socket connect(InetSocketAddress address) throws IOException {
         Socket socket = new Socket();
-        socket.connect(address, TIMEOUT_MILLIS);
+        socket.connect(address, Await.MILLIS);
         return socket;
     }
 

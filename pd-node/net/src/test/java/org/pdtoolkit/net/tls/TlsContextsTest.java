@@ -35,11 +35,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.net.support.Certificates;
+import org.pdtoolkit.tests.support.Await;
 
 /** Tests client and server contexts that are built from the same files. */
 @Tag("slow")
 class TlsContextsTest {
-    private static final long GONE_SECONDS = 10;
 
     @TempDir private Path folder;
     private X509Bundle authority;
@@ -199,11 +199,7 @@ class TlsContextsTest {
         assertEquals(before, following.current(), "a certificate counts without its key");
         Files.writeString(files.key(), renewed.getPrivateKeyPEM());
 
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(GONE_SECONDS);
-        while (following.current() == before) {
-            assertTrue(System.nanoTime() < end, "the old certificate is still there");
-            TimeUnit.MILLISECONDS.sleep(100);
-        }
+        Await.until("the new certificate", () -> following.current() != before);
         serve();
         assertEquals(wanted, call(context, "localhost").getSerialNumber());
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.pdtoolkit.tests.support.Await;
 
 class AdapterTimerTest {
     @Test
@@ -19,7 +20,9 @@ class AdapterTimerTest {
                     0,
                     1,
                     TimeUnit.MILLISECONDS);
-            assertTrue(runs.await(10, TimeUnit.SECONDS), "runs missing: " + runs.getCount());
+            assertTrue(
+                    runs.await(Await.SECONDS, TimeUnit.SECONDS),
+                    "runs missing: " + runs.getCount());
         }
     }
 }

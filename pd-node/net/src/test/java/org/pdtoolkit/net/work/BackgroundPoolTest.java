@@ -16,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.tests.support.Await;
 
 class BackgroundPoolTest {
     private static final int THREADS = 2;
@@ -74,7 +75,9 @@ class BackgroundPoolTest {
                             throw new StackOverflowError("deep");
                         });
         ExecutionException failure =
-                assertThrows(ExecutionException.class, () -> answer.get(30, TimeUnit.SECONDS));
+                assertThrows(
+                        ExecutionException.class,
+                        () -> answer.get(Await.SECONDS, TimeUnit.SECONDS));
         assertEquals("deep", failure.getCause().getMessage());
         assertEquals(7, pool.submit(() -> 7).get());
     }

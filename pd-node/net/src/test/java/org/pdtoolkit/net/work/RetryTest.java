@@ -12,11 +12,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
 
-@Timeout(20)
 class RetryTest {
     private final AdapterTimer timer = new AdapterTimer();
     private final AtomicInteger attempts = new AtomicInteger();

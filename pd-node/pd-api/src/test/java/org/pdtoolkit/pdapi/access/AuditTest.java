@@ -23,7 +23,6 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.access.AuditRecord;
 import org.pdtoolkit.cluster.access.AuditStore;
@@ -41,7 +40,6 @@ import org.pdtoolkit.net.work.Retry;
 import org.pdtoolkit.pdapi.http.access.AuditEndpoints;
 
 /** Tests auditing against the real key-value store, held in memory. */
-@Timeout(60)
 class AuditTest {
     private static final String CONFIG = "/pd/api/v1/config";
 

@@ -20,6 +20,7 @@ import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.support.ClientPorts;
+import org.pdtoolkit.tests.support.Await;
 
 /**
  * Serves gRPC handlers on a real port for tests. Requests and responses are in protobuf text
@@ -93,7 +94,7 @@ public final class CallsPort implements AutoCloseable {
 
     /** Waits for the next response of a stream. */
     public static String next(BlockingQueue<String> answers) throws InterruptedException {
-        return answers.poll(30, TimeUnit.SECONDS);
+        return answers.poll(Await.SECONDS, TimeUnit.SECONDS);
     }
 
     @SuppressWarnings("unchecked")

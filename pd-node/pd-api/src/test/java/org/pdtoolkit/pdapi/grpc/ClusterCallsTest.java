@@ -55,6 +55,7 @@ import org.pdtoolkit.pdapi.grpc.region.RegionQueryMetrics;
 import org.pdtoolkit.pdapi.grpc.store.StoreCalls;
 import org.pdtoolkit.pdapi.metrics.HeartbeatMetrics;
 import org.pdtoolkit.schedule.operator.Command;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.metapb.Buckets;
 import org.pdtoolkit.wire.metapb.Peer;
 import org.pdtoolkit.wire.metapb.Region;
@@ -186,11 +187,11 @@ class ClusterCallsTest {
 
         @SuppressWarnings("unchecked")
         T next() throws InterruptedException {
-            return (T) items.poll(10, TimeUnit.SECONDS);
+            return (T) items.poll(Await.SECONDS, TimeUnit.SECONDS);
         }
 
         Status end() throws InterruptedException {
-            return (Status) items.poll(10, TimeUnit.SECONDS);
+            return (Status) items.poll(Await.SECONDS, TimeUnit.SECONDS);
         }
     }
 

@@ -31,6 +31,7 @@ import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.support.ClientPorts;
 import org.pdtoolkit.pdapi.grpc.tso.TsoCounters;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.pdpb.AllocIDRequest;
 import org.pdtoolkit.wire.pdpb.GetMembersRequest;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
@@ -176,7 +177,7 @@ class ForwardingTest {
                                 end.complete(Status.fromThrowable(failure));
                             }
                         });
-        Status status = end.get(20, TimeUnit.SECONDS);
+        Status status = end.get(Await.SECONDS, TimeUnit.SECONDS);
         assertEquals(Status.Code.INVALID_ARGUMENT, status.getCode());
         assertEquals(
                 "rpc error: code = InvalidArgument desc = forwarded host \"nonsense\" is not a"
@@ -239,7 +240,7 @@ class ForwardingTest {
                                 .setHeader(idRequest().getHeader())
                                 .setCount(1)
                                 .build());
-        long left = seen.get(10, TimeUnit.SECONDS).timeRemaining(TimeUnit.SECONDS);
+        long left = seen.get(Await.SECONDS, TimeUnit.SECONDS).timeRemaining(TimeUnit.SECONDS);
         assertTrue(left > 60 && left <= 100, "seconds left: " + left);
     }
 
@@ -286,7 +287,7 @@ class ForwardingTest {
             sender.onNext(request);
         }
         sender.onCompleted();
-        assertEquals(Status.Code.OK, end.get(20, TimeUnit.SECONDS).getCode());
+        assertEquals(Status.Code.OK, end.get(Await.SECONDS, TimeUnit.SECONDS).getCode());
         assertEquals(requests, answers.get());
     }
 

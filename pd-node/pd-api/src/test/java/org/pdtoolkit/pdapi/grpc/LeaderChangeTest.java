@@ -19,7 +19,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
@@ -36,7 +35,6 @@ import org.pdtoolkit.wire.pdpb.TsoRequest;
 import org.pdtoolkit.wire.pdpb.TsoResponse;
 
 /** Tests the responses that clients get during a leader change. */
-@Timeout(60)
 class LeaderChangeTest {
     private static final Duration FOREVER = Duration.ofHours(1);
 

@@ -46,6 +46,7 @@ import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.pdpb.BatchScanRegionsRequest;
 import org.pdtoolkit.wire.pdpb.BatchScanRegionsResponse;
 import org.pdtoolkit.wire.pdpb.ErrorType;
@@ -64,7 +65,6 @@ import org.pdtoolkit.wire.pdpb.TsoResponse;
 class LongScanTest {
     private static final int REGIONS = 1000;
     private static final int QUEUED_MAX = 2;
-    private static final int PATIENCE_SECONDS = 60;
 
     private final ScriptedPlacement placement = new ScriptedPlacement();
     private final ScriptedScheduling cluster = new ScriptedScheduling();
@@ -147,7 +147,7 @@ class LongScanTest {
     }
 
     private PDGrpc.PDFutureStub pd() {
-        return PDGrpc.newFutureStub(channel).withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        return PDGrpc.newFutureStub(channel).withDeadlineAfter(Await.SECONDS, TimeUnit.SECONDS);
     }
 
     private Future<ScanRegionsResponse> scan(int limit) {
@@ -166,7 +166,7 @@ class LongScanTest {
 
     private void awaitQueued(int scans) throws InterruptedException {
         assertTrue(
-                queued.tryAcquire(scans, PATIENCE_SECONDS, TimeUnit.SECONDS),
+                queued.tryAcquire(scans, Await.SECONDS, TimeUnit.SECONDS),
                 "a long scan did not reach the pool");
     }
 
@@ -182,7 +182,7 @@ class LongScanTest {
 
         BlockingClientCall<TsoRequest, TsoResponse> tso =
                 PDGrpc.newBlockingV2Stub(channel)
-                        .withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                        .withDeadlineAfter(Await.SECONDS, TimeUnit.SECONDS)
                         .tso();
         for (int count = 1; count <= 3; count++) {
             tso.write(TsoRequest.newBuilder().setHeader(header).setCount(count).build());

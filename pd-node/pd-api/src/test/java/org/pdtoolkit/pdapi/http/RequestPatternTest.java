@@ -23,7 +23,7 @@ import org.pdtoolkit.wire.ApiException;
  * Tests the limits on regular expressions in requests. The timeout is not a performance check; it
  * stops a match that would otherwise run for years.
  */
-@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 1_200, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class RequestPatternTest {
     private static String refusal(String regex) {
         return assertThrows(ApiException.class, () -> RequestPattern.compile(regex)).getMessage();

@@ -28,7 +28,6 @@ import javax.net.ssl.SSLParameters;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -53,7 +52,6 @@ import org.pdtoolkit.schedule.store.StoreStats;
 import org.pdtoolkit.wire.JsonTree;
 
 /** Runs the sync against loopback HTTP servers that simulate TiKV's status port. */
-@Timeout(60)
 class StoreConfigSyncTest {
     private static final String TIKV =
             """

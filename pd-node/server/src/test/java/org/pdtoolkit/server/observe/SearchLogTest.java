@@ -29,12 +29,12 @@ import org.apache.logging.log4j.message.SimpleMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.pdapi.grpc.diagnostics.DiagnosticsService;
 import org.pdtoolkit.pdapi.grpc.diagnostics.RecentLog;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.diagnosticspb.DiagnosticsGrpc;
 import org.pdtoolkit.wire.diagnosticspb.LogLevel;
 import org.pdtoolkit.wire.diagnosticspb.LogMessage;
@@ -42,7 +42,6 @@ import org.pdtoolkit.wire.diagnosticspb.SearchLogRequest;
 import org.pdtoolkit.wire.diagnosticspb.SearchLogResponse;
 
 /** Searches files that {@link LineLayout} wrote, through the gRPC service. */
-@Timeout(120)
 class SearchLogTest {
     private static final int SEARCHES_MAX = 16;
 
@@ -253,15 +252,13 @@ class SearchLogTest {
             assertTrue(stalled.call(() -> open(request())).hasNext());
             assertFails(Status.Code.RESOURCE_EXHAUSTED, "retry later", request());
         }
-        while (true) {
-            try {
-                assertTimes(1, 1, search(request().setEndTime(1)));
-                return;
-            } catch (StatusRuntimeException e) {
-                assertEquals(Status.Code.RESOURCE_EXHAUSTED, e.getStatus().getCode());
-                Thread.sleep(10);
-            }
-        }
+        assertTimes(
+                1,
+                1,
+                Await.success(
+                        "a free slot",
+                        () -> search(request().setEndTime(1)),
+                        e -> Status.fromThrowable(e).getCode() == Status.Code.RESOURCE_EXHAUSTED));
     }
 
     @Test

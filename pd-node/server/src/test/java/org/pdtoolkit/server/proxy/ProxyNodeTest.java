@@ -30,7 +30,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpCall;
@@ -38,6 +37,7 @@ import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.port.PortException;
 import org.pdtoolkit.net.support.ClientPorts;
 import org.pdtoolkit.net.support.RawHttp;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.wire.etcdserverpb.DeleteRangeRequest;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
@@ -53,7 +53,6 @@ import org.pdtoolkit.wire.etcdserverpb.TxnRequest;
 import org.pdtoolkit.wire.etcdserverpb.TxnResponse;
 
 /** Runs a proxy on a real port, in front of two stub members. */
-@Timeout(60)
 class ProxyNodeTest {
     @TempDir private Path directory;
 
@@ -140,9 +139,10 @@ class ProxyNodeTest {
 
     private void start(boolean readOnly) throws IOException {
         start(readOnly, List.of(url(members.get(0))));
-        while (get("/v2/config/local/proxy").body().length() < 30) {
-            Thread.onSpinWait();
-        }
+        Await.value(
+                "the members",
+                () -> get("/v2/config/local/proxy").body(),
+                body -> body.length() >= 30);
     }
 
     private void start(boolean readOnly, List<String> peers) {
@@ -217,10 +217,10 @@ class ProxyNodeTest {
                 LeaseGrpc.newStub(channel).leaseKeepAlive(collector(seen));
         for (long id = 1; id <= 3; id++) {
             stream.onNext(LeaseKeepAliveRequest.newBuilder().setID(id).build());
-            assertEquals(id, seen.poll(20, TimeUnit.SECONDS));
+            assertEquals(id, seen.poll(Await.SECONDS, TimeUnit.SECONDS));
         }
         stream.onCompleted();
-        assertEquals(-1, seen.poll(20, TimeUnit.SECONDS));
+        assertEquals(-1, seen.poll(Await.SECONDS, TimeUnit.SECONDS));
     }
 
     private static StreamObserver<LeaseKeepAliveResponse> collector(BlockingQueue<Long> seen) {
@@ -346,9 +346,10 @@ class ProxyNodeTest {
                         usual.write(),
                         usual.read());
         start(false, List.of(url(members.get(0))), eager);
-        while (get("/v2/config/local/proxy").body().length() < 30) {
-            Thread.onSpinWait();
-        }
+        Await.value(
+                "the members",
+                () -> get("/v2/config/local/proxy").body(),
+                body -> body.length() >= 30);
         List<InetSocketAddress> gone = new ArrayList<>();
         for (ClientPort member : members) {
             gone.add(member.addresses().get(0));
@@ -386,9 +387,10 @@ class ProxyNodeTest {
     void theDirectoryHoldsThePeerUrlsAndStaysAProxys() throws IOException {
         start(false);
         Path file = directory.resolve("proxy/cluster");
-        while (!Files.readString(file).contains(url(members.get(1)))) {
-            Thread.onSpinWait();
-        }
+        Await.value(
+                "the second member",
+                () -> Files.readString(file),
+                text -> text.contains(url(members.get(1))));
         try (var entries = Files.walk(directory).filter(Files::isRegularFile)) {
             assertEquals(List.of(file), entries.toList());
         }

@@ -2,7 +2,6 @@ package org.pdtoolkit.server.systemd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -10,7 +9,6 @@ import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -23,9 +21,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.net.support.NotifyListener;
+import org.pdtoolkit.tests.support.Await;
 
 class ServiceManagerTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     @TempDir Path directory;
 
@@ -75,7 +73,7 @@ class ServiceManagerTest {
             manager.waiting("looks for others");
             manager.started(node);
             node.state = "follows a\nREADY=0";
-            systemd.await("STATUS=follows a?READY=0", PATIENCE);
+            systemd.await("STATUS=follows a?READY=0");
             manager.stopping();
 
             assertEquals(
@@ -96,14 +94,15 @@ class ServiceManagerTest {
             manage(systemd, "40000");
             Node node = new Node();
             manager.started(node);
-            systemd.await("WATCHDOG=1", PATIENCE);
+            systemd.await("WATCHDOG=1");
 
             node.alive = false;
             node.state = "hangs";
-            systemd.await("STATUS=hangs", PATIENCE);
-            TimeUnit.MILLISECONDS.sleep(40);
+            systemd.await("STATUS=hangs");
+            // One thread sends both kinds of line, so no earlier WATCHDOG can follow that STATUS.
             systemd.clear();
-            TimeUnit.MILLISECONDS.sleep(200);
+            int polls = node.polls.get();
+            Await.until("ten more polls", () -> node.polls.get() > polls + 10);
 
             assertFalse(systemd.received().contains("WATCHDOG=1"));
         }
@@ -121,7 +120,7 @@ class ServiceManagerTest {
             manager.waiting("looks for others");
 
             for (int i = 0; i < 3; i++) {
-                systemd.await("WATCHDOG=1", PATIENCE);
+                systemd.await("WATCHDOG=1");
                 systemd.clear();
             }
         }
@@ -135,7 +134,7 @@ class ServiceManagerTest {
 
             manager.started("passes on");
 
-            systemd.await("READY=1", PATIENCE);
+            systemd.await("READY=1");
         }
     }
 
@@ -154,10 +153,10 @@ class ServiceManagerTest {
                                 }
                             });
 
-            systemd.await("READY=1", PATIENCE);
-            systemd.await("STATUS=leads the cluster", PATIENCE);
-            systemd.await("BARRIER=1", PATIENCE);
-            sent.get(20, TimeUnit.SECONDS);
+            systemd.await("READY=1");
+            systemd.await("STATUS=leads the cluster");
+            systemd.await("BARRIER=1");
+            sent.get(Await.SECONDS, TimeUnit.SECONDS);
         }
     }
 
@@ -182,7 +181,7 @@ class ServiceManagerTest {
 
             assertEquals(0, node.polls.get(), "the state was read for a notification");
             new NotifySocket(systemd.address()).send("STATUS=end of the test");
-            systemd.await("STATUS=end of the test", PATIENCE);
+            systemd.await("STATUS=end of the test");
             assertEquals(List.of("STATUS=end of the test"), systemd.received());
         }
     }
@@ -193,7 +192,7 @@ class ServiceManagerTest {
         manager = ServiceManager.of(Map.of("NOTIFY_SOCKET", nobody));
         Node node = new Node();
 
-        assertTimeout(PATIENCE, () -> manager.started(node));
+        manager.started(node);
 
         assertTrue(node.polls.get() > 0, "no notification was attempted");
     }

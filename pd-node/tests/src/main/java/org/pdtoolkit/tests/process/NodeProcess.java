@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.pdtoolkit.tests.support.Await;
 
 /**
  * One pd-node in a separate process, with the class path of {@link NodeClasses}.
@@ -130,7 +131,7 @@ public final class NodeProcess implements AutoCloseable {
     /** Sends SIGKILL and waits for the process to exit. */
     public void kill() {
         process.destroyForcibly();
-        await(10);
+        await(Await.SECONDS);
     }
 
     /** Freezes the process, to simulate a long pause of the JVM or the machine. */
@@ -181,7 +182,7 @@ public final class NodeProcess implements AutoCloseable {
     /** Stops the node gracefully and returns its exit code. */
     public int stop() {
         process.destroy();
-        return await(20);
+        return await(Await.SECONDS);
     }
 
     /** Waits for the process to exit and returns its exit code. */
@@ -211,7 +212,7 @@ public final class NodeProcess implements AutoCloseable {
     public void close() {
         if (isAlive()) {
             process.destroyForcibly();
-            await(10);
+            await(Await.SECONDS);
         }
     }
 }

@@ -97,7 +97,7 @@ class DiscoveryProcessTest {
             assertEquals(Set.of("pd1", "pd2", "pd3"), awaitCluster());
 
             NodeProcess fourth = start(4, flag, "--discovery-fallback=exit");
-            assertEquals(1, fourth.await(30), fourth.output());
+            assertEquals(1, fourth.await(Await.SECONDS), fourth.output());
             assertTrue(fourth.output().contains("discovery: cluster is full"), fourth.output());
             assertTrue(Files.notExists(dataDir(4)));
 
@@ -142,7 +142,7 @@ class DiscoveryProcessTest {
             assertEquals(Set.of("pd1", "pd2", "pd3"), awaitCluster());
 
             NodeProcess stranger = start(4, flag);
-            assertEquals(1, stranger.await(30), stranger.output());
+            assertEquals(1, stranger.await(Await.SECONDS), stranger.output());
             assertTrue(
                     stranger.output().contains("cannot find local etcd member \"pd4\""),
                     stranger.output());
@@ -163,7 +163,7 @@ class DiscoveryProcessTest {
                         directory.resolve("log"));
         started.add(node);
         node.start();
-        assertEquals(2, node.await(30), node.output());
+        assertEquals(2, node.await(Await.SECONDS), node.output());
         assertTrue(
                 node.output()
                         .contains(

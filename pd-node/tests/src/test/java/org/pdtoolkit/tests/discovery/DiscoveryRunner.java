@@ -16,6 +16,7 @@ import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.member.start.InitialCluster;
 import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.server.start.discovery.Discovery;
+import org.pdtoolkit.tests.support.Await;
 
 /**
  * Runs cluster discovery in the test's JVM, in the same way as a node with an empty data directory.
@@ -24,8 +25,6 @@ import org.pdtoolkit.server.start.discovery.Discovery;
 final class DiscoveryRunner implements AutoCloseable {
     /** The peer port for tests with only one node. No process opens this port. */
     static final int PORT = 20_001;
-
-    private static final int PATIENCE_SECONDS = 60;
 
     private final Path directory;
     private final List<String> flags;
@@ -70,7 +69,7 @@ final class DiscoveryRunner implements AutoCloseable {
 
     /** Waits for a result, with a timeout. */
     static <T> T awaitResult(Future<T> answer) throws Exception {
-        return answer.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        return answer.get(Await.SECONDS, TimeUnit.SECONDS);
     }
 
     private Discovery discovery(String name, int peerPort, String... more) {

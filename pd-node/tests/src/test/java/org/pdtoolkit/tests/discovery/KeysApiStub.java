@@ -17,6 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.Ports;
 
 /**
@@ -84,7 +85,7 @@ final class KeysApiStub implements AutoCloseable {
 
     /** Waits until a request has hit the injected fault. */
     void awaitFaultHit() throws InterruptedException {
-        if (!troubled.await(30, TimeUnit.SECONDS)) {
+        if (!troubled.await(Await.SECONDS, TimeUnit.SECONDS)) {
             throw new IllegalStateException("no request hit the injected fault");
         }
     }

@@ -24,6 +24,7 @@ import org.pdtoolkit.net.support.Certificates;
 import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Elections;
 
 /** Three members that serve only etcd's API, and jetcd clients for them. */
 final class JetcdCluster implements AutoCloseable {
@@ -60,7 +61,7 @@ final class JetcdCluster implements AutoCloseable {
 
     private static LocalCluster processes(
             Optional<Certificates> certificates, Path directory, String... flags) throws Exception {
-        List<String> all = new ArrayList<>(List.of("--etcd-only"));
+        List<String> all = new ArrayList<>(Elections.slowWith("--etcd-only"));
         all.addAll(List.of(flags));
         if (certificates.isPresent()) {
             all.add("--client-cert-auth");
@@ -153,7 +154,7 @@ final class JetcdCluster implements AutoCloseable {
                 what,
                 () ->
                         call.get()
-                                .orTimeout(1, TimeUnit.SECONDS)
+                                .orTimeout(Elections.SLOW_SECONDS, TimeUnit.SECONDS)
                                 .handle((done, failure) -> failure == null)
                                 .join());
     }

@@ -21,6 +21,7 @@ import org.pdtoolkit.net.support.TransientErrors;
 import org.pdtoolkit.tests.golden.RecordingSet.Scenario;
 import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Elections;
 import org.pdtoolkit.tests.support.Ports;
 
 /** Replays one scenario on a new cluster by running the resource {@code play.py}. */
@@ -35,12 +36,10 @@ record Replay(Scenario scenario, Tools tools, Deviations deviations) {
     private static final List<String> ETCD_FLAGS = List.of("--etcd-only", "--bcrypt-cost=4");
 
     /**
-     * Node flags for the PD scenarios. They disable store config sync, which would connect to the
-     * status addresses of the recorded stores, and the JVM warm-up, which would cost more CPU than
-     * most scenarios.
+     * Node flags for the PD scenarios. They keep the leader in place, and disable store config
+     * sync, which would connect to the status addresses of the recorded stores.
      */
-    private static final List<String> PD_FLAGS =
-            List.of("--sync-store-config=false", "--warm-up=false");
+    private static final List<String> PD_FLAGS = Elections.slowWith("--sync-store-config=false");
 
     /**
      * The port ranges reserved by running scenarios, as a map from first port to end of range. The

@@ -28,7 +28,7 @@ class BackupAndRestoreTest {
     @Test
     void noIdOrTimestampRepeatsAndNoRangeIsMissing(@TempDir Path directory) throws IOException {
         try (GuideHost host = new GuideHost(directory)) {
-            host.startCluster("election-interval = \"3s\"", "lease = 20");
+            host.startCluster(GuideHost.TIMING);
             host.startStores("--stores=3", "--regions=8", "--write-mib=0");
             awaitRegions(host, 8);
             Guide guide = host.guide("backup-and-restore.md");
@@ -172,9 +172,8 @@ class BackupAndRestoreTest {
     }
 
     private static void awaitRegions(GuideHost host, int count) {
-        host.await(
-                "test $(pdctl region --jq '[.regions[] | select(.leader.id > 0)] | length') -ge "
-                        + count);
+        host.awaitTrue(
+                "region --jq '[.regions[] | select(.leader.id > 0)] | length >= " + count + "'");
     }
 
     private static Set<Long> regionAndPeerIds(GuideHost host) {

@@ -17,7 +17,7 @@ class DrainGuideTest {
     void drainsAStoreAndExplainsWhatIsStuck(@TempDir Path directory) {
         try (GuideHost started = new GuideHost(directory)) {
             host = started;
-            host.startCluster("election-interval = \"3s\"", "lease = 10", "warm-up = false");
+            host.startCluster(GuideHost.TIMING);
             host.startStores("--stores=4", "--zones=3", "--regions=4", "--write-mib=0");
             Guide guide = host.guide("drain-a-store.md");
 
@@ -46,12 +46,12 @@ class DrainGuideTest {
                 store delete 3
                 END
                 """);
-        awaitOutput("pdctl explain store 3", "isolation-level (zone)");
+        awaitOutput("explain store 3", "isolation-level (zone)");
         assertContains(
                 guide.run("If the drain is stuck"), "regions left", "halt-scheduling (true)");
         assertContains(top(), "scheduling is halted");
         host.run("pdctl config set halt-scheduling false");
-        awaitOutput("pdctl top", "the drain of store 3 is stuck");
+        awaitOutput("top", "the drain of store 3 is stuck");
         assertContains(timesOut("store 3 Tombstone"), "regions left", "stuck: ", "an unused zone");
         assertContains(timesOut("idle"), "store 3 is Offline", "pdctl store cancel-delete 3");
         guide.run("Keep the store after all");
@@ -75,10 +75,10 @@ class DrainGuideTest {
 
     private void lostRegionQuorum() {
         String lost = "no quorum: no heartbeat from stores 2, 3";
-        assertContains(awaitOutput("pdctl top", lost), "store 2: leaders evicted");
+        assertContains(awaitOutput("top", lost), "store 2: leaders evicted");
         String region =
                 awaitOutput(
-                        "pdctl explain region \"$(pdctl region --jq '.regions[0].id')\"",
+                        "explain region " + host.run("pdctl region --jq '.regions[0].id'").strip(),
                         "no heartbeat arrives from stores 2, 3");
         assertFalse(region.contains("satisfy"), region);
         assertContains(timesOut("idle"), lost, "pdctl recover");
@@ -86,7 +86,7 @@ class DrainGuideTest {
 
     private void lostMemberQuorum() {
         host.run("systemctl kill pd-node@pd2; systemctl kill pd-node@pd3");
-        String page = awaitOutput("pdctl top --timeout 1s", "PD HAS NO QUORUM: 1 of 3");
+        String page = awaitOutput("top", "PD HAS NO QUORUM: 1 of 3");
         assertContains(page, "pd2           NO REPLY", "pd3           NO REPLY");
         assertFalse(page.contains("healthy"), page);
         assertNotEquals(0, host.attempt("pdctl top --timeout 1s").exitCode());
@@ -96,11 +96,9 @@ class DrainGuideTest {
         return host.run("pdctl top");
     }
 
-    /** Repeats a command, whatever its exit code, until it prints the text. */
+    /** Repeats a pdctl command, whatever its exit code, until it prints the text. */
     private String awaitOutput(String command, String text) {
-        return host.await(
-                "page=$(%s 2>&1 || true); echo \"$page\"; [[ $page == *'%s'* ]]"
-                        .formatted(command, text));
+        return host.awaitPdctl(command, output -> output.contains(text));
     }
 
     private String timesOut(String condition) {

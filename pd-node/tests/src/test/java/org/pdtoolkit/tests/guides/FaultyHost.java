@@ -162,7 +162,7 @@ final class FaultyHost implements AutoCloseable {
 
     /** Returns the lines of TOML that all members share; NAME stands for the member's name. */
     String settings() {
-        String common = "election-interval = \"3s\"\nquota-backend-bytes = " + QUOTA_BYTES + "\n";
+        String common = GuideHost.TIMING + "quota-backend-bytes = " + QUOTA_BYTES + "\n";
         return !tls()
                 ? common
                 : common

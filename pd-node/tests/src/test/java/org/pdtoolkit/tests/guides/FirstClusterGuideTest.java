@@ -47,7 +47,7 @@ class FirstClusterGuideTest {
                 String stores = guide.run("Start TiKV");
                 assertEquals(
                         3, stores.lines().filter(line -> line.contains(" Up ")).count(), stores);
-                host.await("pdctl region --jq '.regions[].peers | length' | grep -x 3");
+                host.awaitTrue("region --jq '.regions[].peers | length == 3'");
             } finally {
                 stopStores(host);
             }

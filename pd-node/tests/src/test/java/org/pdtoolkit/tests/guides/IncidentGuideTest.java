@@ -14,14 +14,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Plays an incident on three members, and runs the guide to investigating it: a hot range moves, a
  * store dies, a limit is changed, the PD leader is killed, and all members restart.
  */
-@Timeout(900)
 class IncidentGuideTest {
     /**
      * Prints the row and the time of each cell of the heat map above 4 MB/s, which is half the rate
@@ -54,9 +52,7 @@ class IncidentGuideTest {
             // On a busy machine, a slow member must not look unreachable.
             host.run("PDCTL_TIMEOUT=30s");
             host.startCluster(
-                    "election-interval = \"3s\"",
-                    "lease = 10",
-                    "warm-up = false",
+                    GuideHost.TIMING,
                     "schedule.hot-regions-write-interval = \"1s\"",
                     "schedule.max-store-down-time = \"21s\"");
             start = Instant.now();

@@ -10,7 +10,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Replaces a failed member and then a healthy one, and tries the changes that PD must refuse. */
 class ReplaceAMemberTest {
     private static final String FAILED = "Replace a failed member";
-    private static final String TIMING = "election-interval = \"3s\"\nlease = 20\n";
     private static final String MOVE = "Move a healthy member to another host";
     private static final String VOTERS =
             "pdctl member list -o raw --jq 'map(select(.health and .is_learner == false)"
@@ -19,7 +18,7 @@ class ReplaceAMemberTest {
     @Test
     void aFailedAndAHealthyMemberAreReplaced(@TempDir Path directory) {
         try (GuideHost host = new GuideHost(directory)) {
-            host.startCluster(TIMING);
+            host.startCluster(GuideHost.TIMING);
             host.await("pdctl member leader transfer pd1");
             Guide guide = host.guide("replace-a-member.md");
             host.run("systemctl kill pd-node@pd3");
@@ -32,11 +31,12 @@ class ReplaceAMemberTest {
             String file = guide.blocks(FAILED, "toml").get(0);
             String join = host.local(file.substring(file.indexOf("join = ")));
             assertTrue(instructions.contains(join), instructions);
-            host.write("/etc/pd-node/pd3.toml", file + TIMING);
+            host.write("/etc/pd-node/pd3.toml", file + GuideHost.TIMING);
             guide.run(FAILED, 2);
             assertEquals("pd1 pd2 pd3\n", host.run(VOTERS));
 
-            host.write("/etc/pd-node/pd4.toml", guide.blocks(MOVE, "toml").get(0) + TIMING);
+            host.write(
+                    "/etc/pd-node/pd4.toml", guide.blocks(MOVE, "toml").get(0) + GuideHost.TIMING);
             guide.run(MOVE);
             assertEquals("pd2 pd3 pd4\n", host.run(VOTERS));
             guide.assertAllRan();

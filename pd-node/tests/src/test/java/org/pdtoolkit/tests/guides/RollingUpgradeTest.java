@@ -8,9 +8,11 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.check.TsoHistory;
@@ -18,6 +20,7 @@ import org.pdtoolkit.tests.process.KvWriter;
 import org.pdtoolkit.tests.process.PdEndpoints;
 import org.pdtoolkit.tests.process.TsoClient;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Elections;
 
 /**
  * Upgrades three members from an older release with {@code pd-rolling-restart}, under timestamp and
@@ -27,8 +30,8 @@ import org.pdtoolkit.tests.support.Await;
  * property {@code upgrade.from} names a built checkout to use instead.
  */
 class RollingUpgradeTest {
-    /** The commit of the previous release, 0.3.0. */
-    private static final String RELEASE = "f949d81";
+    /** The commit of the previous release, 0.4.0. */
+    private static final String RELEASE = "bcb7ae0";
 
     private static final String LEADER_CHANGES = "pdctl member history -o raw --jq '.[].cause'";
 
@@ -43,7 +46,18 @@ class RollingUpgradeTest {
     private Path release;
 
     @Test
-    void noResultIsWrongAndNoGapExceedsAPlannedTransfer() throws Exception {
+    void noResultIsWrongAndTheLeaderChangesOnce() throws Exception {
+        upgradeAndGoBack(false);
+    }
+
+    /** Compares times, so it needs an otherwise idle machine. */
+    @Test
+    @Tag("long")
+    void noGapExceedsAPlannedTransfer() throws Exception {
+        upgradeAndGoBack(true);
+    }
+
+    private void upgradeAndGoBack(boolean timed) throws Exception {
         release = release();
         String old =
                 "#!/usr/bin/env bash\nPD_NODE_JAVA_OPTS='-Xmx256m -XX:TieredStopAtLevel=1' exec '"
@@ -51,9 +65,11 @@ class RollingUpgradeTest {
                         + "' \"$@\"\n";
         try (GuideHost host = new GuideHost(directory);
                 PdEndpoints endpoints = new PdEndpoints(host.clientUrls())) {
+            endpoints.paced(timed ? Duration.ZERO : Duration.ofMillis(20));
             String current = Files.readString(directory.resolve("bin/pd-node"));
             host.install("pd-node", old);
-            host.startCluster("election-interval = \"5s\"", "lease = 20");
+            host.startCluster(
+                    "election-interval = \"" + Elections.SLOW_SECONDS + "s\"", "lease = 20");
             host.startStores("--stores=3", "--regions=8");
             host.run("pdctl config set leader-schedule-limit 7");
             TsoClient first = new TsoClient(endpoints, 1).eager();
@@ -67,35 +83,41 @@ class RollingUpgradeTest {
                 TsoClient.awaitMore(List.of(first.start(), second.start()), 100, Await.LIMIT);
                 host.run("pdctl member leader transfer pd1");
                 times[0] = System.nanoTime();
-                host.run(
-                        "for n in 2 3 1; do sleep 2; pdctl member leader transfer pd$n;"
-                                + " done; sleep 2");
+                if (timed) {
+                    host.run(
+                            "for n in 2 3 1; do sleep 2; pdctl member leader transfer pd$n;"
+                                    + " done; sleep 2");
+                }
                 times[1] = System.nanoTime();
                 restartAll(host, current, false);
                 times[2] = System.nanoTime();
                 restartAll(host, old, true);
                 TsoClient.awaitMore(List.of(first, second), 100, Await.LIMIT);
                 times[3] = System.nanoTime();
+                Await.until("writes", () -> writer.acknowledged() > 100);
             }
-            long planned = gapMillis(first, times[0], times[1]);
-            long upgrade = gapMillis(first, times[1], times[2]);
-            System.out.printf(
-                    Locale.ROOT,
-                    "%d timestamp responses, %d writes; longest gap: planned transfers"
-                            + " %d ms, upgrade %d ms, downgrade %d ms; load average %.1f%n",
-                    first.answered() + second.answered(),
-                    writer.acknowledged(),
-                    planned,
-                    upgrade,
-                    gapMillis(first, times[2], times[3]),
-                    ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
             assertEquals(
                     List.of(), TsoHistory.violations(List.of(first.history(), second.history())));
-            assertTrue(writer.acknowledged() > 100);
             assertEquals(List.of(), writer.lost());
-            assertTrue(
-                    upgrade <= planned + NOISE_MILLIS, upgrade + " ms against " + planned + " ms");
+            if (timed) {
+                assertNoLongerGap(first, times);
+            }
         }
+    }
+
+    /** Compares the gaps between timestamps. The times delimit transfers, upgrade and downgrade. */
+    private static void assertNoLongerGap(TsoClient client, long[] times) {
+        long planned = gapMillis(client, times[0], times[1]);
+        long upgrade = gapMillis(client, times[1], times[2]);
+        System.out.printf(
+                Locale.ROOT,
+                "longest gap: planned transfers %d ms, upgrade %d ms, downgrade %d ms;"
+                        + " load average %.1f%n",
+                planned,
+                upgrade,
+                gapMillis(client, times[2], times[3]),
+                ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
+        assertTrue(upgrade <= planned + NOISE_MILLIS, upgrade + " ms against " + planned + " ms");
     }
 
     /**
@@ -109,7 +131,7 @@ class RollingUpgradeTest {
         List<String> causes = host.run(LEADER_CHANGES).lines().toList();
         assertEquals(before + 1, causes.size(), causes::toString);
         assertTrue(causes.get(0).startsWith("handed over"), causes::toString);
-        // The old release reports no commit, so its processes are recognized by their class path.
+        // Both builds may have the same version number, so they are told apart by their class path.
         for (int member = 1; member <= 3; member++) {
             String pid = host.run("cat \"$GUIDE_HOST\"/run/pd-node@pd" + member + ".service.pid");
             String command = Files.readString(Path.of("/proc", pid, "cmdline"));
@@ -117,7 +139,7 @@ class RollingUpgradeTest {
         }
         assertEquals(
                 "7\n", host.run("pdctl config show --jq '.schedule[\"leader-schedule-limit\"]'"));
-        host.await("test $(pdctl region --jq .count) -ge 8");
+        host.awaitTrue("region --jq '.count >= 8'");
     }
 
     private static long gapMillis(TsoClient client, long from, long until) {
@@ -134,11 +156,32 @@ class RollingUpgradeTest {
                 succeeds("git", "cat-file", "-e", RELEASE),
                 "the git history lacks " + RELEASE + "; set -Dupgrade.from to a built checkout");
         if (!Files.exists(checkout)) {
-            assertTrue(succeeds("git", "clone", "-q", "--no-checkout", ".", checkout.toString()));
+            assertTrue(
+                    succeeds(
+                            "git",
+                            "clone",
+                            "-q",
+                            "--shared",
+                            "--no-checkout",
+                            ".",
+                            checkout.toString()));
         }
         assertTrue(succeeds("git", "-C", checkout.toString(), "checkout", "-q", RELEASE));
+        // Only the server, without the checks and the class-data archives that scripts/build would
+        // add.
         assertTrue(
-                succeeds(checkout.resolve("scripts/build").toString()), "cannot build " + checkout);
+                succeeds(
+                        "mvn",
+                        "--batch-mode",
+                        "--quiet",
+                        "--file=" + checkout.resolve("pom.xml"),
+                        "--projects=pd-node/server",
+                        "--also-make",
+                        "-Dmaven.test.skip=true",
+                        "-Danalysis.skip",
+                        "-Dstyle.skip",
+                        "package"),
+                "cannot build " + checkout);
         return checkout;
     }
 

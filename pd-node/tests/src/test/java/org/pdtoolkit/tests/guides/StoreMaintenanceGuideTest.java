@@ -12,7 +12,6 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.process.NodeProcess;
 
@@ -24,7 +23,6 @@ import org.pdtoolkit.tests.process.NodeProcess;
  * <p>The environment variable {@code PD_SERVER} is the path of pd-server. Without it, pdctl's code
  * for pd-server runs against pd-node with the newer routes hidden.
  */
-@Timeout(900)
 class StoreMaintenanceGuideTest {
     /** Restarts the store whose number ends the host name. */
     private static final String SSH =
@@ -90,7 +88,7 @@ class StoreMaintenanceGuideTest {
     @Test
     void restartsStoresOfPdNode() throws IOException {
         host.install("kill-member", "#!/usr/bin/env bash\nsystemctl kill \"pd-node@$1\"\n");
-        host.startCluster("election-interval = \"3s\"", "lease = 10", "warm-up = false", ZONES);
+        host.startCluster(GuideHost.TIMING, ZONES);
         startStores();
 
         try (RouteHidingProxy older =

@@ -66,8 +66,7 @@ class UpgradeTest {
                         + " pd2=10.0.1.12 --member pd3=10.0.1.13 --client admin");
         host.configure(
                 "https",
-                "election-interval = \"3s\"",
-                "lease = 20",
+                GuideHost.TIMING,
                 "[security]",
                 "cacert-path = \"/etc/pd-node/tls/ca.pem\"",
                 "cert-path = \"/etc/pd-node/tls/NAME.pem\"",

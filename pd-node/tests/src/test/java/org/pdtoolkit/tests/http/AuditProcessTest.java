@@ -19,17 +19,16 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.net.support.Certificates;
 import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Elections;
 import org.pdtoolkit.wire.JsonTree;
 
 /** Tests the audit log of real members, and checks their responses against the API description. */
-@Timeout(240)
 class AuditProcessTest {
 
     /**
@@ -96,7 +95,7 @@ class AuditProcessTest {
 
     private void recordChangesAndLoseTheLeader(Path run) {
         try (LocalCluster cluster =
-                        new LocalCluster(List.of("file", "h2", "file"), run, List.of());
+                        new LocalCluster(List.of("file", "h2", "file"), run, Elections.SLOW);
                 NodeProcess stores =
                         new NodeProcess(
                                 "stores",
@@ -161,7 +160,7 @@ class AuditProcessTest {
             await("v1/leader", "client_urls");
 
             send("DELETE v1/members/name/" + leader);
-            assertEquals(11, cluster.node(leader.toString()).await(60));
+            assertEquals(11, cluster.node(leader.toString()).await(Await.SECONDS));
 
             await("v1/audit", "members/name/" + leader);
             assertEquals("night shift", newest().get("certificate"));

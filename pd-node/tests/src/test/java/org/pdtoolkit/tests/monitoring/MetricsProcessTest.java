@@ -13,6 +13,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -267,13 +268,16 @@ class MetricsProcessTest {
                 selector ->
                         selector.startsWith("up{")
                                 || ABSENT.contains(selector.substring(0, selector.indexOf('{'))));
-        long end = System.nanoTime() + Await.LIMIT.toNanos();
-        while (!unmatched.isEmpty() && System.nanoTime() - end < 0) {
-            Set<String> series = MetricText.read(scrape(0)).keySet();
-            unmatched.removeIf(selector -> series.stream().anyMatch(one -> matches(selector, one)));
-            Thread.sleep(200);
-        }
-        assertEquals(Set.of(), unmatched, "selectors without a series");
+        Await.value(
+                "a series for each selector",
+                Duration.ofMillis(200),
+                () -> {
+                    Set<String> series = MetricText.read(scrape(0)).keySet();
+                    unmatched.removeIf(
+                            selector -> series.stream().anyMatch(one -> matches(selector, one)));
+                    return unmatched;
+                },
+                Set::isEmpty);
         String scrape = scrape(0);
         assertEquals(
                 List.of(),

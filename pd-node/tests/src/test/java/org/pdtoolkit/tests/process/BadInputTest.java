@@ -52,7 +52,7 @@ class BadInputTest {
     @Test
     void aFlagTypoGetsASuggestion() {
         NodeProcess node = run("typo", List.of("--data-dirr=" + directory.resolve("x")));
-        assertEquals(2, node.await(30));
+        assertEquals(2, node.await(Await.SECONDS));
         refusedCleanly(node, "--data-dir");
         assertFalse(Files.exists(directory.resolve("x")));
     }
@@ -65,7 +65,7 @@ class BadInputTest {
             holder.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), url.getPort()));
             cluster.start();
             NodeProcess node = cluster.nodes().get(0);
-            assertEquals(1, node.await(30));
+            assertEquals(1, node.await(Await.SECONDS));
             refusedCleanly(node, "127.0.0.1:" + url.getPort());
             assertFalse(Files.exists(directory.resolve("pd1").resolve("data")));
         } finally {
@@ -79,7 +79,7 @@ class BadInputTest {
         Files.createFile(Files.createDirectories(data.resolve("member/snap")).resolve("db"));
         try (LocalCluster cluster = new LocalCluster(List.of("file"), directory, List.of())) {
             cluster.start();
-            assertEquals(1, cluster.nodes().get(0).await(30));
+            assertEquals(1, cluster.nodes().get(0).await(Await.SECONDS));
             refusedCleanly(cluster.nodes().get(0), "data directory of pd-server or etcd");
         }
         assertEquals(List.of("member"), List.of(data.toFile().list()));
@@ -98,7 +98,7 @@ class BadInputTest {
                                 "--data-dir=" + shared.resolve("pd1").resolve("data"),
                                 "--client-urls=http://127.0.0.1:" + port,
                                 "--peer-urls=http://127.0.0.1:" + (port + 1)));
-        assertEquals(1, second.await(30));
+        assertEquals(1, second.await(Await.SECONDS));
         refusedCleanly(second, shared.resolve("pd1").resolve("data").toString());
         assertTrue(lone.leader().isPresent(), "the first node must be unaffected");
     }

@@ -33,7 +33,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.net.support.Certificates;
@@ -54,7 +53,6 @@ import org.pdtoolkit.wire.pdpb.StoreGlobalConfigRequest;
  * <p>In the templates, {@code <name>} is a secret and {@code <raw:name>} a region key; see {@link
  * #fill}.
  */
-@Timeout(900)
 class DebugBundleProcessTest {
     private static final Pattern PLACEHOLDER = Pattern.compile("<(?:(\\w+):)?([\\w-]+)>");
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Elections;
 
 /**
  * Runs each command with {@code --dry-run} and then for real. The dry run must change nothing, show
@@ -43,11 +44,7 @@ class DryRunProcessTest {
     @BeforeEach
     void start() {
         Pdctl.assumePackaged();
-        cluster =
-                new LocalCluster(
-                        List.of("file"),
-                        directory,
-                        List.of("--election-interval=5s", "--lease=15"));
+        cluster = new LocalCluster(List.of("file"), directory, Elections.SLOW);
         cluster.start();
         cluster.awaitLeader(Await.LIMIT);
         List<String> arguments =

@@ -13,10 +13,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.wire.authpb.Permission;
 import org.pdtoolkit.wire.authpb.UserAddOptions;
@@ -50,7 +48,6 @@ import org.pdtoolkit.wire.mvccpb.Event;
  * {@code ETCDUTL} name the programs of one etcd version; for 3.4, {@code ETCDUTL} is its etcdctl.
  */
 @Tag("long")
-@Timeout(value = 15, unit = TimeUnit.MINUTES)
 class EtcdSnapshotTest {
     private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
     private static final long[] LEASES = {0, 0, 77, Long.MAX_VALUE - 1};

@@ -9,7 +9,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,12 +25,12 @@ import org.pdtoolkit.storage.Capability;
 import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageOption;
 import org.pdtoolkit.storage.StorageProvider;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.Ports;
 
 /** Tests the exit code of a failed start, and that systemd receives no READY before it. */
 @Tag("slow")
 class FailedStartTest {
-    private static final int END_SECONDS = 120;
 
     @TempDir Path directory;
 
@@ -112,7 +111,7 @@ class FailedStartTest {
         try (NodeProcess node =
                 process(words, provider == null ? BrokenProvider.class.getName() : provider)) {
             node.start();
-            assertEquals(1, node.await(END_SECONDS), node.output());
+            assertEquals(1, node.await(Await.SECONDS), node.output());
             List<String> lines = node.output().lines().toList();
             assertTrue(lines.get(lines.size() - 1).contains(cause), node.output());
         }
@@ -123,7 +122,7 @@ class FailedStartTest {
         try (NotifyListener systemd = new NotifyListener(directory + "/notify");
                 NodeProcess node = process("NODE --data-dir=DIR/d", "x.Missing")) {
             node.with(Map.of("NOTIFY_SOCKET", systemd.address())).start();
-            systemd.await("READY=1", Duration.ofSeconds(END_SECONDS));
+            systemd.await("READY=1");
             assertEquals(0, node.stop());
         }
     }
@@ -151,7 +150,7 @@ class FailedStartTest {
                 NodeProcess node = process("NODE " + flags, "")) {
             assertTrue(other.isBound());
             node.with(Map.of("NOTIFY_SOCKET", systemd.address())).start();
-            assertEquals(code, node.await(END_SECONDS), node.output());
+            assertEquals(code, node.await(Await.SECONDS), node.output());
             assertTrue(node.output().contains(cause), node.output());
             assertFalse(systemd.received().contains("READY=1"), node.output());
         }
@@ -163,7 +162,7 @@ class FailedStartTest {
         try (NotifyListener systemd = new NotifyListener(directory + "/notify");
                 NodeProcess node = process("NODE --data-dir=DIR/d REGISTRY", "")) {
             node.with(Map.of("NOTIFY_SOCKET", systemd.address())).start();
-            systemd.await("READY=1", Duration.ofSeconds(END_SECONDS));
+            systemd.await("READY=1");
             try (Stream<Path> files = Files.list(data)) {
                 assertEquals(List.of(), files.toList());
             }

@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,7 +25,6 @@ import org.pdtoolkit.wire.etcdserverpb.MemberRemoveRequest;
 
 /** Tests each case of PD's {@code --join} with real processes. */
 class JoinTest {
-    private static final int END_SECONDS = 60;
     private static final int REMOVED = 11;
 
     @TempDir Path directory;
@@ -108,7 +106,7 @@ class JoinTest {
     }
 
     private static void refused(NodeProcess node, String because) {
-        assertEquals(1, node.await(END_SECONDS), node.output());
+        assertEquals(1, node.await(Await.SECONDS), node.output());
         assertTrue(node.output().contains(because), node.output());
     }
 
@@ -194,15 +192,16 @@ class JoinTest {
      * the quorum, so the cluster would stay unavailable.
      */
     @Test
-    void aMemberThatCrashedAfterBeingAddedResumesAndWaitsForTheCluster()
-            throws IOException, InterruptedException {
+    void aMemberThatCrashedAfterBeingAddedResumesAndWaitsForTheCluster() throws IOException {
         int port = Ports.free(2);
         writeJoinFile(added(port));
         cluster.node("pd1").pause();
         NodeProcess node = member("pd2", port, clientUrl);
         node.start();
-        Await.until("pd2's start", () -> node.output().contains(" starts: "));
-        TimeUnit.SECONDS.sleep(5);
+        Await.value(
+                "a failed attempt to join",
+                node::output,
+                log -> log.contains("cannot add this member yet, retrying"));
         cluster.node("pd1").resume();
         awaitVoter(node);
         assertEquals(2, list().size());
@@ -248,10 +247,10 @@ class JoinTest {
 
     private void aRemovedMemberRejoinsOnlyAsANewMember(NodeProcess node) throws IOException {
         remove("pd2");
-        assertEquals(REMOVED, node.await(END_SECONDS), node.output());
+        assertEquals(REMOVED, node.await(Await.SECONDS), node.output());
         assertTrue(node.output().contains("was removed from the cluster"), node.output());
         node.start();
-        assertEquals(REMOVED, node.await(END_SECONDS), node.output());
+        assertEquals(REMOVED, node.await(Await.SECONDS), node.output());
 
         wipe("pd2");
         node.start();

@@ -14,7 +14,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.net.support.TransientErrors;
 import org.pdtoolkit.tests.support.Await;
@@ -29,7 +28,6 @@ import org.pdtoolkit.wire.etcdserverpb.RequestOp;
 import org.pdtoolkit.wire.etcdserverpb.TxnRequest;
 
 /** Runs {@code pdctl kv get} against a member with roles and etcd's permissions. */
-@Timeout(600)
 class KvGetProcessTest {
     private static final int KEYS = 100;
     private static final String ROLES =

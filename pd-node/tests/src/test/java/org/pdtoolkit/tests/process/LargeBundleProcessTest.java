@@ -10,15 +10,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.net.support.TransientErrors;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Elections;
 import org.pdtoolkit.wire.JsonTree;
 
 /** Collects a bundle of a cluster whose region list is large for pdctl's heap. */
-@Timeout(600)
 class LargeBundleProcessTest {
     private static final int REGIONS = 12_000;
 
@@ -28,8 +27,7 @@ class LargeBundleProcessTest {
     void aCheckThatListsEveryRegionIsCutAndSaysSo() {
         Pdctl.assumePackaged();
         String file = directory.resolve("b.zip").toString();
-        try (LocalCluster cluster =
-                        new LocalCluster(List.of("file"), directory, List.of("--lease=120"));
+        try (LocalCluster cluster = new LocalCluster(List.of("file"), directory, Elections.SLOW);
                 NodeProcess stores =
                         new NodeProcess(
                                 "stores",

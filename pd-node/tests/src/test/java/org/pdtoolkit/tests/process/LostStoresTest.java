@@ -11,11 +11,11 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -170,12 +170,11 @@ class LostStoresTest {
      * failed stores still count as connected.
      */
     private void awaitDisconnected(int count) {
-        Await.until(
+        Await.value(
                 count + " disconnected stores",
-                () -> {
-                    LockSupport.parkNanos(PAUSE_NANOS);
-                    return stores().split("\"Disconnected\"", -1).length == 1 + count;
-                });
+                Duration.ofNanos(PAUSE_NANOS),
+                this::stores,
+                stores -> stores.split("\"Disconnected\"", -1).length == 1 + count);
     }
 
     private String stores() {

@@ -41,7 +41,6 @@ import org.pdtoolkit.wire.etcdserverpb.MemberPromoteRequest;
 class MembershipProcessTest {
     private static final Duration STEADY = Duration.ofSeconds(4);
     private static final int CALL_SECONDS = 5;
-    private static final int END_SECONDS = 30;
     private static final int FOUNDERS = 3;
     private static final int REMOVED = 11;
     private static final int CLIENTS = 3;
@@ -80,7 +79,7 @@ class MembershipProcessTest {
         awaitSteadyLinks();
         String leader = leader().orElseThrow();
         remove(leader);
-        assertEquals(REMOVED, nodes.get(leader).await(END_SECONDS), nodes.get(leader).output());
+        assertEquals(REMOVED, nodes.get(leader).await(Await.SECONDS), nodes.get(leader).output());
         Await.until(
                 "another leader", () -> leader().filter(name -> !name.equals(leader)).isPresent());
         awaitLoad("a new leader");
@@ -91,7 +90,8 @@ class MembershipProcessTest {
                         .findFirst()
                         .orElseThrow();
         remove(follower);
-        assertEquals(REMOVED, nodes.get(follower).await(END_SECONDS), nodes.get(follower).output());
+        assertEquals(
+                REMOVED, nodes.get(follower).await(Await.SECONDS), nodes.get(follower).output());
         awaitLoad("three members");
         assertEquals(3, list().size());
 
@@ -184,7 +184,7 @@ class MembershipProcessTest {
         lost.kill();
         wipe(name);
         start(lost);
-        assertEquals(1, lost.await(END_SECONDS), lost.output());
+        assertEquals(1, lost.await(Await.SECONDS), lost.output());
         assertTrue(lost.output().contains("has already been bootstrapped"), lost.output());
         String lastWords = lost.output().substring(lost.output().lastIndexOf(" starts: "));
         assertTrue(lastWords.contains("pd-node:") && !lastWords.contains("\tat "), lastWords);

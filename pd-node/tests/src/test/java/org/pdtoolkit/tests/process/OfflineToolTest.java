@@ -27,7 +27,6 @@ import org.pdtoolkit.tools.storage.StorageCommand;
 
 /** Runs {@code pd-node storage} as a process on the data directories of real nodes. */
 class OfflineToolTest {
-    private static final int TOOL_SECONDS = 60;
     private static final int IN_USE = 4;
 
     /** The data directory of a stopped node. Tests only read it. */
@@ -62,7 +61,7 @@ class OfflineToolTest {
     private String run(int code, Object... words) {
         try (NodeProcess tool = tool(words)) {
             tool.start();
-            assertEquals(code, tool.await(TOOL_SECONDS), tool.output());
+            assertEquals(code, tool.await(Await.SECONDS), tool.output());
             return tool.output();
         }
     }

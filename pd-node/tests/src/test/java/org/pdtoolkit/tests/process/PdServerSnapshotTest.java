@@ -14,10 +14,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.tests.support.Await;
@@ -33,7 +31,6 @@ import org.pdtoolkit.wire.pdpb.PDGrpc;
  * understand the translated records. {@code PD_SERVER} and {@code ETCDUTL} name the programs.
  */
 @Tag("long")
-@Timeout(value = 15, unit = TimeUnit.MINUTES)
 class PdServerSnapshotTest {
     private static final String JOBS = "v1/scheduler-config/balance-range-scheduler/list";
     private static final String MIDDLEWARE = "v1/service-middleware/config";

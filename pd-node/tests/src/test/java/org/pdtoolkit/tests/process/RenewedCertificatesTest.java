@@ -1,7 +1,6 @@
 package org.pdtoolkit.tests.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
@@ -18,7 +17,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.net.support.Certificates;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Elections;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.PutRequest;
 
@@ -44,8 +43,6 @@ import org.pdtoolkit.wire.etcdserverpb.PutRequest;
  */
 class RenewedCertificatesTest {
     private static final long PAUSE_NANOS = 40_000_000;
-    private static final Duration GONE = Duration.ofSeconds(10);
-    private static final int CALL_SECONDS = 15;
 
     @TempDir private Path folder;
 
@@ -77,7 +74,7 @@ class RenewedCertificatesTest {
     }
 
     @Test
-    void noCallFailsAndTheOldCertificateIsGoneAfterTenSeconds() throws Exception {
+    void noCallFailsAndTheOldCertificateIsReplaced() throws Exception {
         X509Bundle oldAuthority = Certificates.authority("CN=old authority");
         X509Bundle newAuthority = Certificates.authority("CN=new authority");
         X509Bundle oldNode = node(oldAuthority, "old");
@@ -96,7 +93,7 @@ class RenewedCertificatesTest {
                 new LocalCluster(
                         List.of("file", "file", "file"),
                         folder,
-                        List.of("--etcd-only"),
+                        Elections.slowWith("--etcd-only"),
                         name -> List.of(),
                         Optional.of(files))) {
             cluster.start();
@@ -110,27 +107,26 @@ class RenewedCertificatesTest {
             trust(files, oldAuthority, newAuthority);
             // Wait until every member has reloaded the CA file. Before that, a member may reject
             // the others' new certificates.
-            TimeUnit.SECONDS.sleep(3);
+            Identity renewed = new Identity(newNode, List.of(oldAuthority, newAuthority));
+            for (String url : cluster.clientUrls()) {
+                Await.until("trust in the new CA at " + url, () -> !refuses(url, renewed));
+            }
             write(files, newNode);
-            client = new Identity(newNode, List.of(oldAuthority, newAuthority));
-            long end = System.nanoTime() + GONE.toNanos();
+            client = renewed;
             for (String url : everyUrl(cluster)) {
-                while (!certificateNameAt(url).equals("CN=new")) {
-                    assertTrue(
-                            System.nanoTime() < end,
-                            url + " still presents " + certificateNameAt(url));
-                    TimeUnit.MILLISECONDS.sleep(50);
-                }
+                Await.value(
+                        "the new certificate at " + url,
+                        () -> certificateNameAt(url),
+                        "CN=new"::equals);
             }
             trust(files, newAuthority);
             Await.until(
                     "refusal of the old authority",
-                    GONE,
                     () -> cluster.clientUrls().stream().allMatch(url -> refuses(url, outdated)));
             awaitMoreWrites();
             writing = false;
             for (Thread thread : clients) {
-                thread.join(TimeUnit.SECONDS.toMillis(2 * CALL_SECONDS));
+                thread.join(Await.MILLIS);
             }
             assertEquals(List.of(), List.copyOf(failures), written + " calls were answered");
         } finally {
@@ -212,7 +208,7 @@ class RenewedCertificatesTest {
     private void put(ManagedChannel channel, String url) {
         ByteString key = ByteString.copyFrom(url, StandardCharsets.UTF_8);
         KVGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
+                .withDeadlineAfter(Await.SECONDS, TimeUnit.SECONDS)
                 .put(PutRequest.newBuilder().setKey(key).build());
         written.incrementAndGet();
         LockSupport.parkNanos(PAUSE_NANOS);

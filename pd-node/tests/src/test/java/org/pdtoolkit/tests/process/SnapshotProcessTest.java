@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Elections;
 import org.pdtoolkit.wire.authpb.Permission;
 import org.pdtoolkit.wire.etcdserverpb.AuthEnableRequest;
 import org.pdtoolkit.wire.etcdserverpb.AuthRoleAddRequest;
@@ -45,7 +46,6 @@ import org.pdtoolkit.wire.mvccpb.KeyValue;
 
 /** Runs {@code pd-node snapshot} as a process, to save and restore clusters of real processes. */
 class SnapshotProcessTest {
-    private static final int TOOL_SECONDS = 60;
     private static final int WRITES = 300;
     private static final long LEASE = 77;
     private static final long BUMP = 1_000_000;
@@ -105,7 +105,9 @@ class SnapshotProcessTest {
 
     private LocalCluster cluster(String name, List<String> storages) {
         return new LocalCluster(
-                storages, directory.resolve(name), List.of("--etcd-only", "--bcrypt-cost=4"));
+                storages,
+                directory.resolve(name),
+                Elections.slowWith("--etcd-only", "--bcrypt-cost=4"));
     }
 
     private static void start(LocalCluster cluster) {
@@ -346,7 +348,7 @@ class SnapshotProcessTest {
         Path log = directory.resolve("tool" + commands++ + ".log");
         try (NodeProcess tool = new NodeProcess("snapshot", words, log)) {
             tool.start();
-            assertEquals(code, tool.await(TOOL_SECONDS), tool.output());
+            assertEquals(code, tool.await(Await.SECONDS), tool.output());
             return tool.output();
         }
     }

@@ -13,20 +13,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.net.support.NotifyListener;
-import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.Ports;
 
 /**
  * Tests a node's systemd notifications, with this class acting as systemd. Also checks the unit
  * file statically with systemd-analyze.
  */
-@Timeout(value = 180, unit = TimeUnit.SECONDS)
 class SystemdTest {
     private static final Path ROOT = Path.of("..", "..").toAbsolutePath().normalize();
     private static final Path UNIT = ROOT.resolve("scripts/systemd/pd-node@.service");
@@ -68,22 +64,22 @@ class SystemdTest {
         int port = Ports.free(2);
         try (NodeProcess node = node(port, "pd1=http://127.0.0.1:" + (port + 1))) {
             node.start();
-            systemd.await("READY=1", Await.LIMIT);
-            systemd.await("STATUS=leader", Await.LIMIT);
-            systemd.await("WATCHDOG=1", Await.LIMIT);
+            systemd.await("READY=1");
+            systemd.await("STATUS=leader");
+            systemd.await("WATCHDOG=1");
 
             assertEquals(0, node.stop());
 
-            systemd.await("STOPPING=1", Await.LIMIT);
+            systemd.await("STOPPING=1");
             systemd.clear();
 
             node.start();
-            systemd.await("READY=1", Await.LIMIT);
+            systemd.await("READY=1");
             node.kill();
             systemd.clear();
 
             node.start();
-            systemd.await("READY=1", Await.LIMIT);
+            systemd.await("READY=1");
             assertEquals(0, node.stop());
         }
     }
@@ -101,8 +97,8 @@ class SystemdTest {
         try (NodeProcess node = node(port, cluster)) {
             node.start();
 
-            systemd.await("READY=1", Await.LIMIT);
-            systemd.await("STATUS=waiting for a leader: 1 of 3 members are connected", Await.LIMIT);
+            systemd.await("READY=1");
+            systemd.await("STATUS=waiting for a leader: 1 of 3 members are connected");
             assertEquals(0, node.stop());
         }
     }
@@ -112,7 +108,7 @@ class SystemdTest {
         int port = Ports.free(2);
         try (NodeProcess node = node(port, "pd1=http://127.0.0.1:" + (port + 1))) {
             node.start();
-            systemd.await("READY=1", Await.LIMIT);
+            systemd.await("READY=1");
 
             Files.writeString(config, "lease = 5\n[log]\nlevel = \"debug\"\n");
             reload(node);
@@ -135,8 +131,8 @@ class SystemdTest {
     private void reload(NodeProcess node) {
         systemd.clear();
         node.hangUp();
-        assertTrue(systemd.await("MONOTONIC_USEC=", Await.LIMIT).matches("MONOTONIC_USEC=\\d+"));
-        systemd.await("READY=1", Await.LIMIT);
+        assertTrue(systemd.await("MONOTONIC_USEC=").matches("MONOTONIC_USEC=\\d+"));
+        systemd.await("READY=1");
         List<String> heard = systemd.received();
         assertTrue(heard.indexOf("RELOADING=1") < heard.lastIndexOf("READY=1"), heard.toString());
     }

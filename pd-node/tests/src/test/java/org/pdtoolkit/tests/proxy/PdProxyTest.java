@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.process.EtcdSession;
 import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Elections;
 import org.pdtoolkit.wire.pdpb.AllocIDRequest;
 import org.pdtoolkit.wire.pdpb.GetMembersRequest;
 import org.pdtoolkit.wire.pdpb.GetMembersResponse;
@@ -38,7 +39,6 @@ import org.pdtoolkit.wire.pdpb.TsoResponse;
  * leader. It forwards gRPC calls only if the client names the leader, as PD's clients do.
  */
 class PdProxyTest {
-    private static final int CALL_SECONDS = 20;
     private static final Metadata.Key<String> FORWARDED_HOST =
             Metadata.Key.of("pd-forwarded-host", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -50,7 +50,7 @@ class PdProxyTest {
 
     @BeforeAll
     static void start() {
-        cluster = new LocalCluster(List.of("file", "file", "file"), directory, List.of());
+        cluster = new LocalCluster(List.of("file", "file", "file"), directory, Elections.SLOW);
         cluster.start();
         String endpoints = "--endpoints=" + String.join(",", cluster.clientUrls());
         proxy = ProxyProcess.plain("proxy", directory, "--proxy=on", endpoints).start();
@@ -106,7 +106,7 @@ class PdProxyTest {
                     PDGrpc.newStub(toLeader(through)).tso(into(answers));
             for (int i = 0; i < 3; i++) {
                 stream.onNext(TsoRequest.newBuilder().setHeader(header()).setCount(10).build());
-                TsoResponse answer = answers.poll(CALL_SECONDS, TimeUnit.SECONDS);
+                TsoResponse answer = answers.poll(Await.SECONDS, TimeUnit.SECONDS);
                 long next =
                         (answer.getTimestamp().getPhysical() << 18)
                                 + answer.getTimestamp().getLogical();

@@ -140,10 +140,7 @@ class SecureProxyTest {
                 client.getWatchClient()
                         .watch(key, answer -> seen.complete(answer.getHeader().getRevision()));
         try (watcher) {
-            while (!seen.isDone()) {
-                get(kv.put(key, key));
-                TimeUnit.MILLISECONDS.sleep(20);
-            }
+            Await.until("an event", () -> get(kv.put(key, key)) != null && seen.isDone());
         }
         assertTrue(get(seen) > revision);
     }

@@ -21,6 +21,7 @@ import org.pdtoolkit.net.support.RawHttp;
 import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Elections;
 import org.pdtoolkit.wire.metapb.Peer;
 import org.pdtoolkit.wire.metapb.Region;
 import org.pdtoolkit.wire.metapb.RegionEpoch;
@@ -53,7 +54,7 @@ final class SmallCluster implements AutoCloseable {
             Pattern.compile("(?m)^(?!\tat |\t?Caused by).*(\n\tat .*){1,10}");
 
     /** Prevents an election when a busy machine pauses a member for a few seconds. */
-    static final String[] SLOW_ELECTIONS = {"--election-interval=5s", "--lease=15"};
+    static final String[] SLOW_ELECTIONS = Elections.SLOW.toArray(String[]::new);
 
     private final LocalCluster members;
     private final RequestHeader header;

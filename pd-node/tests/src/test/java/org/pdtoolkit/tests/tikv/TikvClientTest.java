@@ -154,7 +154,7 @@ class TikvClientTest {
         Set<Long> all = new HashSet<>();
         for (Future<List<Long>> one : asked) {
             long last = 0;
-            for (long timestamp : one.get(60, TimeUnit.SECONDS)) {
+            for (long timestamp : one.get(Await.SECONDS, TimeUnit.SECONDS)) {
                 assertTrue(timestamp > last, timestamp + " after " + last);
                 assertTrue(all.add(timestamp), timestamp + " twice");
                 last = timestamp;

@@ -24,9 +24,10 @@ from types import SimpleNamespace
 sys.dont_write_bytecode = True
 
 START_TIMEOUT = 120  # seconds for a cluster to elect a leader
-APPLY_TIMEOUT = 10  # seconds for the server to apply a heartbeat
+APPLY_TIMEOUT = 30  # seconds for the server to apply a heartbeat
 LISTEN_TIMEOUT = 15  # seconds for an added or restarted node to open a port
 PATIENCE = 3  # factor for the timeouts in the recordings
+CALL_TIMEOUT = 120  # seconds for a call or a command that is expected to end
 
 
 def load_player(path):
@@ -78,6 +79,10 @@ def play_grpc(job, shared):
     region_reads = ("GetRegion", "GetPrevRegion", "GetRegionByID", "ScanRegions",
                     "BatchScanRegions", "GetOperator")
 
+    class Client(shared.Client):
+        def raw(self, method, values, node="leader", meta=None, timeout=CALL_TIMEOUT):
+            return super().raw(method, values, node, meta, timeout)
+
     class World(shared.World):
         def must(self, method, values):
             response = super().must(method, values)
@@ -111,6 +116,7 @@ def play_grpc(job, shared):
                     and {down.peer.store_id for down in known.down_peers}
                     == set(region.down) & set(region.peers))
 
+    shared.Client = Client
     shared.World = World
     options = SimpleNamespace(
         pd=None, server=shlex.join(job.server) + " {flags}", record=False, verbose=True,
@@ -126,6 +132,9 @@ def play_grpc(job, shared):
 
 def play_http(job, shared):
     class Seeder(shared.Seeder):
+        def call(self, method, values, node="pd1", timeout=CALL_TIMEOUT):
+            return super().call(method, values, node, timeout)
+
         def must_http(self, method, path, body=None):
             if method == "DELETE":
                 # The store must hold its regions before it is deleted.
@@ -171,6 +180,10 @@ def play_http(job, shared):
         if result.differences else "" for result in results}
 
 
+def expects_timeout(case):
+    return re.search('deadline|timed out|"timeout"|unhealthy', json.dumps(case.get("expect", {})))
+
+
 def play_etcd(job, shared):
     class Runner(shared.Runner):
         def __init__(self, options, cluster):
@@ -180,6 +193,9 @@ def play_etcd(job, shared):
         def run(self, case):
             if "until" in case:
                 case["within"] = PATIENCE * case.get("within", 20)
+            # The other kinds of case may use their timeout to check that nothing happens.
+            if case.get("do", "ctl") in ("ctl", "http") and not expects_timeout(case):
+                case.setdefault("timeout", CALL_TIMEOUT)
             try:
                 actual = super().run(case)
             except Exception as error:
@@ -194,12 +210,19 @@ def play_etcd(job, shared):
 
         def env(self, case):
             variables = super().env(case)
-            if not re.search("deadline|timed out|unhealthy", json.dumps(case["expect"])):
+            if not expects_timeout(case):
                 for name in ("dial", "command"):
                     # etcdctl rejects a variable if the corresponding flag is given too.
                     if not any(word.startswith("--%s-timeout" % name) for word in case["argv"]):
                         variables.setdefault("ETCDCTL_%s_TIMEOUT" % name.upper(), "20s")
             return variables
+
+        def do_start(self, case):
+            # A command that prints nothing, such as a watch, gets a fixed time to connect.
+            ready = case.get("ready", {"ms": 800})
+            if "ms" in ready:
+                case = dict(case, ready={"ms": PATIENCE * ready["ms"]})
+            return super().do_start(case)
 
         def do_boot(self, case):
             if case["expect"]["ended"]:

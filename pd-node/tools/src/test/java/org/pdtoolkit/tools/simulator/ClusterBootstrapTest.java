@@ -15,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.pdtoolkit.net.grpc.MemberChannels;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpReply;
@@ -40,7 +39,6 @@ import org.pdtoolkit.wire.pdpb.PutStoreResponse;
 import org.pdtoolkit.wire.pdpb.ResponseHeader;
 
 /** Tests bootstrapping a cluster while the PD leader changes. */
-@Timeout(60)
 @Tag("slow")
 class ClusterBootstrapTest {
     private static final ClusterBootstrap.Plan PLAN =

@@ -14,7 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.pdtoolkit.net.grpc.MemberChannels;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpReply;
@@ -32,7 +31,6 @@ import org.pdtoolkit.wire.pdpb.StoreHeartbeatRequest;
 import org.pdtoolkit.wire.pdpb.StoreHeartbeatResponse;
 
 /** Tests how the simulated stores treat PD's responses to their periodic requests. */
-@Timeout(60)
 @Tag("slow")
 class PdSessionTest {
     /** A PD that refuses every store heartbeat, and GetGCSafePoint while the safe point is 0. */

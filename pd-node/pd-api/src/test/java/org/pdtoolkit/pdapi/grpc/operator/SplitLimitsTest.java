@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.cluster.operator.CommandMessages;
@@ -92,7 +91,6 @@ class SplitLimitsTest {
     }
 
     @Test
-    @Timeout(60)
     void longRequestsAreBoundedInSizeAndTime() {
         MultiStepRunner requests = new MultiStepRunner(cluster, timer);
         CompletableFuture<String> endless =

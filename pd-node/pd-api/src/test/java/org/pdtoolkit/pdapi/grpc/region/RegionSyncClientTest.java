@@ -9,7 +9,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.pdtoolkit.cluster.region.RegionHistory;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.kv.group.Member;
@@ -24,7 +23,6 @@ import org.pdtoolkit.wire.pdpb.SyncRegionRequest;
 import org.pdtoolkit.wire.pdpb.SyncRegionResponse;
 
 /** Tests when a follower asks a leader again that has refused the region sync. */
-@Timeout(60)
 class RegionSyncClientTest {
     private final AtomicInteger streams = new AtomicInteger();
     private final ScriptedPlacement placement = new ScriptedPlacement();

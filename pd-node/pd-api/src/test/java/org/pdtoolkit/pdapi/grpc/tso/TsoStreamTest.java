@@ -35,6 +35,7 @@ import org.pdtoolkit.net.support.ClientPorts;
 import org.pdtoolkit.pdapi.grpc.PdCallsOf;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
 import org.pdtoolkit.wire.pdpb.TsoRequest;
@@ -88,13 +89,13 @@ class TsoStreamTest {
         }
 
         TsoResponse next() throws InterruptedException {
-            TsoResponse answer = answers.poll(10, TimeUnit.SECONDS);
+            TsoResponse answer = answers.poll(Await.SECONDS, TimeUnit.SECONDS);
             assertNotNull(answer, "no answer");
             return answer;
         }
 
         Status ended() throws Exception {
-            return end.get(10, TimeUnit.SECONDS);
+            return end.get(Await.SECONDS, TimeUnit.SECONDS);
         }
     }
 
@@ -353,7 +354,7 @@ class TsoStreamTest {
         // Both streams share one connection and event loop, so a blocked thread would block both.
         Client slow = new Client();
         PDGrpc.newStub(channel).tso(slow).onNext(request(2));
-        assertTrue(waiting.await(10, TimeUnit.SECONDS));
+        assertTrue(waiting.await(Await.SECONDS, TimeUnit.SECONDS));
         Client fast = new Client();
         StreamObserver<TsoRequest> sender = PDGrpc.newStub(channel).tso(fast);
         for (int i = 0; i < 10; i++) {
@@ -433,7 +434,7 @@ class TsoStreamTest {
         Client client = new Client();
         StreamObserver<TsoRequest> sender = PDGrpc.newStub(channel).tso(client);
         sender.onNext(request(1));
-        assertTrue(third.await(10, TimeUnit.SECONDS));
+        assertTrue(third.await(Await.SECONDS, TimeUnit.SECONDS));
         sender.onError(Status.CANCELLED.asRuntimeException());
         assertEquals(Status.Code.CANCELLED, client.ended().getCode());
         // If retries continued after the cancellation, the tenth attempt would end the stream and
@@ -443,7 +444,7 @@ class TsoStreamTest {
                 () -> later.complete(null),
                 TsoStream.RETRY_PAUSE_MILLIS * TsoStream.TRIES_MAX,
                 TimeUnit.MILLISECONDS);
-        later.get(10, TimeUnit.SECONDS);
+        later.get(Await.SECONDS, TimeUnit.SECONDS);
         assertTrue(tries.get() < TsoStream.TRIES_MAX, "tries " + tries.get());
         assertEquals(0, counters.failures());
     }

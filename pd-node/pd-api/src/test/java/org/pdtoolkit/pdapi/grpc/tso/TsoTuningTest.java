@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpReply;
@@ -31,7 +30,6 @@ import org.pdtoolkit.wire.pdpb.RequestHeader;
 import org.pdtoolkit.wire.pdpb.TsoRequest;
 import org.pdtoolkit.wire.pdpb.TsoResponse;
 
-@Timeout(60)
 class TsoTuningTest {
     private static final int REQUESTS = 200;
 

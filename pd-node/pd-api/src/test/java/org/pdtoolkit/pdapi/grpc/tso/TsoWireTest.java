@@ -28,6 +28,7 @@ import org.pdtoolkit.net.support.RawCall;
 import org.pdtoolkit.pdapi.grpc.PdCallsOf;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
 import org.pdtoolkit.wire.pdpb.TsoRequest;
@@ -36,7 +37,6 @@ import org.pdtoolkit.wire.pdpb.TsoResponse;
 /** Tests timestamp streams whose requests are split into HTTP/2 frames at arbitrary positions. */
 @Tag("slow")
 class TsoWireTest {
-    private static final int PATIENCE_SECONDS = 20;
 
     private final ScriptedPlacement placement = new ScriptedPlacement();
     private final TsoCounters counters = new TsoCounters();
@@ -72,7 +72,7 @@ class TsoWireTest {
     }
 
     private TsoResponse next() throws Exception {
-        byte[] answer = call.responses.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        byte[] answer = call.responses.poll(Await.SECONDS, TimeUnit.SECONDS);
         assertNotNull(answer, "no answer");
         return TsoResponse.parseFrom(answer);
     }
@@ -98,7 +98,7 @@ class TsoWireTest {
             write(requests, wanted.get(i));
         }
         call.sendInPieces(requests, 60, random);
-        assertEquals("0", call.end.get(PATIENCE_SECONDS, TimeUnit.SECONDS));
+        assertEquals("0", call.end.get(Await.SECONDS, TimeUnit.SECONDS));
         List<TsoResponse> answers = new ArrayList<>();
         for (byte[] answer : call.responses) {
             answers.add(TsoResponse.parseFrom(answer));
@@ -128,7 +128,7 @@ class TsoWireTest {
         ByteBuf compressed = Unpooled.buffer();
         write(compressed, 4);
         call.send(compressed.setByte(0, 1));
-        assertEquals("reset 8", call.end.get(PATIENCE_SECONDS, TimeUnit.SECONDS));
+        assertEquals("reset 8", call.end.get(Await.SECONDS, TimeUnit.SECONDS));
         assertTrue(call.responses.isEmpty());
     }
 }

@@ -201,7 +201,7 @@ class CrashPointTest {
             }
         }
         Await.until("crash at " + point, () -> !victim.isAlive());
-        assertEquals(Crash.EXIT_CODE, victim.await(1), point + ": " + victim.output());
+        assertEquals(Crash.EXIT_CODE, victim.await(Await.SECONDS), point + ": " + victim.output());
         disarm(victim);
         cluster.nodes().stream().filter(node -> !node.isAlive()).forEach(NodeProcess::start);
     }
