@@ -20,7 +20,7 @@
          get too little CPU to keep their leases. -->
     <test.process.forks>2</test.process.forks>
     <test.without.jars>**/structure/*Test.java, **/docs/*Test.java, **/report/*Test.java, **/bench/**/*Test.java,
-      **/DeviationsTest.java, **/ReplayTest.java</test.without.jars>
+      **/DeviationsTest.java</test.without.jars>
     <test.smoke>**/SmokeTest.java</test.smoke>
     <test.tikv>**/tikv/*Test.java</test.tikv>
     <test.recorded>**/GoldenTest.java</test.recorded>
@@ -213,6 +213,8 @@
               <includes>
                 <include>${test.guides}</include>
               </includes>
+              <!-- The guides mostly wait for heartbeats and elections, and their members have long timeouts. -->
+              <forkCount>3</forkCount>
             </configuration>
           </execution>
         </executions>

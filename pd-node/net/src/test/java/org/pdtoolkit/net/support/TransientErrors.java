@@ -7,11 +7,7 @@ import java.util.regex.Pattern;
  * by itself. Retrying any other failure would hide a race.
  */
 public final class TransientErrors {
-    private static final Pattern TIME_OUT =
-            Pattern.compile(
-                    "(?i)timed out|TimeoutE(rror|xpired)|deadline[ _]?exceeded"
-                            + "|(still running|no scheduler runs) after \\d+ s"
-                            + "|no command within \\d+ s|does not lead after");
+    private static final Pattern TIME_OUT = Pattern.compile("(?i)timed out|deadline[ _]?exceeded");
     private static final Pattern NOT_LEADER =
             Pattern.compile(
                     "not leader|no leader|leader is nil|leader changed"

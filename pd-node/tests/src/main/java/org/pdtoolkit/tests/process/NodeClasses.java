@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
 import org.pdtoolkit.tests.support.Await;
 
 /**
@@ -101,7 +102,15 @@ public final class NodeClasses {
             throws IOException {
         long version = 0;
         for (String jar : product) {
-            version = 31 * version + new File(jar).lastModified() + jar.hashCode();
+            // scripts/class-data gives the jars of every build the same time, so hash the content
+            // too.
+            CRC32 content = new CRC32();
+            content.update(Files.readAllBytes(Path.of(jar)));
+            version =
+                    31 * version
+                            + new File(jar).lastModified()
+                            + jar.hashCode()
+                            + content.getValue();
         }
         Path list = Files.createDirectories(FOLDER).resolve(Long.toHexString(version) + ".classes");
         Path archive = Files.createDirectories(folder).resolve(Long.toHexString(version) + ".jsa");

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -71,6 +72,12 @@ class ReadmeCommandsTest {
             assertTrue(Files.isDirectory(lib), lib + " is missing; run scripts/test");
             Path copy = Files.createDirectories(checkout.resolve(dist));
             Files.createSymbolicLink(copy.resolve("lib"), lib);
+            try (DirectoryStream<Path> archives =
+                    Files.newDirectoryStream(lib.getParent(), "*.jsa*")) {
+                for (Path archive : archives) {
+                    Files.createSymbolicLink(copy.resolve(archive.getFileName()), archive);
+                }
+            }
             Files.writeString(copy.resolve("stamp"), "test\n");
         }
     }

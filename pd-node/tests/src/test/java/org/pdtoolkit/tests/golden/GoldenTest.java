@@ -26,9 +26,7 @@ import org.pdtoolkit.tests.golden.RecordingSet.Scenario;
  * Replays every recorded scenario against pd-node processes, each on its own cluster.
  *
  * <p>A scenario passes if its cases differ from the recording exactly where {@link Deviations} says
- * so. The recordings contain real timeouts that a busy machine can exceed, so a scenario that fails
- * with a time-out or "not leader" is repeated once after the others have finished. The summary
- * names the repeated scenarios, and the logs of every failed attempt stay in {@code target/golden}.
+ * so. The logs of a failed scenario stay in {@code target/golden}.
  *
  * <p>System properties:
  *
@@ -52,10 +50,9 @@ class GoldenTest {
                     "golden.jobs", Math.min(8, 3 * Runtime.getRuntime().availableProcessors()));
 
     private final ExecutorService pool = Executors.newFixedThreadPool(JOBS);
-    private final List<Future<Replay.Result>> firstAttempts = new ArrayList<>();
+
     private final Map<RecordingSet, List<Replay.Result>> results =
             new EnumMap<>(RecordingSet.class);
-    private final List<String> repeated = new ArrayList<>();
 
     @TestFactory
     Stream<DynamicTest> scenarios() throws Exception {
@@ -97,9 +94,8 @@ class GoldenTest {
         List<DynamicTest> tests = new ArrayList<>();
         for (Scenario scenario : scenarios) {
             Replay replay = new Replay(scenario, tools, deviations);
-            Future<Replay.Result> attempt = pool.submit(replay::run);
-            firstAttempts.add(attempt);
-            tests.add(dynamicTest(scenario.toString(), () -> verify(replay, attempt.get())));
+            Future<Replay.Result> result = pool.submit(replay::run);
+            tests.add(dynamicTest(scenario.toString(), () -> verify(scenario, result.get())));
         }
         return tests;
     }
@@ -115,16 +111,7 @@ class GoldenTest {
         return false;
     }
 
-    private void verify(Replay replay, Replay.Result first) throws Exception {
-        Scenario scenario = replay.scenario();
-        Replay.Result result = first;
-        if (first.mayBeRepeated()) {
-            for (Future<Replay.Result> attempt : firstAttempts) {
-                attempt.get();
-            }
-            repeated.add(scenario.toString());
-            result = replay.run();
-        }
+    private void verify(Scenario scenario, Replay.Result result) {
         results.computeIfAbsent(scenario.set(), set -> new ArrayList<>()).add(result);
         assertTrue(
                 result.problems().isEmpty(),
@@ -146,9 +133,7 @@ class GoldenTest {
         pool.shutdownNow();
         List<String> lines = new ArrayList<>();
         results.forEach((set, all) -> lines.add(summary(set, all)));
-        if (!repeated.isEmpty()) {
-            lines.add("repeated after a failed attempt: " + String.join(", ", repeated));
-        }
+
         lines.forEach(System.out::println);
         Files.write(Files.createDirectories(Replay.OUTPUT).resolve("summary.txt"), lines);
     }

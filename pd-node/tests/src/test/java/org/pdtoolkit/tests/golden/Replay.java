@@ -15,9 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.pdtoolkit.net.support.TransientErrors;
 import org.pdtoolkit.tests.golden.RecordingSet.Scenario;
 import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.support.Await;
@@ -26,7 +24,7 @@ import org.pdtoolkit.tests.support.Ports;
 
 /** Replays one scenario on a new cluster by running the resource {@code play.py}. */
 record Replay(Scenario scenario, Tools tools, Deviations deviations) {
-    /** Holds the logs of failed attempts. */
+    /** Holds the logs of failed scenarios. */
     static final Path OUTPUT = Path.of("target", "golden").toAbsolutePath();
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -49,33 +47,14 @@ record Replay(Scenario scenario, Tools tools, Deviations deviations) {
     private static final Map<Integer, Integer> RESERVED = new HashMap<>();
 
     /**
-     * The outcome of one replay attempt.
+     * The outcome of a replay.
      *
      * @param differences the difference from the recording, by case id; an empty string for a match
      * @param skipped the reason why a case was not compared, by case id
-     * @param problems the failure messages; empty if the attempt passed
+     * @param problems the failure messages; empty if the scenario passed
      */
     record Result(
-            Map<String, String> differences, Map<String, String> skipped, List<String> problems) {
-        /** The lines of a unified diff that show the recording. */
-        private static final Pattern RECORDED_LINES = Pattern.compile("(?m)^[- ].*$");
-
-        /** The ways in which the players quote the recording within a line. */
-        private static final Pattern RECORDED_VALUES =
-                Pattern.compile("expected .*?(got|observed) |(instead of|does not fit) .*");
-
-        /**
-         * Returns whether the first problem is one of the {@link TransientErrors}. Later cases may
-         * differ in any way as a consequence. An error that only the recording has does not count.
-         */
-        boolean mayBeRepeated() {
-            if (problems.isEmpty()) {
-                return false;
-            }
-            String observed = RECORDED_LINES.matcher(problems.get(0)).replaceAll("");
-            return TransientErrors.matches(RECORDED_VALUES.matcher(observed).replaceAll(""));
-        }
-    }
+            Map<String, String> differences, Map<String, String> skipped, List<String> problems) {}
 
     Result run() throws IOException, InterruptedException {
         Path directory =

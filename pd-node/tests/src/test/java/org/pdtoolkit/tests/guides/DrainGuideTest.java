@@ -23,8 +23,13 @@ class DrainGuideTest {
 
             stuckDrain(guide);
             guide.run("Before you start");
-            assertTrue(guide.run("Drain").contains("Success!"));
-            assertEquals("[1,2,3]\n", host.run("pdctl store --jq '[.stores[].store.id] | sort'"));
+            assertTrue(guide.run("Drain", 0).contains("Success!"));
+            host.powerStore(4, false);
+            guide.run("Drain", 1);
+            // A last heartbeat of store 4 may arrive after its removal, and cause a note.
+            assertEquals(
+                    "[1,2,3]\n",
+                    host.run("pdctl store --jq '[.stores[].store.id] | sort' 2>/dev/null"));
             guide.assertAllRan();
 
             host.powerStore(2, false);
@@ -49,7 +54,7 @@ class DrainGuideTest {
         awaitOutput("explain store 3", "isolation-level (zone)");
         assertContains(
                 guide.run("If the drain is stuck"), "regions left", "halt-scheduling (true)");
-        assertContains(top(), "scheduling is halted");
+        assertContains(top(), "halt-scheduling is true");
         host.run("pdctl config set halt-scheduling false");
         awaitOutput("top", "the drain of store 3 is stuck");
         assertContains(timesOut("store 3 Tombstone"), "regions left", "stuck: ", "an unused zone");
