@@ -9,15 +9,14 @@ import java.util.Map;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
-import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.ctl.render.TableView;
 
 /** The findings of a command such as {@code doctor}, in the order of its checks. */
-public final class CheckReport implements View {
+public final class CheckReport implements TableView {
     private static final String INDENT = "    ";
 
     /** The severity of a finding. */
@@ -119,11 +118,6 @@ public final class CheckReport implements View {
     }
 
     @Override
-    public String raw() {
-        return Json.pretty(tree());
-    }
-
-    @Override
     public Object tree() {
         List<Map<String, Object>> tree = new ArrayList<>();
         for (Finding finding : findings) {
@@ -136,11 +130,6 @@ public final class CheckReport implements View {
             tree.add(item);
         }
         return tree;
-    }
-
-    @Override
-    public boolean defaultsToTable() {
-        return true;
     }
 
     @Override

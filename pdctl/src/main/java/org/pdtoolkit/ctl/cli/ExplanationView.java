@@ -8,10 +8,10 @@ import org.pdtoolkit.ctl.model.Explanation;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
-import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.ctl.render.TableView;
 
 /** Shows an explanation. The next steps follow the table, so that commands are not wrapped. */
-public record ExplanationView(String raw, List<Explanation.Finding> findings) implements View {
+public record ExplanationView(String raw, List<Explanation.Finding> findings) implements TableView {
     /** Parses a response of an explain endpoint. */
     public static ExplanationView of(String raw) {
         return new ExplanationView(raw, Explanation.parse(raw).findings());
@@ -20,11 +20,6 @@ public record ExplanationView(String raw, List<Explanation.Finding> findings) im
     @Override
     public Object tree() {
         return Json.parse(raw);
-    }
-
-    @Override
-    public boolean defaultsToTable() {
-        return true;
     }
 
     @Override

@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.render.Table;
 
 /**
@@ -62,9 +63,7 @@ public final class HotspotTables {
     }
 
     private static double bytes(Object region) {
-        return Json.field(region, "flow_bytes") instanceof Json.Num number
-                ? Double.parseDouble(number.text())
-                : 0;
+        return JsonNumbers.decimal(region, "flow_bytes", 0);
     }
 
     /** Builds a table from a response of the form {@code {metric: {storeId: value}}}. */

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.Table;
-import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.ctl.render.TableView;
 import org.pdtoolkit.ctl.text.Words;
 
 /**
@@ -16,7 +16,7 @@ import org.pdtoolkit.ctl.text.Words;
  *
  * @param raw the response of {@link #PATH}
  */
-public record RecoveryProgress(String raw) implements View {
+public record RecoveryProgress(String raw) implements TableView {
     public static final String PATH = "/pd/api/v1/admin/unsafe/remove-failed-stores/show";
 
     public enum State {
@@ -27,7 +27,7 @@ public record RecoveryProgress(String raw) implements View {
     }
 
     private List<?> stages() {
-        return tree() instanceof List<?> stages ? stages : List.of();
+        return Json.items(tree());
     }
 
     public State state() {
@@ -58,11 +58,6 @@ public record RecoveryProgress(String raw) implements View {
     @Override
     public Object tree() {
         return Json.parse(raw);
-    }
-
-    @Override
-    public boolean defaultsToTable() {
-        return true;
     }
 
     @Override

@@ -3,7 +3,7 @@ package org.pdtoolkit.ctl.cli;
 import java.util.function.Function;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.Table;
-import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.ctl.render.TableView;
 
 /**
  * A PD response with a custom table layout.
@@ -11,7 +11,7 @@ import org.pdtoolkit.ctl.render.View;
  * @param raw the response body, as pd-ctl prints it
  * @param columns builds the table from the parsed body
  */
-public record TabularResponse(String raw, Function<Object, Table> columns) implements View {
+public record TabularResponse(String raw, Function<Object, Table> columns) implements TableView {
     @Override
     public Object tree() {
         return Json.parse(raw);
@@ -20,10 +20,5 @@ public record TabularResponse(String raw, Function<Object, Table> columns) imple
     @Override
     public Table table() {
         return columns.apply(tree());
-    }
-
-    @Override
-    public boolean defaultsToTable() {
-        return true;
     }
 }

@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.cli;
 
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.ctl.client.Json;
@@ -50,47 +49,27 @@ public final class WriteResults {
      * @param raw the exact output of pd-ctl
      */
     public static View withMessage(String message, String raw) {
-        Done done = new Done(message);
-        return new View() {
-            @Override
-            public String raw() {
-                return raw;
-            }
-
-            @Override
-            public Object tree() {
-                return done.tree();
-            }
-
-            @Override
-            public Table table() {
-                return new Table(List.of(), List.of(List.of(message)));
-            }
-        };
+        return new Done(message, message, raw);
     }
 
-    /** A successful write and the message that PD returned. */
-    public record Done(String message) implements View {
-        @Override
-        public String raw() {
-            return text() + "\n";
-        }
-
-        private String text() {
-            return message.isEmpty() ? "Success!" : "Success! " + message;
+    /**
+     * A successful write and the message that PD returned.
+     *
+     * @param text the only cell of the table
+     */
+    public record Done(String message, String text, String raw) implements View {
+        public Done(String message) {
+            this(message, ("Success! " + message).strip(), ("Success! " + message).strip() + "\n");
         }
 
         @Override
         public Object tree() {
-            Map<String, Object> tree = new LinkedHashMap<>();
-            tree.put("status", "success");
-            tree.put("message", message);
-            return tree;
+            return View.success(Map.of("message", message)).tree();
         }
 
         @Override
         public Table table() {
-            return new Table(List.of(), List.of(List.of(text())));
+            return new Table(List.of(), List.of(List.of(text)));
         }
     }
 }

@@ -205,10 +205,10 @@ final class LocalForecast {
     }
 
     private Object get(String what, String path) {
-        return Json.parse(client.get("get " + what, PlacementRequests.API + path).body());
+        return client.json("get " + what, PlacementRequests.API + path);
     }
 
     private List<?> list(String what, String path) {
-        return get(what, path) instanceof List<?> list ? list : List.of();
+        return Json.items(get(what, path));
     }
 }

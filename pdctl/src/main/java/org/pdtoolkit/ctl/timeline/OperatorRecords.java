@@ -28,10 +28,9 @@ public final class OperatorRecords {
     /** Returns the leader's records as events, for a server without a history. */
     static List<TimelineEvent> read(PdClient client) {
         try {
-            Object tree = Json.parse(client.get("get the finished operators", PATH).body());
-            return tree instanceof List<?> list
-                    ? list.stream().map(record -> event(record.toString())).toList()
-                    : List.of();
+            return Json.items(client.json("get the finished operators", PATH)).stream()
+                    .map(record -> event(record.toString()))
+                    .toList();
         } catch (CtlException e) {
             // PD fails if it has no records. The whole period is already reported as a gap.
             Cancellation.check();

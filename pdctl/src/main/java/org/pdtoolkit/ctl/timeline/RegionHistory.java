@@ -93,8 +93,7 @@ public record RegionHistory(Timeline.Result result, KeyRange keys, Presence pres
     private static Object current(Connection connection, String id) {
         try {
             PdClient client = new PdClient(Discovery.quick(connection));
-            Object json =
-                    Json.parse(client.get("get the region", "/pd/api/v1/region/id/" + id).body());
+            Object json = client.json("get the region", "/pd/api/v1/region/id/" + id);
             return json == null ? List.of() : json;
         } catch (CtlException e) {
             Cancellation.check();

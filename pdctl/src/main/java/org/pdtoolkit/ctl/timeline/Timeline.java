@@ -245,9 +245,7 @@ public final class Timeline {
                         freshestFirst.isEmpty()
                                 ? connection
                                 : connection.withEndpoints(freshestFirst));
-        return Json.parse(client.getLocal(what, API + path).body()) instanceof List<?> list
-                ? list
-                : List.of();
+        return Json.items(Json.parse(client.getLocal(what, API + path).body()));
     }
 
     private List<Election> elections() {

@@ -19,6 +19,7 @@ import org.pdtoolkit.ctl.render.Format;
 import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
+import org.pdtoolkit.ctl.render.TableView;
 import org.pdtoolkit.ctl.render.View;
 import org.pdtoolkit.ctl.text.TimeRange;
 import org.pdtoolkit.ctl.text.Times;
@@ -192,7 +193,7 @@ public final class TimelinePrinter {
      * @param previous the heading that is already on the screen
      */
     private record DaysView(List<TimelineEvent> events, ZoneId zone, String previous)
-            implements View {
+            implements TableView {
         private static final int DATE_CHARS = "2026-03-01 ".length();
 
         static String heading(Instant time, ZoneId zone) {
@@ -208,11 +209,6 @@ public final class TimelinePrinter {
         @Override
         public Object tree() {
             return events.stream().map(event -> new EventView(event, true).tree()).toList();
-        }
-
-        @Override
-        public boolean defaultsToTable() {
-            return true;
         }
 
         @Override

@@ -54,7 +54,7 @@ final class ListReplies {
     }
 
     private long newestRecord(Recording audit) {
-        List<?> records = audit.ok() ? items(recordings.json(audit)) : List.of();
+        List<?> records = audit.ok() ? Json.items(recordings.json(audit)) : List.of();
         return records.isEmpty() ? 0 : JsonNumbers.unsigned(records.get(0), "number");
     }
 
@@ -79,29 +79,26 @@ final class ListReplies {
                             s -> new StoreStatus(s).idText().equals(last),
                             "store " + last);
             case "config/placement-rule/" ->
-                    one(items(list), has("group_id", last), "rule group " + last);
-            case "config/rule_group/" -> one(items(list), has("id", last), "rule group " + last);
+                    one(Json.items(list), has("group_id", last), "rule group " + last);
+            case "config/rule_group/" ->
+                    one(Json.items(list), has("id", last), "rule group " + last);
             case "config/rules/group/" ->
-                    Reply.json(items(list).stream().filter(has("group_id", last)).toList());
+                    Reply.json(Json.items(list).stream().filter(has("group_id", last)).toList());
             case KEYSPACES + "/" -> keyspace(list, "name", last);
             case KEYSPACES + "/id/" -> keyspace(list, "id", last);
             default -> {
                 if (route.startsWith("config/rule/")) {
                     String group = Query.text(route.split("/", -1)[2]);
                     yield one(
-                            items(list),
+                            Json.items(list),
                             has("group_id", group).and(has("id", last)),
                             "rule " + last);
                 }
                 yield route.equals("audit")
-                        ? audit(query, items(list), limit(source))
+                        ? audit(query, Json.items(list), limit(source))
                         : stores(query, list);
             }
         };
-    }
-
-    private static List<?> items(Object json) {
-        return json instanceof List<?> list ? list : List.of();
     }
 
     private static Predicate<Object> has(String field, String value) {

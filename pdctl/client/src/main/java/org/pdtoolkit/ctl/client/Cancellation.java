@@ -4,6 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Lets Ctrl-C abort the blocking I/O and sleeps of a running command. The instance is held in a
@@ -114,6 +115,18 @@ public final class Cancellation {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             cancelled = true;
+        }
+    }
+
+    /**
+     * Returns the result of an optional request, or the fallback if it fails but was not cancelled.
+     */
+    public static <T> T orElse(Supplier<T> request, T fallback) {
+        try {
+            return request.get();
+        } catch (CtlException e) {
+            check();
+            return fallback;
         }
     }
 }

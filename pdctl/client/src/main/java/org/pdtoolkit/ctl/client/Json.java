@@ -124,7 +124,14 @@ public final class Json {
 
     /** Returns a field as a list, or an empty list if it is absent or not a list. */
     public static List<?> list(Object tree, String name) {
-        return field(tree, name) instanceof List<?> list ? list : List.of();
+        return items(field(tree, name));
+    }
+
+    /**
+     * Returns a value as a list, or an empty list if it is none. PD sends null for an empty list.
+     */
+    public static List<?> items(Object tree) {
+        return tree instanceof List<?> list ? list : List.of();
     }
 
     /** Formats a value as JSON with a two-space indent, as PD does, and a trailing newline. */

@@ -77,6 +77,38 @@ public final class PdClient {
         return call(new Request(what, "GET", path, null));
     }
 
+    /** Sends a GET request and parses the response; see {@link Json}. */
+    public Object json(String what, String path) {
+        return Json.parse(get(what, path).body());
+    }
+
+    /** Like {@link #json}, but returns {@code null} if the server lacks the endpoint. */
+    public Object jsonIfServed(String what, String path) {
+        try {
+            return json(what, path);
+        } catch (CtlException e) {
+            if (e.is(Reason.MISSING_ROUTE)) {
+                return null;
+            }
+            throw e;
+        }
+    }
+
+    /**
+     * Like {@link #json}, but returns {@code null} if the server lacks the endpoint or the object,
+     * or has no stores yet.
+     */
+    public Object find(String what, String path) {
+        try {
+            return json(what, path);
+        } catch (CtlException e) {
+            if (e.isMissing() || e.is(Reason.NOT_BOOTSTRAPPED)) {
+                return null;
+            }
+            throw e;
+        }
+    }
+
     /**
      * Sends a GET request that a follower handles itself instead of forwarding it to the leader.
      */

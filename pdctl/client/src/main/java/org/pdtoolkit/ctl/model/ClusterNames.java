@@ -109,7 +109,7 @@ public final class ClusterNames {
     }
 
     private static Object tree(PdClient client, String path) {
-        return Json.parse(client.get("get completion candidates", API + path).body());
+        return client.json("get completion candidates", API + path);
     }
 
     private static void collect(Object tree, String[] steps, int step, Set<String> names) {

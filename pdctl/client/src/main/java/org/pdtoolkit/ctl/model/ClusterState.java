@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
@@ -85,12 +86,10 @@ public record ClusterState(
             addHot(hot, "write", reads.tree(HOT_WRITES));
             addHot(hot, "read", reads.tree(HOT_READS));
             hot.sort(Comparator.comparingDouble(Hot::rate).reversed());
-            List<String> operators = new ArrayList<>();
-            if (reads.tree(OPERATORS) instanceof List<?> list) {
-                list.forEach(operator -> operators.add(String.valueOf(operator)));
-            }
-            String count = Json.text(reads.tree(REGION_COUNT), "count");
-            return new ClusterState(members, ill, stores, number(count), hot, operators);
+            List<String> operators =
+                    Json.items(reads.tree(OPERATORS)).stream().map(String::valueOf).toList();
+            long count = JsonNumbers.unsigned(reads.tree(REGION_COUNT), "count");
+            return new ClusterState(members, ill, stores, count, hot, operators);
         }
     }
 
@@ -106,7 +105,7 @@ public record ClusterState(
         }
         Object rates = reads.tree(STORE_LOADS);
         List<Store> stores = new ArrayList<>();
-        for (StoreStatus store : StoreStatus.list(tree)) {
+        for (StoreStatus store : StoreStatus.byId(tree).values()) {
             String id = store.idText();
             stores.add(
                     new Store(
@@ -118,10 +117,10 @@ public record ClusterState(
                             store.regionCount(),
                             store.size("capacity"),
                             store.size("available"),
-                            rate(rates, "bytes-write-rate", id),
-                            rate(rates, "bytes-read-rate", id)));
+                            JsonNumbers.decimal(Json.field(rates, "bytes-write-rate"), id, 0),
+                            JsonNumbers.decimal(Json.field(rates, "bytes-read-rate"), id, 0)));
         }
-        stores.sort(Comparator.comparingLong(store -> number(store.id())));
+
         return stores;
     }
 
@@ -134,26 +133,9 @@ public record ClusterState(
                                     Json.text(peer, "region_id"),
                                     Json.text(peer, "store_id"),
                                     kind,
-                                    decimal(Json.text(peer, "flow_bytes"))));
+                                    JsonNumbers.decimal(peer, "flow_bytes", 0)));
                 }
             }
-        }
-    }
-
-    private static double rate(Object rates, String kind, String store) {
-        return decimal(Json.text(Json.field(rates, kind), store));
-    }
-
-    private static long number(String text) {
-        return (long) decimal(text);
-    }
-
-    private static double decimal(String text) {
-        try {
-            return text.isEmpty() ? 0 : Double.parseDouble(text);
-        } catch (NumberFormatException e) {
-            // Treat a malformed number as 0, so that it does not fail the whole snapshot.
-            return 0;
         }
     }
 }

@@ -184,16 +184,14 @@ public record Discovery(List<MemberReport> reports, List<NoResponse> silent) {
 
     /** Returns {@code null} if the server lacks the route or refuses the request. */
     private static MemberIdentity identity(Connection member) {
-        try {
-            return MemberIdentity.parse(
-                    Json.parse(
-                            new PdClient(member)
-                                    .getLocal("get the identity", MemberIdentity.PATH)
-                                    .body()));
-        } catch (CtlException e) {
-            Cancellation.check();
-            return null;
-        }
+        return Cancellation.orElse(
+                () ->
+                        MemberIdentity.parse(
+                                Json.parse(
+                                        new PdClient(member)
+                                                .getLocal("get the identity", MemberIdentity.PATH)
+                                                .body())),
+                null);
     }
 
     private static MemberIdentity identity(ProtoMessage status, Metrics metrics) {
@@ -223,33 +221,21 @@ public record Discovery(List<MemberReport> reports, List<NoResponse> silent) {
     }
 
     private static Metrics metrics(Connection member) {
-        try {
-            return Metrics.read(new PdClient(member));
-        } catch (CtlException e) {
-            Cancellation.check();
-            return new Metrics(List.of());
-        }
+        return Cancellation.orElse(
+                () -> Metrics.read(new PdClient(member)), new Metrics(List.of()));
     }
 
     private static List<Listed> list(Connection member) {
-        List<Listed> members = new ArrayList<>();
         try {
-            for (ProtoMessage m : call(member, "Cluster/MemberList").messages(2)) {
-                String id = Long.toUnsignedString(m.number(1));
-                members.add(new Listed(id, m.text(2), m.texts(3), m.texts(4), m.number(5) != 0));
-            }
-            return members;
+            return call(member, "Cluster/MemberList").messages(2).stream().map(Listed::of).toList();
         } catch (CtlException e) {
             Cancellation.check();
         }
-        try {
-            for (MemberHealth one : MemberHealth.readLocal(new PdClient(member))) {
-                members.add(new Listed(one.id(), one.name(), List.of(), one.clientUrls(), false));
-            }
-        } catch (CtlException e) {
-            Cancellation.check();
-        }
-        return members;
+        return Cancellation.orElse(
+                        () -> MemberHealth.readLocal(new PdClient(member)), List.<MemberHealth>of())
+                .stream()
+                .map(one -> new Listed(one.id(), one.name(), List.of(), one.clientUrls(), false))
+                .toList();
     }
 
     private static Status status(ProtoMessage status) {

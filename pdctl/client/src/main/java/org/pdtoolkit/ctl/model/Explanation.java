@@ -29,7 +29,7 @@ public record Explanation(List<Finding> findings) {
 
     public static Explanation parse(String body) {
         List<Finding> findings = new ArrayList<>();
-        for (Object item : Json.parse(body) instanceof List<?> list ? list : List.of()) {
+        for (Object item : Json.items(Json.parse(body))) {
             findings.add(
                     new Finding(
                             Json.text(item, "who"),

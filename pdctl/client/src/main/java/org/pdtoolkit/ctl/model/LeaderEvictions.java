@@ -80,19 +80,17 @@ public final class LeaderEvictions {
      *     list
      */
     public static Set<Long> manual(PdClient client) {
-        if (Json.parse(client.get("get the schedulers", API + "schedulers").body())
-                        instanceof List<?> running
+        if (client.json("get the schedulers", API + "schedulers") instanceof List<?> running
                 && running.contains(MANUAL)) {
             String path = API + "scheduler-config/" + MANUAL + "/list";
-            Object config = Json.parse(client.get("get the leader evictions", path).body());
+            Object config = client.json("get the leader evictions", path);
             return Json.field(config, "store-id-ranges") instanceof Map<?, ?> stores
                     ? stores.keySet().stream()
                             .map(id -> Long.parseUnsignedLong(id.toString()))
                             .collect(Collectors.toSet())
                     : Set.of();
         }
-        Object settings =
-                Json.parse(client.get("get the settings", API + "config/schedule").body());
+        Object settings = client.json("get the settings", API + "config/schedule");
         for (Object stored : Json.list(settings, "schedulers-v2")) {
             if (Json.text(stored, "type").equals("evict-leader")
                     && !Json.text(stored, "disable").equals("true")) {
@@ -125,7 +123,7 @@ public final class LeaderEvictions {
     private static Object config(PdClient client, String scheduler) {
         String path = "/pd/api/v1/scheduler-config/" + scheduler + "/list";
         try {
-            return Json.parse(client.get("get the settings of " + scheduler, path).body());
+            return client.json("get the settings of " + scheduler, path);
         } catch (CtlException e) {
             // The scheduler was just removed, or an older PD has no such endpoint for it.
             if (e.exit() == ExitCode.NOT_FOUND || e.exit() == ExitCode.FAILED) {

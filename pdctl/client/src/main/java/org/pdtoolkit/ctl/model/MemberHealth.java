@@ -16,7 +16,7 @@ public record MemberHealth(String name, String id, List<String> clientUrls, bool
 
     /** Reads the members as the PD leader sees them. */
     public static List<MemberHealth> read(PdClient client) {
-        return list(Json.parse(client.get("get the member health", PATH).body()));
+        return list(client.json("get the member health", PATH));
     }
 
     /** Reads the members as the responding member sees them. Needs no quorum. */
@@ -27,7 +27,7 @@ public record MemberHealth(String name, String id, List<String> clientUrls, bool
     /** Returns the entries of a response. */
     public static List<MemberHealth> list(Object response) {
         List<MemberHealth> members = new ArrayList<>();
-        for (Object item : response instanceof List<?> items ? items : List.of()) {
+        for (Object item : Json.items(response)) {
             Members.Member member = Members.member(item);
             members.add(
                     new MemberHealth(

@@ -5,6 +5,7 @@ import java.util.List;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.Probe;
+import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.model.MemberStates.Role;
 import org.pdtoolkit.ctl.model.MemberStates.Status;
 
@@ -39,6 +40,24 @@ public record MemberReport(
             List<String> peerUrls,
             List<String> clientUrls,
             boolean learner) {
+        /** Parses a member of etcd's gRPC API. */
+        public static Listed of(ProtoMessage member) {
+            return new Listed(
+                    Long.toUnsignedString(member.number(1)),
+                    member.text(2),
+                    member.texts(3),
+                    member.texts(4),
+                    member.number(5) != 0);
+        }
+
+        public boolean started() {
+            return !name.isEmpty();
+        }
+
+        public String label() {
+            return started() ? name : "the unstarted member at " + String.join(",", peerUrls);
+        }
+
         /** Returns the client URLs that pdctl can dial, in the form of {@link Endpoint#base}. */
         public List<String> addresses() {
             return endpoints(clientUrls).stream().map(Endpoint::base).toList();

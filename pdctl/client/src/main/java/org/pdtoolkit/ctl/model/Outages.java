@@ -11,7 +11,6 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.schedule.outage.Availability;
 import org.pdtoolkit.schedule.outage.Cause;
 import org.pdtoolkit.schedule.outage.ClusterFacts;
@@ -145,7 +144,8 @@ public final class Outages {
 
     /** Like {@link #tolerance}, but returns null instead of downloading the regions. */
     public FaultTolerance serverTolerance() {
-        Object computed = fromServer("get the fault tolerance", "stores/fault-tolerance");
+        Object computed =
+                client.jsonIfServed("get the fault tolerance", API + "stores/fault-tolerance");
         return computed == null ? null : OutageJson.tolerance(computed);
     }
 
@@ -156,7 +156,7 @@ public final class Outages {
                             + elapsedMillis()
                             + parameters("store_id", stores)
                             + parameters("may_stop", mayStop == null ? List.of() : mayStop);
-            Object computed = fromServer("check the stores", path);
+            Object computed = client.jsonIfServed("check the stores", API + path);
             if (computed != null) {
                 return OutageJson.verdict(computed);
             }
@@ -172,24 +172,12 @@ public final class Outages {
                 .collect(Collectors.joining());
     }
 
-    /** Returns the parsed response, or null if the server lacks the endpoint. */
-    private Object fromServer(String what, String path) {
-        try {
-            return Json.parse(client.get(what, API + path).body());
-        } catch (CtlException e) {
-            if (e.is(Reason.MISSING_ROUTE)) {
-                return null;
-            }
-            throw e;
-        }
-    }
-
     private Object get(String what, String path) {
-        return Json.parse(client.get("get " + what, API + path).body());
+        return client.json("get " + what, API + path);
     }
 
     private List<?> list(String what, String path) {
-        return get(what, path) instanceof List<?> list ? list : List.of();
+        return Json.items(get(what, path));
     }
 
     private ClusterFacts facts() {

@@ -13,10 +13,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.text.Times;
 import org.pdtoolkit.units.GoDuration;
@@ -49,7 +47,7 @@ public record SchedulingPause(
     public static List<SchedulingPause> read(PdClient client) {
         List<SchedulingPause> pauses = new ArrayList<>();
         String paused = "schedulers?status=paused&timestamp=true";
-        for (Object item : list(find(client, "the paused schedulers", paused))) {
+        for (Object item : Json.items(find(client, "the paused schedulers", paused))) {
             // An older pd-server lists only the names.
             String name = item instanceof String text ? text : Json.text(item, "name");
             String path = API + "schedulers/" + segment(name);
@@ -65,7 +63,8 @@ public record SchedulingPause(
                 pauses.add(new SchedulingPause(Kind.CHECKER, name, false, resumeAt(state), resume));
             }
         }
-        for (Object rule : list(find(client, "the label rules", "config/region-label/rules"))) {
+        for (Object rule :
+                Json.items(find(client, "the label rules", "config/region-label/rules"))) {
             Json.list(rule, "labels").stream()
                     .filter(SchedulingPause::denies)
                     .findFirst()
@@ -132,18 +131,7 @@ public record SchedulingPause(
 
     /** Returns {@code null} if the server lacks the object, or no store has joined yet. */
     private static Object find(PdClient client, String what, String path) {
-        try {
-            return Json.parse(client.get("get " + what, API + path).body());
-        } catch (CtlException e) {
-            if (e.isMissing() || e.is(Reason.NOT_BOOTSTRAPPED)) {
-                return null;
-            }
-            throw e;
-        }
-    }
-
-    private static List<?> list(Object tree) {
-        return tree instanceof List<?> list ? list : List.of();
+        return client.find("get " + what, API + path);
     }
 
     private static String segment(String text) {

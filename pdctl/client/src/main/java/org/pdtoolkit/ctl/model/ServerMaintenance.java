@@ -28,7 +28,7 @@ record ServerMaintenance(PdClient client) implements StoreMaintenance {
     private Map<Long, Object> items() {
         Object list;
         try {
-            list = Json.parse(client.get("get the stores in maintenance", PATH).body());
+            list = client.json("get the stores in maintenance", PATH);
         } catch (CtlException e) {
             if (!e.is(Reason.MISSING_ROUTE)) {
                 throw e;

@@ -118,14 +118,10 @@ public final class StoreBalance {
      * #shares}.
      */
     public StoreBalance readRules(PdClient client) {
-        Object replication =
-                Json.parse(
-                        client.get("get the replication settings", API + "config/replicate")
-                                .body());
+        Object replication = client.json("get the replication settings", API + "config/replicate");
         if (Json.text(replication, "enable-placement-rules").equals("false")) {
             addLocationLabels(List.of(Json.text(replication, "location-labels").split(",", -1)));
-        } else if (Json.parse(client.get("get the rules", API + "config/rules").body())
-                instanceof List<?> rules) {
+        } else if (client.json("get the rules", API + "config/rules") instanceof List<?> rules) {
             for (Object rule : rules) {
                 addLocationLabels(Json.list(rule, "location_labels"));
                 Json.list(rule, "label_constraints")
@@ -217,8 +213,7 @@ public final class StoreBalance {
 
     /** Returns how many regions the balancer leaves alone because they are empty. */
     public static long emptyRegions(PdClient client) {
-        Object stats =
-                Json.parse(client.get("count the empty regions", API + "stats/region").body());
+        Object stats = client.json("count the empty regions", API + "stats/region");
         return JsonNumbers.unsigned(stats, "count") < NEW_CLUSTER_REGIONS
                 ? 0
                 : JsonNumbers.unsigned(stats, "empty_count");

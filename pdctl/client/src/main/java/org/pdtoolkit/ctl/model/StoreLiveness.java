@@ -43,7 +43,7 @@ public record StoreLiveness(Map<Long, State> states, Map<Long, StoreStatus> stor
      * @throws CtlException if the request fails, also before the cluster is bootstrapped
      */
     public static StoreLiveness read(PdClient client) {
-        return of(client, Json.parse(client.get("get the stores", StoreStatus.PATH).body()));
+        return of(client, client.json("get the stores", StoreStatus.PATH));
     }
 
     /**
@@ -117,8 +117,9 @@ public record StoreLiveness(Map<Long, State> states, Map<Long, StoreStatus> stor
     /** Returns the time since the last election, or a negative duration if PD does not tell. */
     private static Duration leaderAge(PdClient client, long now) {
         try {
-            String body = client.get("get the elections", Members.PATH + "/elections").body();
-            if (Json.parse(body) instanceof List<?> elections && !elections.isEmpty()) {
+            if (client.json("get the elections", Members.PATH + "/elections")
+                            instanceof List<?> elections
+                    && !elections.isEmpty()) {
                 Instant elected = Instant.parse(Json.text(elections.get(0), "time"));
                 return Duration.ofMillis(Math.max(0, now - elected.toEpochMilli()));
             }

@@ -26,18 +26,17 @@ public record StoreStatus(Object item) {
 
     /** Reads all stores, including tombstones, by id. */
     public static SortedMap<Long, StoreStatus> readAll(PdClient client) {
-        return byId(Json.parse(client.get("get the stores", PATH).body()));
+        return byId(client.json("get the stores", PATH));
     }
 
     /** Reads one store. */
     public static StoreStatus read(PdClient client, String id) {
-        return new StoreStatus(
-                Json.parse(client.get("get store " + id, "/pd/api/v1/store/" + id).body()));
+        return new StoreStatus(client.json("get store " + id, "/pd/api/v1/store/" + id));
     }
 
     /** Reads the stores that are not tombstones, in PD's order. */
     public static List<StoreStatus> readListed(PdClient client) {
-        return list(Json.parse(client.get("get the stores", "/pd/api/v1/stores").body()));
+        return list(client.json("get the stores", "/pd/api/v1/stores"));
     }
 
     /** Returns the stores of a response, which is a store list or a single store. */

@@ -101,7 +101,7 @@ public record TemporarySettings(List<Entry> entries, CtlException failure) {
                     : fromRecord(client);
         }
         List<Entry> entries = new ArrayList<>();
-        for (Object item : Json.parse(body) instanceof List<?> list ? list : List.of()) {
+        for (Object item : Json.items(Json.parse(body))) {
             Instant expires = Instant.ofEpochMilli(JsonNumbers.unsigned(item, "expires_ms"));
             entries.add(new Entry(Json.text(item, "name"), Json.text(item, "value"), expires));
         }

@@ -91,7 +91,7 @@ final class AffinityCommand {
     private static void show(Invocation call) {
         boolean one = call.option("--table-id") != null;
         String path = one ? GROUPS + "/" + group(call) : GROUPS;
-        Object tree = Json.parse(call.client().get("get the affinity groups", path).body());
+        Object tree = call.client().json("get the affinity groups", path);
         call.show(View.body(Json.pretty(one ? tree : Json.field(tree, "affinity_groups"))));
     }
 

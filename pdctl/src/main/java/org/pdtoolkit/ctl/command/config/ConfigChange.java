@@ -100,15 +100,7 @@ final class ConfigChange {
 
     /** Returns the current settings under a path, or none if the server lacks that endpoint. */
     private static List<Setting> settings(Invocation call, String path) {
-        try {
-            return SettingValues.flatten(
-                    "", Json.parse(call.client().get("get the configuration", path).body()));
-        } catch (CtlException e) {
-            if (e.is(Reason.MISSING_ROUTE)) {
-                return List.of();
-            }
-            throw e;
-        }
+        return SettingValues.flatten("", call.client().jsonIfServed("get the configuration", path));
     }
 
     private static CtlException withSuggestion(CtlException e, List<Setting> settings, String key) {
@@ -119,9 +111,13 @@ final class ConfigChange {
     }
 
     private static void warnIfFewerReplicas(Invocation call, Json.Num wanted) {
-        String body =
-                call.client().get("get the configuration", "/pd/api/v1/config/replicate").body();
-        if (Json.field(Json.parse(body), REPLICAS) instanceof Json.Num now
+        if (Json.field(
+                                call.client()
+                                        .json(
+                                                "get the configuration",
+                                                "/pd/api/v1/config/replicate"),
+                                REPLICAS)
+                        instanceof Json.Num now
                 && Double.parseDouble(wanted.text()) < Double.parseDouble(now.text())) {
             call.note(
                     "lowering max-replicas (currently "

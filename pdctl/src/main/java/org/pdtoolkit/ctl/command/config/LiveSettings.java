@@ -85,7 +85,7 @@ final class LiveSettings {
     }
 
     private Object get(String path) {
-        return Json.parse(client.get(GET, path).body());
+        return client.json(GET, path);
     }
 
     /** Asks the leader if it is reachable: a follower of pd-server has outdated sections. */
@@ -98,7 +98,7 @@ final class LiveSettings {
                 List<Endpoint> leader = Endpoint.parseList(String.join(",", member.clientUrls()));
                 try {
                     PdClient direct = new PdClient(client.connection().withEndpoints(leader));
-                    return Json.parse(direct.get(GET, ApiCommands.CONFIG).body());
+                    return direct.json(GET, ApiCommands.CONFIG);
                 } catch (CtlException e) {
                     if (e.exit() != ExitCode.CANNOT_CONNECT) {
                         throw e;

@@ -54,10 +54,8 @@ final class RuleChanges {
     RuleChanges(Invocation call) {
         this.call = call;
         try {
-            if (Json.parse(call.client().get(RuleGroups.GET, RuleGroups.BUNDLES).body())
-                    instanceof List<?> bundles) {
-                bundles.forEach(this::addBundle);
-            }
+            Json.items(call.client().json(RuleGroups.GET, RuleGroups.BUNDLES))
+                    .forEach(this::addBundle);
         } catch (CtlException e) {
             if (!e.is(Reason.MISSING_ROUTE)) {
                 throw e;

@@ -23,7 +23,7 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.render.Table;
-import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.ctl.render.TableView;
 
 /** {@code context}: manages named clusters, each with its addresses and TLS files. */
 public final class ContextCommand {
@@ -253,16 +253,7 @@ public final class ContextCommand {
         }
     }
 
-    private record ContextView(List<Map<String, Object>> tree) implements View {
-        @Override
-        public String raw() {
-            return Json.pretty(tree);
-        }
-
-        @Override
-        public boolean defaultsToTable() {
-            return true;
-        }
+    private record ContextView(List<Map<String, Object>> tree) implements TableView {
 
         @Override
         public Table table() {

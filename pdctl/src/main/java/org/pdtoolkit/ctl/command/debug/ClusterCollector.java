@@ -246,14 +246,12 @@ final class ClusterCollector {
         attempt(
                 "scheduler settings",
                 () -> {
-                    String names = client.get("get the schedulers", API + "schedulers").body();
-                    if (Json.parse(names) instanceof List<?> schedulers) {
-                        for (Object name : schedulers) {
-                            String segment =
-                                    URLEncoder.encode(name.toString(), StandardCharsets.UTF_8)
-                                            .replace("+", "%20");
-                            optional(API + "scheduler-config/" + segment + "/list");
-                        }
+                    for (Object name :
+                            Json.items(client.json("get the schedulers", API + "schedulers"))) {
+                        String segment =
+                                URLEncoder.encode(name.toString(), StandardCharsets.UTF_8)
+                                        .replace("+", "%20");
+                        optional(API + "scheduler-config/" + segment + "/list");
                     }
                 });
         attempt(

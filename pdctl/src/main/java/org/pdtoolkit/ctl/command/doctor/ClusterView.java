@@ -15,7 +15,6 @@ import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
@@ -204,7 +203,7 @@ final class ClusterView {
 
     /** Requests an endpoint under {@link #API} from the leader. */
     Object get(String what, String path) {
-        return Json.parse(client.get("get " + what, API + path).body());
+        return client.json("get " + what, API + path);
     }
 
     /**

@@ -3,10 +3,8 @@ package org.pdtoolkit.ctl.command.doctor;
 import java.time.Instant;
 import java.util.List;
 import org.pdtoolkit.ctl.cli.CheckReport;
-import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
-import org.pdtoolkit.ctl.client.Reason;
 
 /** Checks for the maintenance lock and the restore markers, which a failed tool leaves behind. */
 final class MarkerChecks {
@@ -45,18 +43,8 @@ final class MarkerChecks {
     }
 
     private List<?> tasks() {
-        try {
-            String body =
-                    cluster.client()
-                            .get("get the maintenance task", "/pd/api/v2/maintenance")
-                            .body();
-            return Json.parse(body) instanceof List<?> list ? list : List.of();
-        } catch (CtlException e) {
-            if (e.isMissing() || e.is(Reason.NOT_BOOTSTRAPPED)) {
-                return List.of();
-            }
-            throw e;
-        }
+        return Json.items(
+                cluster.client().find("get the maintenance task", "/pd/api/v2/maintenance"));
     }
 
     private void marker(String name, String effect) {

@@ -19,7 +19,7 @@ final class Obstacles {
      * Adds the findings of one response, which is {@code null} if the server has no such endpoint.
      */
     void addAll(Object explanation) {
-        for (Object finding : explanation instanceof List<?> list ? list : List.of()) {
+        for (Object finding : Json.items(explanation)) {
             if (Json.text(finding, "blocking").equals("true")) {
                 reasons.add(Json.text(finding, "reason"));
                 steps.add(Json.text(finding, "next_step"));

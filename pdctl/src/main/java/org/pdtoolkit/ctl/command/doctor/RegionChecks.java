@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.pdtoolkit.ctl.cli.CheckReport;
+import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.Metrics;
 import org.pdtoolkit.ctl.model.RegionQuorum;
@@ -157,9 +158,7 @@ final class RegionChecks {
     }
 
     private List<?> readHoles() {
-        return cluster.get("the range holes", "regions/range-holes") instanceof List<?> list
-                ? list
-                : List.of();
+        return Json.items(cluster.get("the range holes", "regions/range-holes"));
     }
 
     private void holes() {

@@ -166,10 +166,7 @@ final class SchedulingChecks {
     }
 
     private void schedulers() {
-        List<?> names =
-                cluster.cached("the schedulers", "schedulers") instanceof List<?> list
-                        ? list
-                        : List.of();
+        List<?> names = Json.items(cluster.cached("the schedulers", "schedulers"));
         SchedulingBlock.missingSchedulers(names).forEach(block -> warn(block, "add the scheduler"));
         for (Object name : names) {
             if (name.toString().startsWith("shuffle-") || name.toString().startsWith("random-")) {

@@ -219,7 +219,7 @@ final class StoreChecks {
         Obstacles obstacles = new Obstacles();
         obstacles.addAll(explanation);
         Set<String> causes = new HashSet<>();
-        for (Object finding : explanation instanceof List<?> list ? list : List.of()) {
+        for (Object finding : Json.items(explanation)) {
             causes.add(Json.text(finding, "cause"));
         }
         if (!obstacles.isEmpty()) {

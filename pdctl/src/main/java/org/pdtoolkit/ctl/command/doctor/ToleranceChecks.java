@@ -189,9 +189,7 @@ final class ToleranceChecks {
     private List<?> rules() {
         boolean enabled = Json.text(cluster.replication(), "enable-placement-rules").equals("true");
         return enabled
-                        && cluster.cached("the placement rules", "config/rules")
-                                instanceof List<?> all
-                ? all
+                ? Json.items(cluster.cached("the placement rules", "config/rules"))
                 : List.of();
     }
 

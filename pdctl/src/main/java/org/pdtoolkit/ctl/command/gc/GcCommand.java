@@ -53,7 +53,7 @@ public final class GcCommand {
     }
 
     private static void show(Invocation call) {
-        Object page = Json.parse(call.client().get("get the safe points", SAFE_POINT).body());
+        Object page = call.client().json("get the safe points", SAFE_POINT);
         if (!(page instanceof Map<?, ?> all)) {
             call.show(View.body(Json.pretty(page)));
             return;

@@ -128,7 +128,7 @@ public final class KeyspaceCommand {
     private static void range(Invocation call, boolean named) {
         String id = call.argument(0);
         if (named) {
-            id = Json.text(Json.parse(call.client().get(GET, path(id)).body()), "id");
+            id = Json.text(call.client().json(GET, path(id)), "id");
         }
         KeyspaceKeys keys =
                 KeyspaceKeys.of(

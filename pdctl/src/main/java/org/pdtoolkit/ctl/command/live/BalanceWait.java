@@ -176,7 +176,7 @@ final class BalanceWait implements WaitCommand.Condition {
     }
 
     private static long balanceOperators(PdClient client) {
-        return list(get(client, "the operators", "operators")).stream()
+        return Json.items(get(client, "the operators", "operators")).stream()
                 .filter(operator -> operator.toString().matches("(?s)\"?balance-(region|leader).*"))
                 .count();
     }
@@ -199,7 +199,7 @@ final class BalanceWait implements WaitCommand.Condition {
                 new ArrayList<>(SchedulingStops.blocksInSettings(client, temporary));
         all.addAll(
                 SchedulingBlock.missingSchedulers(
-                        list(get(client, "the schedulers", "schedulers"))));
+                        Json.items(get(client, "the schedulers", "schedulers"))));
         all.addAll(pauses);
         List<Finding> found = new ArrayList<>();
         if (!balance.regionsEven()) {
@@ -316,10 +316,6 @@ final class BalanceWait implements WaitCommand.Condition {
     }
 
     private static Object get(PdClient client, String what, String path) {
-        return Json.parse(client.get("get " + what, API + path).body());
-    }
-
-    private static List<?> list(Object tree) {
-        return tree instanceof List<?> list ? list : List.of();
+        return client.json("get " + what, API + path);
     }
 }

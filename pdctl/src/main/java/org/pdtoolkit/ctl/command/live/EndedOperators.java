@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.model.OperatorText;
@@ -63,7 +62,7 @@ final class EndedOperators {
         List<String> all = new ArrayList<>();
         try {
             String path = OperatorRecords.PATH + (latest == 0 ? "" : "?from=" + latest);
-            Object tree = Json.parse(client.get("get the finished operators", path).body());
+            Object tree = client.json("get the finished operators", path);
             if (tree instanceof List<?> list) {
                 list.forEach(text -> all.add(String.valueOf(text)));
             }

@@ -13,7 +13,7 @@ import org.pdtoolkit.ctl.model.OperatorText;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
-import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.ctl.render.TableView;
 import org.pdtoolkit.ctl.timeline.EventFilter;
 
 /**
@@ -22,7 +22,7 @@ import org.pdtoolkit.ctl.timeline.EventFilter;
  * @param kind leader, member, store, operator, regions, connection or summary
  * @param subject the member name, store id or region id, depending on the kind; may be empty
  */
-record Event(Instant at, String kind, String subject, String text) implements View {
+record Event(Instant at, String kind, String subject, String text) implements TableView {
     static Event of(String kind, String subject, String text) {
         return new Event(Instant.now(), kind, subject, text);
     }
@@ -59,11 +59,6 @@ record Event(Instant at, String kind, String subject, String text) implements Vi
         tree.put("store", kind.equals("store") ? id : null);
         tree.put("member", member ? subject : null);
         return tree;
-    }
-
-    @Override
-    public boolean defaultsToTable() {
-        return true;
     }
 
     @Override

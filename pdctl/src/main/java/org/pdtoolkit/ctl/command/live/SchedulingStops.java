@@ -3,7 +3,6 @@ package org.pdtoolkit.ctl.command.live;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.cli.ShellCommands;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.Explanation;
 import org.pdtoolkit.ctl.model.Explanation.Finding;
@@ -57,8 +56,7 @@ final class SchedulingStops {
     }
 
     static List<SchedulingBlock> blocksInSettings(PdClient client, TemporarySettings temporary) {
-        Object schedule =
-                Json.parse(client.get("get the settings", "/pd/api/v1/config/schedule").body());
+        Object schedule = client.json("get the settings", "/pd/api/v1/config/schedule");
         return SchedulingBlock.inSettings(schedule, temporary, true);
     }
 

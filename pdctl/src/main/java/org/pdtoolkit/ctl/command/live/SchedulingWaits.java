@@ -117,8 +117,11 @@ final class SchedulingWaits {
     /** Returns PD's estimate for a store that is being added or removed, if it has one. */
     private static String timeLeft(PdClient client, String id) {
         try {
-            String body = client.get("get the progress", API + "stores/progress?id=" + id).body();
-            double seconds = JsonNumbers.decimal(Json.parse(body), "left_seconds", 0);
+            double seconds =
+                    JsonNumbers.decimal(
+                            client.json("get the progress", API + "stores/progress?id=" + id),
+                            "left_seconds",
+                            0);
             return seconds > 0 && seconds < ESTIMATE_MAX.toSeconds()
                     ? ", about "
                             + Times.span(Duration.ofSeconds((long) Math.ceil(seconds)))

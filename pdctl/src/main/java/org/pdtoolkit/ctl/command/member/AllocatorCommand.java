@@ -17,7 +17,7 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.render.Table;
-import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.ctl.render.TableView;
 import org.pdtoolkit.units.GoDuration;
 
 /** {@code tso allocators}: shows and transfers the local TSO allocator of each datacentre. */
@@ -59,7 +59,7 @@ final class AllocatorCommand {
     }
 
     private static Object members(PdClient client) {
-        return Json.parse(client.get("get the members", Members.PATH).body());
+        return client.json("get the members", Members.PATH);
     }
 
     private static void transfer(Invocation call) {
@@ -133,22 +133,13 @@ final class AllocatorCommand {
      *
      * @param members the parsed response of {@link Members#PATH}
      */
-    record AllocatorView(Object members) implements View {
-        @Override
-        public String raw() {
-            return Json.pretty(tree());
-        }
+    record AllocatorView(Object members) implements TableView {
 
         @Override
         public Object tree() {
             Map<String, Object> tree = new LinkedHashMap<>();
             leaders(members).forEach((name, leader) -> tree.put(name.toString(), leader));
             return tree;
-        }
-
-        @Override
-        public boolean defaultsToTable() {
-            return true;
         }
 
         @Override

@@ -55,7 +55,7 @@ final class LeaderTransfer {
         long wait = waitNanos(call);
         String name = call.argument(0);
         PdClient client = call.client();
-        Members before = members(client);
+        Members before = Members.read(client);
         if (!before.names().contains(name)) {
             throw unknownMember(name, before);
         }
@@ -81,7 +81,7 @@ final class LeaderTransfer {
     private static void resign(Invocation call) {
         long wait = waitNanos(call);
         PdClient client = call.client();
-        Members before = members(client);
+        Members before = Members.read(client);
         client.post("make the leader resign", "/pd/api/v1/leader/resign", null);
         if (before.members().size() == 1) {
             call.note(before.leader() + " is the only member, so it remains the leader");
@@ -113,10 +113,6 @@ final class LeaderTransfer {
         return Poller.limit(call, DEFAULT_WAIT).toNanos();
     }
 
-    private static Members members(PdClient client) {
-        return Members.read(client);
-    }
-
     /**
      * Polls until the member {@code wanted} is the leader. If {@code wanted} is empty, polls until
      * any member other than {@code unwanted} is the leader. Requests may fail during a leader
@@ -129,7 +125,7 @@ final class LeaderTransfer {
         CtlException failure = null;
         do {
             try {
-                Members now = members(client);
+                Members now = Members.read(client);
                 seen = now.leader();
                 failure = null;
                 boolean settled = !seen.isEmpty() && seen.equals(now.etcdLeader());
@@ -179,7 +175,7 @@ final class LeaderTransfer {
 
     /** Returns the member with this name, or throws an error that lists the valid names. */
     static Members.Member requireMember(Invocation call, String name) {
-        Members members = members(call.client());
+        Members members = Members.read(call.client());
         return members.members().stream()
                 .filter(member -> !name.isEmpty() && member.name().equals(name))
                 .findFirst()
@@ -188,7 +184,7 @@ final class LeaderTransfer {
 
     /** Fetches the member list and returns an "unknown member" error that lists the valid names. */
     static CtlException unknownMember(Invocation call, String name) {
-        return unknownMember(name, members(call.client()));
+        return unknownMember(name, Members.read(call.client()));
     }
 
     static CtlException unknownMember(String name, Members members) {

@@ -18,6 +18,7 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.client.Reason;
+import org.pdtoolkit.ctl.model.MemberReport.Listed;
 import org.pdtoolkit.ctl.model.PeerView;
 import org.pdtoolkit.ctl.model.ServerProgram;
 
@@ -61,7 +62,7 @@ final class MemberAddition {
         joiners.forEach(joiner -> checkJoiner(call, joiner, name, urls));
         before = withoutFailed(before, joiners);
         ServerProgram program = ServerProgram.of(call.client());
-        Optional<Membership.Member> pending =
+        Optional<Listed> pending =
                 before.find(
                         m -> !m.started() && m.peerUrls().equals(urls) && m.learner() == learner);
         if (pending.isPresent()) {
@@ -74,7 +75,7 @@ final class MemberAddition {
         String what = "add " + name + (learner ? " as a learner" : " as a voter");
         if (call.isDryRun()) {
             before.checkAddition(Membership.unhealthyIds(call.client()));
-            if (learner && before.find(Membership.Member::learner).isPresent()) {
+            if (learner && before.find(Listed::learner).isPresent()) {
                 call.note("the cluster already has a learner; by default PD refuses a second one");
             }
         }
@@ -98,7 +99,7 @@ final class MemberAddition {
 
     /** Returns the learners that added themselves. Only pd-node 0.4.0 and later mark them. */
     private static List<PeerView.Peer> joiners(PdClient client, Membership members) {
-        if (members.find(Membership.Member::learner).isEmpty()) {
+        if (members.find(Listed::learner).isEmpty()) {
             return List.of();
         }
         return PeerView.read(client).map(PeerView::peers).orElse(List.of()).stream()
@@ -130,13 +131,13 @@ final class MemberAddition {
                 all.members().stream().filter(m -> !failed.contains(m.id())).toList());
     }
 
-    private static Membership.Member add(
+    private static Listed add(
             Invocation call, String what, ProtoMessage request, Membership before) {
         PdClient client = call.client();
         long start = System.nanoTime();
         for (boolean first = true; ; first = false) {
             try {
-                return Membership.Member.of(
+                return Listed.of(
                         new GrpcCall(client.connection()).change(what, METHOD, request).message(2));
             } catch (CtlException e) {
                 if (e.is(Reason.TOO_MANY_LEARNERS)) {
@@ -159,8 +160,7 @@ final class MemberAddition {
     }
 
     /** Rejects an addition after which the new member could not join. */
-    private static void requireNoConflict(
-            Membership.Member member, String name, List<String> urls) {
+    private static void requireNoConflict(Listed member, String name, List<String> urls) {
         if (!member.started()) {
             throw new CtlException(
                     ExitCode.REFUSED,
@@ -191,7 +191,7 @@ final class MemberAddition {
     }
 
     private static Summary instructions(
-            ServerProgram program, String name, Membership.Member added, Membership before) {
+            ServerProgram program, String name, Listed added, Membership before) {
         List<String> join = new ArrayList<>();
         before.voters().forEach(voter -> join.addAll(voter.clientUrls()));
         Map<String, Object> config = new LinkedHashMap<>();

@@ -1,7 +1,6 @@
 package org.pdtoolkit.ctl.command.member;
 
 import java.util.Set;
-import java.util.function.Supplier;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
@@ -17,18 +16,8 @@ import org.pdtoolkit.ctl.model.Members;
 record MemberConditions(Membership membership, Set<String> unhealthy) {
     static MemberConditions read(PdClient client) {
         return new MemberConditions(
-                orNull(() -> Membership.read(client, false)),
-                orNull(() -> Membership.unhealthyIds(client)));
-    }
-
-    /** Returns the result of an optional request, or {@code null} if the request fails. */
-    static <T> T orNull(Supplier<T> request) {
-        try {
-            return request.get();
-        } catch (CtlException e) {
-            Cancellation.check();
-            return null;
-        }
+                Cancellation.orElse(() -> Membership.read(client, false), null),
+                Cancellation.orElse(() -> Membership.unhealthyIds(client), null));
     }
 
     boolean isComplete() {

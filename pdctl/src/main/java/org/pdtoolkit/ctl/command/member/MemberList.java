@@ -6,15 +6,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.render.Table;
-import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.ctl.render.TableView;
 
 /** {@code member list}: the table of {@code member}, and JSON with one flat record per member. */
-record MemberList(PdClient client, MemberView view) implements View {
+record MemberList(PdClient client, MemberView view) implements TableView {
     static CommandNode node() {
         return CommandNode.command(
                         "list",
@@ -28,11 +29,6 @@ record MemberList(PdClient client, MemberView view) implements View {
                                 + " response, while 'member list' adds each member's role, health"
                                 + " and start time.")
                 .example("pdctl member list", "pdctl member list -o csv");
-    }
-
-    @Override
-    public String raw() {
-        return Json.pretty(tree());
     }
 
     @Override
@@ -56,7 +52,7 @@ record MemberList(PdClient client, MemberView view) implements View {
             record.put("binary_version", member.version());
             record.put(
                     "start_timestamp",
-                    unhealthy ? null : MemberConditions.orNull(() -> startTimestamp(member)));
+                    unhealthy ? null : Cancellation.orElse(() -> startTimestamp(member), null));
             records.add(record);
         }
         return records;
@@ -68,11 +64,6 @@ record MemberList(PdClient client, MemberView view) implements View {
         return Json.field(
                 Json.parse(direct.getLocal("get the status", "/pd/api/v1/status").body()),
                 "start_timestamp");
-    }
-
-    @Override
-    public boolean defaultsToTable() {
-        return true;
     }
 
     @Override

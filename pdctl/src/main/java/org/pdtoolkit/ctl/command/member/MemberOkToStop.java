@@ -18,10 +18,10 @@ import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
-import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.ctl.render.TableView;
 
 /** {@code member ok-to-stop}: checks that PD keeps its quorum if some members stop. */
-final class MemberOkToStop implements View {
+final class MemberOkToStop implements TableView {
     private static final String EXAMPLE = "pdctl member ok-to-stop pd1";
     private static final String HEALTHY = "healthy";
 
@@ -156,11 +156,6 @@ final class MemberOkToStop implements View {
     }
 
     @Override
-    public String raw() {
-        return Json.pretty(tree());
-    }
-
-    @Override
     public Object tree() {
         List<Object> members = new ArrayList<>();
         for (Member member : states.members()) {
@@ -178,11 +173,6 @@ final class MemberOkToStop implements View {
         tree.put("remaining_voters", new Json.Num(Long.toString(remaining())));
         tree.put("members", members);
         return tree;
-    }
-
-    @Override
-    public boolean defaultsToTable() {
-        return true;
     }
 
     @Override

@@ -16,6 +16,7 @@ import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.client.Reason;
+import org.pdtoolkit.ctl.model.MemberReport.Listed;
 
 /** {@code member promote}: makes a learner a voter, once it has started and caught up. */
 final class MemberPromotion {
@@ -63,8 +64,7 @@ final class MemberPromotion {
     private static String promote(Invocation call, String name) {
         PdClient client = call.client();
         Membership membership = Membership.read(client, true);
-        Optional<Membership.Member> found =
-                membership.find(m -> m.started() && m.name().equals(name));
+        Optional<Listed> found = membership.find(m -> m.started() && m.name().equals(name));
         if (found.isEmpty()) {
             // A member has no name until it has started.
             return membership

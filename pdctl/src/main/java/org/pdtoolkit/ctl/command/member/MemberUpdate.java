@@ -23,8 +23,8 @@ import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
-import org.pdtoolkit.ctl.command.member.Membership.Member;
 import org.pdtoolkit.ctl.command.member.RunningMembers.Running;
+import org.pdtoolkit.ctl.model.MemberReport.Listed;
 import org.pdtoolkit.ctl.model.PeerView;
 
 /**
@@ -101,7 +101,7 @@ final class MemberUpdate {
     }
 
     private void planOne(String name, List<String> urls) {
-        Member member =
+        Listed member =
                 listed.find(m -> m.name().equals(name))
                         .orElseThrow(
                                 () ->
@@ -129,7 +129,7 @@ final class MemberUpdate {
         running.all().stream()
                 .filter(process -> !process.view().hasLeader())
                 .forEach(process -> ids.add(process.view().id()));
-        for (Member member : listed.members()) {
+        for (Listed member : listed.members()) {
             running.withId(member.id())
                     .map(process -> Set.copyOf(process.configuredUrls()))
                     .filter(configured -> !configured.equals(Set.copyOf(member.peerUrls())))
@@ -145,7 +145,7 @@ final class MemberUpdate {
                     "no member reports its configured peer URLs, which needs pd-node 0.4.0",
                     "upgrade the members, or update one at a time: " + EXAMPLE);
         }
-        for (Member member : listed.members()) {
+        for (Listed member : listed.members()) {
             Optional<Running> process = running.withId(member.id());
             process.ifPresent(arrived::add);
             process.ifPresent(found -> wanted.put(member.id(), found.configuredUrls()));
@@ -163,7 +163,7 @@ final class MemberUpdate {
         arrived.stream()
                 .filter(process -> isOutdatedAnywhere(process.view().id()))
                 .forEach(running::requireOnlyProcess);
-        for (Member member : listed.members()) {
+        for (Listed member : listed.members()) {
             List<String> own = wanted.getOrDefault(member.id(), member.peerUrls());
             wanted.forEach(
                     (id, urls) -> {
@@ -182,7 +182,7 @@ final class MemberUpdate {
         List<String> missing =
                 listed.voters().stream()
                         .filter(voter -> running.withId(voter.id()).isEmpty())
-                        .map(Member::label)
+                        .map(Listed::label)
                         .toList();
         if (!running.all().isEmpty()
                 && !running.all().get(0).view().hasLeader()
@@ -202,14 +202,14 @@ final class MemberUpdate {
     }
 
     /** Returns the members whose entries differ from the wanted URLs. */
-    private List<Member> changes(Membership membership) {
+    private List<Listed> changes(Membership membership) {
         return membership.members().stream()
                 .filter(member -> wanted.containsKey(member.id()))
                 .filter(m -> !Set.copyOf(m.peerUrls()).equals(Set.copyOf(wanted.get(m.id()))))
                 .toList();
     }
 
-    private String describe(Member member) {
+    private String describe(Listed member) {
         return "%s from %s to %s"
                 .formatted(
                         member.label(),
@@ -219,14 +219,14 @@ final class MemberUpdate {
 
     /** Ends a dry run, or asks for confirmation. */
     private void review(String expected) {
-        List<Member> changes = changes(listed);
+        List<Listed> changes = changes(listed);
         if (changes.isEmpty()) {
             return;
         }
         String moves = String.join("; ", changes.stream().map(this::describe).toList());
         if (call.isDryRun()) {
             call.note("the peer URLs would change: " + moves);
-            Member first = changes.get(0);
+            Listed first = changes.get(0);
             GrpcDryRun.stopBefore(
                     call,
                     "update " + first.label(),
@@ -245,7 +245,7 @@ final class MemberUpdate {
         }
         StringBuilder text = new StringBuilder();
         List<Map<String, Object>> updated = new ArrayList<>();
-        for (Member member : changes(listed)) {
+        for (Listed member : changes(listed)) {
             text.append("Updated ").append(describe(member)).append(".\n");
             Map<String, Object> entry = new LinkedHashMap<>();
             entry.put("name", member.name());
@@ -284,10 +284,10 @@ final class MemberUpdate {
         }
         Membership current = Membership.read(client, true);
         while (!changes(current).isEmpty()) {
-            List<Member> changes = changes(current);
-            Optional<Member> free =
+            List<Listed> changes = changes(current);
+            Optional<Listed> free =
                     changes.stream().filter(member -> isFree(member, changes)).findFirst();
-            Member next = free.orElse(changes.get(0));
+            Listed next = free.orElse(changes.get(0));
             // Members that have swapped addresses need a step through a URL that is not in use.
             List<String> urls =
                     free.isPresent()
@@ -300,7 +300,7 @@ final class MemberUpdate {
         }
     }
 
-    private boolean isFree(Member member, List<Member> others) {
+    private boolean isFree(Listed member, List<Listed> others) {
         return others.stream()
                 .filter(other -> other != member)
                 .allMatch(other -> Collections.disjoint(other.peerUrls(), wanted.get(member.id())));

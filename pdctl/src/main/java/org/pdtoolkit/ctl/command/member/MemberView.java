@@ -8,14 +8,14 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.render.Table;
-import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.ctl.render.TableView;
 
 /**
  * The member list, as pd-ctl's JSON or as a table with one row per member.
  *
  * @param conditions called only for the table, because it sends further requests
  */
-record MemberView(String body, Supplier<MemberConditions> conditions) implements View {
+record MemberView(String body, Supplier<MemberConditions> conditions) implements TableView {
     static MemberView read(PdClient client) {
         return new MemberView(
                 client.get("get the members", Members.PATH).body(),
@@ -30,11 +30,6 @@ record MemberView(String body, Supplier<MemberConditions> conditions) implements
     @Override
     public Object tree() {
         return Json.parse(body);
-    }
-
-    @Override
-    public boolean defaultsToTable() {
-        return true;
     }
 
     @Override

@@ -13,6 +13,7 @@ import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.model.MemberHealth;
+import org.pdtoolkit.ctl.model.MemberReport.Listed;
 import org.pdtoolkit.ctl.model.PeerView;
 
 /**
@@ -21,38 +22,8 @@ import org.pdtoolkit.ctl.model.PeerView;
  *
  * @param members the members, sorted by name
  */
-record Membership(List<Member> members) {
+record Membership(List<Listed> members) {
     static final String SERVICE = "etcdserverpb.Cluster/";
-
-    /**
-     * A Raft member.
-     *
-     * @param id the member id as an unsigned decimal
-     * @param name empty if the member has never started
-     */
-    record Member(
-            String id,
-            String name,
-            List<String> peerUrls,
-            List<String> clientUrls,
-            boolean learner) {
-        static Member of(ProtoMessage member) {
-            return new Member(
-                    Long.toUnsignedString(member.number(1)),
-                    member.text(2),
-                    member.texts(3),
-                    member.texts(4),
-                    member.number(5) != 0);
-        }
-
-        boolean started() {
-            return !name.isEmpty();
-        }
-
-        String label() {
-            return started() ? name : "the unstarted member at " + String.join(",", peerUrls);
-        }
-    }
 
     /**
      * Reads the membership from the client's endpoints.
@@ -68,8 +39,8 @@ record Membership(List<Member> members) {
                                 new ProtoMessage().with(1, linearizable ? 1 : 0));
         return new Membership(
                 list.messages(2).stream()
-                        .map(Member::of)
-                        .sorted(Comparator.comparing(Member::name))
+                        .map(Listed::of)
+                        .sorted(Comparator.comparing(Listed::name))
                         .toList());
     }
 
@@ -79,13 +50,13 @@ record Membership(List<Member> members) {
                 view.peers().stream()
                         .map(
                                 peer ->
-                                        new Member(
+                                        new Listed(
                                                 peer.id(),
                                                 peer.name(),
                                                 peer.storedUrls(),
                                                 peer.clientUrls(),
                                                 peer.learner()))
-                        .sorted(Comparator.comparing(Member::name))
+                        .sorted(Comparator.comparing(Listed::name))
                         .toList());
     }
 
@@ -97,17 +68,17 @@ record Membership(List<Member> members) {
                 .collect(Collectors.toSet());
     }
 
-    Optional<Member> find(Predicate<Member> test) {
+    Optional<Listed> find(Predicate<Listed> test) {
         return members.stream().filter(test).findFirst();
     }
 
-    List<Member> voters() {
+    List<Listed> voters() {
         return members.stream().filter(member -> !member.learner()).toList();
     }
 
     /** Throws if the server would reject a new member. The second member is always accepted. */
     void checkAddition(Set<String> unhealthy) {
-        List<Member> voters = voters();
+        List<Listed> voters = voters();
         if (voters.size() > 1) {
             requireQuorum("addition", voters, voters.size() + 1, unhealthy);
         }
@@ -115,7 +86,7 @@ record Membership(List<Member> members) {
 
     /** Throws if the server would reject the removal of the member with this id. */
     void checkRemoval(String id, Set<String> unhealthy) {
-        List<Member> rest = new ArrayList<>(voters());
+        List<Listed> rest = new ArrayList<>(voters());
         if (!rest.removeIf(member -> member.id().equals(id))) {
             return;
         }
@@ -129,8 +100,8 @@ record Membership(List<Member> members) {
     }
 
     /** Throws if the others have no quorum while the member is not reachable at its new URLs. */
-    void checkUpdate(Member moving, Set<String> unhealthy) {
-        List<Member> voters = voters();
+    void checkUpdate(Listed moving, Set<String> unhealthy) {
+        List<Listed> voters = voters();
         long others =
                 voters.stream()
                         .filter(voter -> !voter.equals(moving) && !unhealthy.contains(voter.id()))
@@ -147,11 +118,11 @@ record Membership(List<Member> members) {
     }
 
     private static void requireQuorum(
-            String change, List<Member> voters, int size, Set<String> unhealthy) {
+            String change, List<Listed> voters, int size, Set<String> unhealthy) {
         List<String> down =
                 voters.stream()
                         .filter(member -> unhealthy.contains(member.id()))
-                        .map(Member::label)
+                        .map(Listed::label)
                         .toList();
         int healthy = voters.size() - down.size();
         int quorum = size / 2 + 1;

@@ -91,14 +91,12 @@ final class RunningMembers {
 
     private static Optional<Running> probe(Connection connection, Endpoint endpoint) {
         PdClient client = new PdClient(connection.withEndpoints(List.of(endpoint)));
-        try {
-            return PeerView.read(client)
-                    .filter(view -> view.self().isPresent())
-                    .map(view -> identify(endpoint, client, view));
-        } catch (CtlException e) {
-            Cancellation.check();
-            return Optional.empty();
-        }
+        return Cancellation.orElse(
+                () ->
+                        PeerView.read(client)
+                                .filter(view -> view.self().isPresent())
+                                .map(view -> identify(endpoint, client, view)),
+                Optional.empty());
     }
 
     private static Running identify(Endpoint endpoint, PdClient client, PeerView view) {

@@ -18,6 +18,7 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.model.LeaderRpc;
+import org.pdtoolkit.ctl.render.TableView;
 import org.pdtoolkit.ctl.render.View;
 
 /**
@@ -104,7 +105,7 @@ public final class TsoCommand {
     }
 
     /** A newly allocated timestamp, which scripts get as a plain number. */
-    private record NowView(TsoView decoded) implements View {
+    private record NowView(TsoView decoded) implements TableView {
         @Override
         public String raw() {
             return Long.toUnsignedString(decoded.ts()) + "\n";
@@ -113,11 +114,6 @@ public final class TsoCommand {
         @Override
         public Object tree() {
             return decoded.tree();
-        }
-
-        @Override
-        public boolean defaultsToTable() {
-            return true;
         }
     }
 

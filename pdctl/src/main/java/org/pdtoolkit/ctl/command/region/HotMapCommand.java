@@ -21,7 +21,7 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.keys.Keys;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Screen;
-import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.ctl.render.TableView;
 import org.pdtoolkit.ctl.text.TimeParser;
 import org.pdtoolkit.ctl.text.TimeRange;
 import org.pdtoolkit.schedule.heat.HeatSample;
@@ -139,7 +139,7 @@ final class HotMapCommand {
     }
 
     /** Reads the data and reduces it to the size that the output format needs. */
-    private static final class MapView implements View {
+    private static final class MapView implements TableView {
         private final Invocation call;
         private final HeatKeys keys;
         private final IntFunction<HeatData> dataForColumns;
@@ -191,11 +191,6 @@ final class HotMapCommand {
                 columns.put(names.get(i), cells.get(i));
             }
             return columns;
-        }
-
-        @Override
-        public boolean defaultsToTable() {
-            return true;
         }
 
         @Override

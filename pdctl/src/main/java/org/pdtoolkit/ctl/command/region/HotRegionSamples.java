@@ -57,9 +57,10 @@ final class HotRegionSamples {
 
     private static long writeIntervalMillis(PdClient client) {
         try {
-            String body = client.get("get the settings", "/pd/api/v1/config/schedule").body();
             return GoDuration.parseMillis(
-                    Json.text(Json.parse(body), "hot-regions-write-interval"));
+                    Json.text(
+                            client.json("get the settings", "/pd/api/v1/config/schedule"),
+                            "hot-regions-write-interval"));
         } catch (CtlException | IllegalArgumentException unknown) {
             // Without a leader the settings cannot be read, but the history can.
             Cancellation.check();

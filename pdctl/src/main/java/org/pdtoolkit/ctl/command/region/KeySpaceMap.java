@@ -2,14 +2,13 @@ package org.pdtoolkit.ctl.command.region;
 
 import java.util.Arrays;
 import java.util.List;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.keys.KeyLabel;
 import org.pdtoolkit.ctl.model.RegionSummary;
 import org.pdtoolkit.ctl.render.ColorScale;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.render.Screen;
-import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.ctl.render.TableView;
 import org.pdtoolkit.ctl.text.Sizes;
 
 /**
@@ -17,7 +16,7 @@ import org.pdtoolkit.ctl.text.Sizes;
  *
  * @param by {@code size} or {@code heat}
  */
-record KeySpaceMap(List<RegionSummary> regions, String by) implements View {
+record KeySpaceMap(List<RegionSummary> regions, String by) implements TableView {
     static final int LABEL_COLUMNS = 14;
 
     private static final int AROUND_LINES = 4;
@@ -28,18 +27,8 @@ record KeySpaceMap(List<RegionSummary> regions, String by) implements View {
     private static final double FULL = 96 << 20;
 
     @Override
-    public String raw() {
-        return Json.pretty(tree());
-    }
-
-    @Override
     public Object tree() {
         return Slices.tree(regions);
-    }
-
-    @Override
-    public boolean defaultsToTable() {
-        return true;
     }
 
     private boolean byHeat() {

@@ -5,35 +5,24 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.RegionSummary;
 import org.pdtoolkit.ctl.render.ColorScale;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.render.Screen;
-import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.ctl.render.TableView;
 
 /**
  * Draws one row per store, showing the store's share of the leaders in each slice of the key space.
  */
-record StoreMap(List<RegionSummary> regions) implements View {
+record StoreMap(List<RegionSummary> regions) implements TableView {
     private static final int AROUND_LINES = 5;
     private static final int LINES_MAX = 3;
     private static final int COUNT_COLUMNS = 9;
 
     @Override
-    public String raw() {
-        return Json.pretty(tree());
-    }
-
-    @Override
     public Object tree() {
         return Slices.tree(regions);
-    }
-
-    @Override
-    public boolean defaultsToTable() {
-        return true;
     }
 
     @Override

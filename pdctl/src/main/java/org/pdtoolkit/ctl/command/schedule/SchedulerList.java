@@ -28,8 +28,7 @@ record SchedulerList(PdClient client, String raw) implements View {
     @Override
     public Table table() {
         List<String> names = names(tree());
-        List<String> paused =
-                names(Json.parse(client.get("get the schedulers", PATH + "?status=paused").body()));
+        List<String> paused = names(client.json("get the schedulers", PATH + "?status=paused"));
         List<LeaderEvictions.Eviction> evictions = LeaderEvictions.read(client, names);
         List<List<String>> rows = new ArrayList<>();
         for (String name : names) {

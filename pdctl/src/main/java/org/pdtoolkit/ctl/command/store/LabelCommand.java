@@ -67,7 +67,8 @@ public final class LabelCommand {
         List<StoreStatus> stores = StoreStatus.readListed(call.client());
         List<Region> regions =
                 RegionScan.list(call.client().get("get the regions", "/pd/api/v1/regions").body());
-        Object settings = page(call, "get the configuration", "/pd/api/v1/config/replicate");
+        Object settings =
+                call.client().json("get the configuration", "/pd/api/v1/config/replicate");
         IsolationLevels isolation =
                 new IsolationLevels(Json.text(settings, "location-labels"), stores);
         String only = call.arguments().isEmpty() ? "" : call.argument(0);
@@ -84,10 +85,6 @@ public final class LabelCommand {
         Map<String, Object> labels = new LinkedHashMap<>();
         byRegion.forEach(entry -> labels.put(entry[0].toString(), entry[1]));
         call.show(new IsolationView(counts, labels));
-    }
-
-    private static Object page(Invocation call, String what, String path) {
-        return Json.parse(call.client().get(what, path).body());
     }
 
     private record IsolationView(Map<String, Object> counts, Map<String, Object> regions)

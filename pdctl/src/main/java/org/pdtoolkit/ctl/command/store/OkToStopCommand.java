@@ -12,7 +12,7 @@ import org.pdtoolkit.ctl.model.Outages;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
-import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.ctl.render.TableView;
 import org.pdtoolkit.ctl.text.Times;
 import org.pdtoolkit.schedule.outage.Cause;
 import org.pdtoolkit.schedule.outage.OutageVerdict;
@@ -113,22 +113,12 @@ final class OkToStopCommand {
     }
 
     /** Shows a verdict as one sentence if it is safe, and otherwise as a table of regions. */
-    record VerdictView(OutageVerdict verdict) implements View {
+    record VerdictView(OutageVerdict verdict) implements TableView {
         private static final int ROWS_PER_CAUSE = 10;
-
-        @Override
-        public String raw() {
-            return Json.pretty(tree());
-        }
 
         @Override
         public Object tree() {
             return Json.parse(Json.compact(verdict.json()));
-        }
-
-        @Override
-        public boolean defaultsToTable() {
-            return true;
         }
 
         @Override

@@ -7,7 +7,6 @@ import org.pdtoolkit.ctl.cli.Confirmation;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.model.StoreStatus;
@@ -70,8 +69,9 @@ final class StoreDeletion {
             left += holdsReplicas && !named ? 1 : 0;
             tikv |= holdsReplicas && named;
         }
-        String body = call.client().get("get the settings", REPLICATION).body();
-        long wanted = JsonNumbers.unsigned(Json.parse(body), "max-replicas");
+        long wanted =
+                JsonNumbers.unsigned(
+                        call.client().json("get the settings", REPLICATION), "max-replicas");
         if (tikv && !destroyed && left < wanted) {
             throw new CtlException(
                     ExitCode.FAILED,

@@ -15,7 +15,7 @@ import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
-import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.ctl.render.TableView;
 import org.pdtoolkit.ctl.text.Sizes;
 
 /**
@@ -26,7 +26,7 @@ import org.pdtoolkit.ctl.text.Sizes;
  * @param inMaintenance reads the stores in maintenance, which only the table shows
  */
 record StoreView(String body, Set<String> hidden, Supplier<Set<Long>> inMaintenance)
-        implements View {
+        implements TableView {
     StoreView(String body, Set<String> hidden) {
         this(body, hidden, Set::of);
     }
@@ -37,11 +37,6 @@ record StoreView(String body, Set<String> hidden, Supplier<Set<Long>> inMaintena
                 body,
                 hidden,
                 () -> StoreMaintenance.listIfPossible(call.failFastClient()).keySet());
-    }
-
-    @Override
-    public String raw() {
-        return Json.pretty(tree());
     }
 
     @Override
@@ -68,11 +63,6 @@ record StoreView(String body, Set<String> hidden, Supplier<Set<Long>> inMaintena
                     }
                 });
         return kept;
-    }
-
-    @Override
-    public boolean defaultsToTable() {
-        return true;
     }
 
     /** Adds the sizes as numbers. They have the precision of PD's text, about four digits. */
