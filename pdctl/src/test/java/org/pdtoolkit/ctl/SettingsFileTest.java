@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.ctl.client.Json;
 
@@ -165,6 +166,36 @@ class SettingsFileTest {
         assertTrue(cli.out().indexOf("\"2\":") < cli.out().indexOf("\"10\":"), cli.out());
         assertTrue(cli.err().contains("max-snapshot-count is temporarily 9"), cli.err());
         assertTrue(cli.err().contains("evict-leader-scheduler"), cli.err());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"diff -o raw", "diff -o json", "apply --dry-run"})
+    void aPasswordOfTheClusterOrTheFileIsNotShown(String command) throws IOException {
+        Cli cli = run(command, "pd-server: {metric-storage: 'http://u:secret2@other'}\n");
+        assertTrue(cli.out().contains("http://***@other"), cli.out() + cli.err());
+        assertFalse((cli.out() + cli.err()).contains("secret"), cli.out() + cli.err());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "count: 5 | count 3 -> 5",
+                "index: 1 | index (none) -> 1",
+                "isolation_level: zone | isolation_level (none) -> zone",
+                "count: 3, location_labels: [] | location_labels [\"zone\"] -> (none)"
+            })
+    void addingAFieldToTheDefaultRuleChangesOnlyThatField(String field, String change)
+            throws IOException {
+        Cli cli =
+                run(
+                        "diff",
+                        "rule-groups: [{group_id: pd, rules: [{id: default, role: voter, "
+                                + field
+                                + "}]}]");
+        assertTrue(
+                cli.out().contains("change rule pd/default: " + change + "\n"),
+                cli.out() + cli.err());
     }
 
     @Test

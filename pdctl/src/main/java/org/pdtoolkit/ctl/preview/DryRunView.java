@@ -10,6 +10,7 @@ import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.ctl.text.Secrets;
 
 /** The output of {@code --dry-run}: the requests that would have been sent, and their effect. */
 public record DryRunView(List<Request> requests, ChangePreview preview) implements View {
@@ -20,7 +21,7 @@ public record DryRunView(List<Request> requests, ChangePreview preview) implemen
         List<String> lines = new ArrayList<>(Effect.lines(preview.changes()));
         StringBuilder text = new StringBuilder();
         for (Request request : requests) {
-            String body = request.body() == null ? "" : " " + request.body();
+            String body = request.body() == null ? "" : " " + Secrets.hideInUrls(request.body());
             if (!lines.isEmpty() && body.length() > BODY_CHARS_MAX) {
                 body = body.substring(0, BODY_CHARS_MAX) + "...";
             }
@@ -64,7 +65,7 @@ public record DryRunView(List<Request> requests, ChangePreview preview) implemen
         tree.put("would", request.what());
         tree.put("method", request.method());
         tree.put("path", request.path());
-        tree.put("body", request.body());
+        tree.put("body", Secrets.hideInUrls(request.body()));
         return tree;
     }
 }

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.SafeText;
+import org.pdtoolkit.ctl.text.Secrets;
 
 /**
  * One value or object that a command changes. The values are {@link Json} trees.
@@ -38,8 +39,8 @@ public record Effect(String name, Object before, Object after) {
         for (Effect effect : effects) {
             Map<String, Object> fields = new LinkedHashMap<>();
             fields.put("name", effect.name);
-            fields.put("before", effect.before);
-            fields.put("after", effect.after);
+            fields.put("before", Secrets.hideInUrls(effect.before));
+            fields.put("after", Secrets.hideInUrls(effect.after));
             list.add(fields);
         }
         return list;
@@ -63,7 +64,8 @@ public record Effect(String name, Object before, Object after) {
                 .collect(Collectors.joining(", ", "change " + name + ": ", ""));
     }
 
-    private static String shown(Object value) {
+    private static String shown(Object given) {
+        Object value = Secrets.hideInUrls(given);
         if (value instanceof String text && !text.isEmpty()) {
             return text;
         }

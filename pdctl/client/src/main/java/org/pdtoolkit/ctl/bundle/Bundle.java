@@ -16,6 +16,7 @@ import org.pdtoolkit.ctl.client.GrpcStatus;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Probe;
 import org.pdtoolkit.ctl.client.ProtoMessage;
+import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.client.Response;
 import org.pdtoolkit.ctl.client.Transport;
@@ -188,6 +189,14 @@ public final class Bundle implements Transport {
                         status == GrpcStatus.OK
                                 ? new ProtoMessage(recordings.bytes(recording))
                                 : null;
+                // Release 0.4.0 saved the ranges that it could not check for secrets as empty ones
+                // without a header.
+                if (response != null
+                        && request.path().endsWith("KV/Range")
+                        && response.bytes().length == 0
+                        && !message.text(1).contains("/tidb/")) {
+                    throw absent(request);
+                }
                 return new GrpcReply(
                         status, recording.statusMessage(), recording.error(), response);
             }
@@ -224,19 +233,21 @@ public final class Bundle implements Transport {
 
     private Recording responded(Recording recording, Request request) throws IOException {
         if (recording == null) {
-            throw new CtlException(
-                    ExitCode.FAILED,
-                    "cannot "
-                            + request.what()
-                            + ": "
-                            + Query.of(request.path()).route()
-                            + " is not in the bundle",
-                    missingHint());
+            throw absent(request);
         }
         if (recording.failure() != null) {
             throw recording.failure().toException();
         }
         return recording;
+    }
+
+    private CtlException absent(Request request) {
+        String route = Query.of(request.path()).route();
+        return new CtlException(
+                        ExitCode.FAILED,
+                        "cannot " + request.what() + ": " + route + " is not in the bundle",
+                        missingHint())
+                .because(Reason.NOT_IN_BUNDLE);
     }
 
     private String missingHint() {

@@ -126,7 +126,8 @@ public final class LeaderEvictions {
             return client.json("get the settings of " + scheduler, path);
         } catch (CtlException e) {
             // The scheduler was just removed, or an older PD has no such endpoint for it.
-            if (e.exit() == ExitCode.NOT_FOUND || e.exit() == ExitCode.FAILED) {
+            if (e.exit() == ExitCode.NOT_FOUND
+                    || e.exit() == ExitCode.FAILED && !e.is(Reason.NOT_IN_BUNDLE)) {
                 return null;
             }
             throw e;

@@ -186,9 +186,11 @@ final class PlacementChanges {
             return;
         }
         Rule.Key key = new Rule.Key(group, Json.text(fields, "id"));
-        if (key.equals(RuleSet.DEFAULT_RULE) && !fields.containsKey("count")) {
-            Rule model = RuleSet.defaultRule(wanted);
-            fields.put("count", new Json.Num(Integer.toString(model.count())));
+        if (key.equals(RuleSet.DEFAULT_RULE)) {
+            // An export leaves out these fields, so adding one of them must not clear the others.
+            boolean own = fields.containsKey("count") && defaultRule(current) != null;
+            Rule model = own ? defaultRule(current) : RuleSet.defaultRule(wanted);
+            fields.putIfAbsent("count", new Json.Num(Integer.toString(model.count())));
             fields.putIfAbsent("location_labels", model.locationLabels());
             fields.putIfAbsent("isolation_level", model.isolationLevel());
         }

@@ -11,6 +11,7 @@ import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.View;
 import org.pdtoolkit.ctl.render.Yaml;
+import org.pdtoolkit.ctl.text.Secrets;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.rule.Rule;
@@ -49,7 +50,7 @@ final class SettingsExport implements View {
         tree.put(SettingsFile.COMPLETE, true);
         Map<String, Object> values = new TreeMap<>();
         for (String path : live.settings().keySet()) {
-            if (live.value(path).toString().matches("(?s).*://[^/]*@.*")) {
+            if (!live.value(path).equals(Secrets.hideInUrls(live.value(path)))) {
                 notes.add(path + " is left out, because its URL contains credentials");
             } else {
                 values.put(path, live.value(path));
@@ -95,6 +96,11 @@ final class SettingsExport implements View {
             Settings settings = PlacementChanges.replication(live::value);
             if (rule.equals(PlacementChanges.following(rule, settings))) {
                 List.of("count", "location_labels", "isolation_level").forEach(fields::remove);
+            } else {
+                // A field that is left out would keep its value in the cluster that the file is
+                // applied to.
+                fields.putIfAbsent("location_labels", List.of());
+                fields.putIfAbsent("isolation_level", "");
             }
         }
         return fields;

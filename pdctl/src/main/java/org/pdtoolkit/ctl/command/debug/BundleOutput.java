@@ -120,7 +120,9 @@ final class BundleOutput {
             ProtoMessage message =
                     reply.message() == null
                             ? null
-                            : sanitizer.grpc(request.path(), reply.message()).orElse(null);
+                            : sanitizer
+                                    .grpc(request.path(), exchange.message(), reply.message())
+                                    .orElse(null);
             if (message == null && reply.message() != null) {
                 contents.missing(request.path(), "pdctl cannot check it for secrets");
                 return;

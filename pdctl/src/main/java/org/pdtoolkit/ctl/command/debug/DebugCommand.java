@@ -24,6 +24,7 @@ import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.render.SafeText;
+import org.pdtoolkit.ctl.text.Secrets;
 import org.pdtoolkit.ctl.text.Sizes;
 
 /** {@code debug bundle}: saves what is needed to investigate a cluster without access to it. */

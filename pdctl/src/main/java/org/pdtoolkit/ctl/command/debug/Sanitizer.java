@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.render.SafeText;
+import org.pdtoolkit.ctl.text.Secrets;
 
 /**
  * Removes secrets, and with {@code --redact} region keys, from the data of a bundle. Where clients
@@ -52,7 +53,13 @@ final class Sanitizer {
 
     /** The gRPC methods whose responses hold only ids, numbers and service names. */
     private static final Pattern PLAIN_RPC =
-            Pattern.compile("/etcdserverpb.Maintenance/(Status|Alarm)|/pdpb.PD/Get\\w*GCStates?");
+            Pattern.compile(
+                    "/etcdserverpb.(Maintenance/(Status|Alarm)|Lease/LeaseTimeToLive)"
+                            + "|/pdpb.PD/Get\\w*GCStates?");
+
+    /** The etcd keys in which PD or pdctl keep temporary settings and store maintenance. */
+    private static final Pattern OWN_KEYS =
+            Pattern.compile("/config/ttl/|/pd/\\d+/config_ttl|/pdctl/store-maintenance/");
 
     private enum Field {
         SECRET,
@@ -216,11 +223,14 @@ final class Sanitizer {
         return indent + SafeText.oneLine(text(frame));
     }
 
-    /** Returns the part of a gRPC response that may be saved; empty for an unknown method. */
-    Optional<ProtoMessage> grpc(String path, ProtoMessage response) {
+    /**
+     * Returns the part of a gRPC response that may be saved; empty for an unknown method or key
+     * range.
+     */
+    Optional<ProtoMessage> grpc(String path, ProtoMessage request, ProtoMessage response) {
         return switch (path) {
             case "/etcdserverpb.Cluster/MemberList" -> Optional.of(members(response));
-            case "/etcdserverpb.KV/Range" -> Optional.of(transactionStarts(response));
+            case "/etcdserverpb.KV/Range" -> range(request.text(1), response);
             default -> Optional.of(response).filter(any -> PLAIN_RPC.matcher(path).matches());
         };
     }
@@ -237,15 +247,20 @@ final class Sanitizer {
         return safe;
     }
 
-    /** Keeps only the timestamps of TiDB's oldest transactions, which doctor's GC check needs. */
-    private static ProtoMessage transactionStarts(ProtoMessage response) {
-        ProtoMessage safe = new ProtoMessage();
+    /** Keeps PD's own records, and the start of TiDB's oldest transactions, which doctor checks. */
+    private static Optional<ProtoMessage> range(String start, ProtoMessage response) {
+        boolean own = OWN_KEYS.matcher(start).matches();
+        ProtoMessage safe = new ProtoMessage().with(1, response.message(1));
         for (ProtoMessage pair : response.messages(2)) {
-            if (pair.text(1).contains("/tidb/server/minstartts/")
-                    && pair.text(5).matches("[1-9]\\d{0,17}")) {
-                safe.with(2, new ProtoMessage().with(1, pair.text(1)).with(5, pair.text(5)));
+            if (own || pair.text(5).matches("[1-9]\\d{0,17}")) {
+                safe.with(
+                        2,
+                        new ProtoMessage()
+                                .with(1, pair.text(1))
+                                .with(5, Secrets.hide(pair.text(5)))
+                                .with(6, pair.number(6)));
             }
         }
-        return safe;
+        return Optional.of(safe).filter(any -> own || start.endsWith("/tidb/server/minstartts/"));
     }
 }

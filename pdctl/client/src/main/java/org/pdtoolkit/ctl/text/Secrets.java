@@ -1,12 +1,14 @@
-package org.pdtoolkit.ctl.command.debug;
+package org.pdtoolkit.ctl.text;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Pattern;
 
 /** Recognizes credentials by the name of their field, or by their form in free text. */
-final class Secrets {
-    static final String HIDDEN = "***";
+public final class Secrets {
+    public static final String HIDDEN = "***";
 
     private static final String NAMES =
             "(?:pass(?:word|wd|phrase)|pwd|secret|token|credentials?|authorization"
@@ -27,17 +29,33 @@ final class Secrets {
         }
     }
 
+    // No pattern limits the length of a secret, and each takes linear time.
+    private static final List<Rule> CREDENTIALS =
+            List.of(
+                    // The user and password of a URL or a data source name.
+                    new Rule("@", "://(?:(?:[^\\s\":@]++|:(?!//))*+@)++", "://***@"),
+                    new Rule(
+                            "@",
+                            "(?<![^\\s\"/])(?>([^\\s\"/]*?)(?<![\\w.-])[\\w.-]++:)[^\\s\"/]+@",
+                            "$1***@"),
+                    // The same in a truncated URL: what follows a colon is not a port, or too long
+                    // for a host.
+                    new Rule(
+                            "://",
+                            "://(?:[\\w%.-]*+:(?!\\d{1,5}+(?![\\w-]))[\\w%-]|[\\w-]{64})[^\\s\"]*",
+                            "://***"),
+                    new Rule(
+                            "://",
+                            "(?<![^\\s\"])((?>[^\\s\"]*?://)[^\\s\"?]*+\\?)[^\\s\"]+",
+                            "$1***"));
+
     private static final List<Rule> RULES =
             List.of(
                     new Rule("private key", "(?s)-----BEGIN [A-Z ]{0,30}PRIVATE KEY.*", HIDDEN),
-                    // The user and password of a URL or a data source name.
-                    new Rule("@", "://(?:(?!://)[^\\s\"]){0,300}@", "://***@"),
-                    new Rule("@", "(?<![\\w.-])[\\w.-]{1,64}:[^\\s\"/]{1,200}@", "***@"),
-                    // A URL's query, and a path that is not PD's, such as a discovery token.
-                    new Rule("://", "(://[^\\s\"?]{0,500}\\?)[^\\s\"]+", "$1***"),
+                    // A URL's path that is not PD's, such as a discovery token.
                     new Rule(
                             "://",
-                            "(://[^\\s\"/,]{1,300}/)"
+                            "(://[^\\s\"/,]++/)"
                                     + "(?!(?:pd|metrics|health|version|members|raft|config)\\b)"
                                     + "\\w[^\\s\"]*",
                             "$1***"),
@@ -60,14 +78,32 @@ final class Secrets {
     private Secrets() {}
 
     /** Returns whether the value of a field or label with this name is a secret. */
-    static boolean isSecretName(String name) {
+    public static boolean isSecretName(String name) {
         return !name.equals("next_page_token") && FIELD.matcher(name).matches();
     }
 
-    static String hide(String text) {
+    /** Hides everything in free text that may be a secret. */
+    public static String hide(String text) {
+        return apply(RULES, apply(CREDENTIALS, text));
+    }
+
+    /** Hides the user, password and query of each URL in a JSON value. */
+    public static Object hideInUrls(Object json) {
+        if (json instanceof Map<?, ?> fields) {
+            Map<Object, Object> safe = new LinkedHashMap<>(fields);
+            safe.replaceAll((name, value) -> hideInUrls(value));
+            return safe;
+        }
+        if (json instanceof List<?> items) {
+            return items.stream().map(Secrets::hideInUrls).toList();
+        }
+        return json instanceof String text ? apply(CREDENTIALS, text) : json;
+    }
+
+    private static String apply(List<Rule> rules, String text) {
         String lower = text.toLowerCase(Locale.ROOT);
         String result = text;
-        for (Rule rule : RULES) {
+        for (Rule rule : rules) {
             for (String marker : rule.markers()) {
                 if (lower.contains(marker)) {
                     result = rule.pattern().matcher(result).replaceAll(rule.replacement());
