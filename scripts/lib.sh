@@ -137,9 +137,9 @@ find_node_flags() {
         jvm_flags+=("-XX:CompileCommand=CompileThresholdScaling,$path::*,0.1")
     done
     jvm_flags+=(-XX:+ExitOnOutOfMemoryError -XX:-UsePerfData -Dfile.encoding=UTF-8)
-    # Map the class-data archive at its original address. Relocation writes to all its pages, which
-    # takes CPU time and makes them private memory.
-    jvm_flags+=(-XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0)
+    # Map the class-data archive at a random address. That is the default of current JVMs, and is set
+    # so that it does not depend on the update of Java 17.
+    jvm_flags+=(-XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=1)
     # By default Netty tracks one buffer in 128 for leaks, which costs two stack traces each.
     jvm_flags+=(-Dio.netty.leakDetection.level=disabled)
     # The AOT cache of newer JVMs also holds method profiles, so hot methods are compiled at once.
