@@ -691,9 +691,4 @@ public final class ConfigSchema {
                 .filter(option -> option.etcdFlagNames().contains(spelling))
                 .findFirst();
     }
-
-    /** Returns the option with the given dotted key in the configuration file. */
-    static Optional<ConfigKey<?>> byFileKey(String dotted) {
-        return ROWS.stream().filter(option -> option.fileKeys().contains(dotted)).findFirst();
-    }
 }

@@ -220,10 +220,7 @@ final class MemberService implements MemberChanges {
 
     private CompletableFuture<Changed> change(ChangeType type, long id, Member member) {
         // Joining learners do not count, or a failed join would make a repair add a voter.
-        long joiners =
-                membership.members().stream()
-                        .filter(other -> other.learner() && JoinIds.matches(other.id()))
-                        .count();
+        long joiners = membership.members().stream().filter(Member::isJoining).count();
         return kv.change(type, id, member, rules.learnersMax() + (int) joiners)
                 .thenApply(done -> new Changed(membership.find(id), membership.members()));
     }

@@ -61,6 +61,7 @@ import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.member.start.RepairState;
 import org.pdtoolkit.member.start.RuntimeOptions;
 import org.pdtoolkit.member.start.StartDecision;
+import org.pdtoolkit.member.start.StopMarker;
 import org.pdtoolkit.raft.Peer;
 import org.pdtoolkit.raft.RaftConfig;
 import org.pdtoolkit.raft.RaftNode;
@@ -301,6 +302,7 @@ public final class NodeRuntime implements AutoCloseable {
             long self = decision.identity().memberId();
             RemovalShutdown.requireNotRemoved(options, self);
             LostDataGuard.requireAbsent(options, self);
+            StopMarker.onAbsent(options.dataDir());
             SplittableRandom random = new SplittableRandom(environment.seed() ^ self);
             Timings timings = new Timings();
             NodeContext context =
@@ -508,10 +510,6 @@ public final class NodeRuntime implements AutoCloseable {
     /** Returns the size on disk at which client writes are rejected. */
     public long quotaBytes() {
         return quota.quotaBytes();
-    }
-
-    public OrderedStore.Usage storageUsage() {
-        return storage.ordered().usage();
     }
 
     /** Returns the local region store, which stays open until this member is closed. */

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.pdtoolkit.kv.group.History;
 import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.member.disk.LogScan;
 import org.pdtoolkit.member.group.MemberChange;
 import org.pdtoolkit.member.group.Membership;
 import org.pdtoolkit.member.loop.ApplyLoop;
@@ -26,9 +27,6 @@ import org.pdtoolkit.storage.OrderedStore;
  * Call only on the thread that owns the storage.
  */
 public final class StoredGroup {
-    private static final EntryType[] TYPES = EntryType.values();
-    private static final long READ_BYTES_MAX = 4 << 20;
-
     private StoredGroup() {}
 
     /**
@@ -56,27 +54,20 @@ public final class StoredGroup {
     }
 
     /**
-     * Returns whether the member is a learner as of the applied state, and no later entry promotes
-     * it. After a power loss, the applied state may be far behind the log.
+     * Returns whether a log entry that the store has not applied promotes the member. After a power
+     * loss, the applied state may be far behind the log.
      *
-     * @throws IllegalArgumentException if a record or an entry is malformed
+     * @throws IllegalArgumentException if an entry is malformed
      */
-    public static boolean isLearner(OrderedStore.View view, LogStore log, long memberId) {
-        if (members(view).stream().noneMatch(m -> m.id() == memberId && m.learner())) {
-            return false;
-        }
+    public static boolean isPromotedInLog(OrderedStore.View view, LogStore log, long memberId) {
         Change promotion = new Change(ChangeType.ADD_NODE, memberId);
-        long next = Math.max(view.applied().index() + 1, log.firstIndex());
-        while (next <= log.lastIndex()) {
-            for (LogRecord record : log.read(next, log.lastIndex() + 1, READ_BYTES_MAX)) {
-                if (record.kind() != EntryType.NORMAL.ordinal()
-                        && ConfChange.decode(entry(record)).changes().contains(promotion)) {
-                    return false;
-                }
-                next = record.index() + 1;
+        for (Entry entry : LogScan.after(log, view.applied().index())) {
+            if (entry.type() != EntryType.NORMAL
+                    && ConfChange.decode(entry).changes().contains(promotion)) {
+                return true;
             }
         }
-        return true;
+        return false;
     }
 
     /**
@@ -102,7 +93,7 @@ public final class StoredGroup {
      * @throws IllegalArgumentException if it cannot
      */
     public static void requireReadable(LogRecord record) {
-        Entry entry = entry(record);
+        Entry entry = LogScan.entry(record);
         if (entry.type() == EntryType.NORMAL) {
             if (record.data().size() > 0 && !ApplyLoop.isReadable(entry)) {
                 throw new IllegalArgumentException("no command that this version can decode");
@@ -110,13 +101,5 @@ public final class StoredGroup {
             return;
         }
         MemberChange.of(ConfChange.decode(entry));
-    }
-
-    private static Entry entry(LogRecord record) {
-        if (record.kind() >= TYPES.length) {
-            throw new IllegalArgumentException("unknown entry type " + record.kind());
-        }
-        return new Entry(
-                record.term(), record.index(), TYPES[record.kind()], record.data().toArray());
     }
 }

@@ -69,7 +69,9 @@ class HistoryStampTest {
             first          | first          | accepts
             unrelated      | first          | refuses
             first          | 0.3.0          | refuses
-            first          | upgraded       | refuses
+            first          | upgraded       | accepts
+            first          | other-upgraded | refuses
+            forced         | upgraded       | refuses
             pending        | first          | refuses
             pending        | pending        | accepts
             pending        | restored       | accepts

@@ -18,8 +18,8 @@ import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
 import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.InvalidRecords;
 import org.pdtoolkit.cluster.record.UnreadableKeys;
-import org.pdtoolkit.cluster.region.RegionHistory;
 import org.pdtoolkit.cluster.region.RegionPersister;
+import org.pdtoolkit.cluster.region.RegionSyncBuffer;
 import org.pdtoolkit.cluster.replication.ReplicationMode;
 import org.pdtoolkit.cluster.settings.TemporarySettings;
 import org.pdtoolkit.cluster.store.ClusterTimestamps;
@@ -77,7 +77,7 @@ final class ClusterWiring implements Wiring {
     private final StoreDirectory stores;
     private final HeartbeatStreams streams;
 
-    private final RegionHistory history = new RegionHistory();
+    private final RegionSyncBuffer history = new RegionSyncBuffer();
 
     private final SyncCalls followers;
     private final ClusterMetrics metrics;
@@ -199,7 +199,7 @@ final class ClusterWiring implements Wiring {
         return streams;
     }
 
-    RegionHistory history() {
+    RegionSyncBuffer history() {
         return history;
     }
 

@@ -10,6 +10,11 @@ public enum ClusterErrors implements ErrorRow {
     // Errors about stores.
     STORE_NOT_FOUND("PD-1601", refused(), "invalid store ID %s, not found", Hints.STORE),
     HEARTBEAT_STORE_NOT_FOUND("PD-1602", refused(), "store %s not found", Hints.STORE),
+    STORE_UNREGISTERED(
+            "PD-1615",
+            refused(),
+            "store %s is unregistered: PD has lost its record, and the store may still be running",
+            "restart the store, so that it registers again"),
     STORE_REMOVED(
             "PD-1603",
             ErrorForm.header(ErrorType.STORE_TOMBSTONE, 410),

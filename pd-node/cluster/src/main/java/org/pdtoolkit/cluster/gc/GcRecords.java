@@ -16,7 +16,6 @@ import org.pdtoolkit.kv.KeyRange;
 import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.StoreSnapshot;
-import org.pdtoolkit.placement.PdKv;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.DataErrors;
@@ -35,11 +34,14 @@ final class GcRecords {
     private static final String UNREADABLE_REMEDY =
             "; this GC barrier blocks garbage collection until it is set again or deleted";
 
-    private final PdKv kv;
+    private final Function<String, Bytes> keys;
     private final UnreadableKeys unreadable;
 
-    GcRecords(PdKv kv, UnreadableKeys unreadable) {
-        this.kv = kv;
+    /**
+     * @param keys returns the key of a path
+     */
+    GcRecords(Function<String, Bytes> keys, UnreadableKeys unreadable) {
+        this.keys = keys;
         this.unreadable = unreadable;
     }
 
@@ -48,7 +50,7 @@ final class GcRecords {
      * state.
      */
     Bytes revision() {
-        return kv.key(KeyPath.GC_REVISION);
+        return keys.apply(KeyPath.GC_REVISION);
     }
 
     Bytes txnSafePoint(GcScope scope) {
@@ -56,7 +58,7 @@ final class GcRecords {
     }
 
     Bytes gcSafePoint(GcScope scope) {
-        return kv.key(gcSafePointPath(scope));
+        return keys.apply(gcSafePointPath(scope));
     }
 
     static String gcSafePointPath(GcScope scope) {
@@ -65,12 +67,12 @@ final class GcRecords {
 
     private Bytes barriers(GcScope scope) {
         return scope.shared()
-                ? kv.key(KeyPath.GC_BARRIERS)
-                : kv.key(KeyPath.gcBarriersPath(scope.keyspaceId()));
+                ? keys.apply(KeyPath.GC_BARRIERS)
+                : keys.apply(KeyPath.gcBarriersPath(scope.keyspaceId()));
     }
 
     private Bytes globalBarriers() {
-        return kv.key(KeyPath.GLOBAL_GC_BARRIERS);
+        return keys.apply(KeyPath.GLOBAL_GC_BARRIERS);
     }
 
     private static Bytes sessions(GcScope scope) {
@@ -99,15 +101,15 @@ final class GcRecords {
 
     /** Returns the hold on the scope's GC safe point, if one is in force. */
     Optional<GcHold> hold(GcScope scope, StoreSnapshot store) {
-        return GcHold.inForce(scope, path -> store.get(kv.key(path)));
+        return GcHold.inForce(scope, path -> store.get(keys.apply(path)));
     }
 
     /** Returns the writes that end the hold of all scopes. */
     List<Op> release(StoreSnapshot store) {
-        KeyValue recovered = store.get(kv.key(KeyPath.RECOVERED));
+        KeyValue recovered = store.get(keys.apply(KeyPath.RECOVERED));
         return recovered == null
                 ? List.of()
-                : List.of(Op.Put.of(kv.key(KeyPath.GC_HOLD_RELEASED), recovered.value()));
+                : List.of(Op.Put.of(keys.apply(KeyPath.GC_HOLD_RELEASED), recovered.value()));
     }
 
     private long readGcSafePoint(GcScope scope, StoreSnapshot store) {
@@ -134,11 +136,11 @@ final class GcRecords {
             BarrierSelection selection,
             StoreSnapshot store,
             BiFunction<Bytes, Map<?, ?>, Barrier> decoder) {
-        KeyRange keys = selection.keys(prefix);
-        unreadable.remove(keys);
+        KeyRange range = selection.keys(prefix);
+        unreadable.remove(range);
         Map<Bytes, Barrier> barriers = new TreeMap<>();
         store.forEach(
-                keys,
+                range,
                 pair -> {
                     Bytes id = suffix(pair, prefix);
                     try {

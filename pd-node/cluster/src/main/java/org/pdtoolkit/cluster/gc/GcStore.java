@@ -71,7 +71,7 @@ final class GcStore {
         this.kv = kv;
         this.reader = reader;
         this.unreadable = unreadable;
-        this.records = new GcRecords(kv, unreadable);
+        this.records = new GcRecords(kv::key, unreadable);
     }
 
     /** Runs a query on a linearizable snapshot of the GC state. */

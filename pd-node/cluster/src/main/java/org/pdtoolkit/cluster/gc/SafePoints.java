@@ -11,7 +11,9 @@ import java.util.function.Supplier;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
 import org.pdtoolkit.cluster.record.UnreadableKeys;
+import org.pdtoolkit.kv.StoreSnapshot;
 import org.pdtoolkit.placement.PdKv;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.DataErrors;
 import org.pdtoolkit.wire.GoQuote;
@@ -51,6 +53,22 @@ public final class SafePoints {
     }
 
     /**
+     * Returns the states that a store may receive, which excludes those with a held safe point. A
+     * zero in their place would be a lower safe point.
+     *
+     * @throws ApiException if every safe point is held
+     */
+    public static List<KeyspaceGcState> withoutHeld(List<KeyspaceGcState> states) {
+        List<KeyspaceGcState> served =
+                states.stream().filter(state -> state.hold().isEmpty()).toList();
+        if (served.stream()
+                .noneMatch(state -> state.ownGc() || state.keyspaceId() == GcScope.NO_KEYSPACE)) {
+            states.forEach(KeyspaceGcState::requireNotHeld);
+        }
+        return served;
+    }
+
+    /**
      * Creates an instance without a read executor: reads run on whichever thread completes the KV
      * store's future.
      */
@@ -73,6 +91,26 @@ public final class SafePoints {
         this.store = new GcStore(kv, reader, unreadable);
         this.keyspaces = keyspaces;
         this.wallMillis = wallMillis;
+    }
+
+    /** Reads the GC state of all keyspaces without a running cluster, to find unreadable keys. */
+    public static void check(
+            StoreSnapshot store,
+            KeyPath keys,
+            KeyspaceDirectory keyspaces,
+            UnreadableKeys unreadable) {
+        GcRecords records = new GcRecords(keys::of, unreadable);
+        List<GcScope> scopes = new ArrayList<>(List.of(GcScope.SHARED));
+        keyspaces.all().stream()
+                .filter(KeyspaceDirectory::managesOwnGc)
+                .forEach(keyspace -> scopes.add(scope(keyspace)));
+        for (GcScope scope : scopes) {
+            try {
+                records.state(scope, BarrierSelection.SCOPED_AND_GLOBAL, store);
+            } catch (ApiException e) {
+                unreadable.add(records.gcSafePoint(scope), "GC cannot run: " + e.getMessage());
+            }
+        }
     }
 
     /** Returns the Unix time that is used to expire barriers. */

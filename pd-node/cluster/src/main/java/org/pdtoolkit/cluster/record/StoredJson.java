@@ -1,10 +1,14 @@
 package org.pdtoolkit.cluster.record;
 
+import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.rule.RuleRefused;
 import org.pdtoolkit.wire.JsonTree;
 
@@ -31,6 +35,29 @@ public final class StoredJson {
             cluster.failures().blockingRecord(path, e.getMessage());
             return null;
         }
+    }
+
+    /**
+     * Returns the key ranges to which an invalid record applies, or all keys if those are invalid
+     * too.
+     *
+     * @param ranges selects the objects with a {@code start_key} and an {@code end_key}
+     */
+    public static List<KeySpan> spans(Bytes record, Function<Map<?, ?>, List<Map<?, ?>>> ranges) {
+        List<KeySpan> spans = new ArrayList<>();
+        try {
+            for (Map<?, ?> range : ranges.apply(object(record))) {
+                Bytes start = Bytes.wrap(HexFormat.of().parseHex(string(range, "start_key")));
+                Bytes end = Bytes.wrap(HexFormat.of().parseHex(string(range, "end_key")));
+                if (!end.isEmpty() && start.compareTo(end) >= 0) {
+                    return List.of(KeySpan.ALL);
+                }
+                spans.add(new KeySpan(start, end));
+            }
+        } catch (IllegalArgumentException e) {
+            return List.of(KeySpan.ALL);
+        }
+        return spans.isEmpty() ? List.of(KeySpan.ALL) : spans;
     }
 
     public static Map<?, ?> object(Bytes record) {

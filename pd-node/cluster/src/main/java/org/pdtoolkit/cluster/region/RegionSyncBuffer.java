@@ -15,7 +15,7 @@ import org.pdtoolkit.schedule.region.RegionReader;
  *
  * <p>Thread-safe.
  */
-public final class RegionHistory {
+public final class RegionSyncBuffer {
     /** The number of changes that are kept. */
     public static final int KEPT_MAX = 20_000;
 

@@ -3,7 +3,7 @@
  *
  * <p>Start with {@link org.pdtoolkit.cluster.region.RegionHeartbeatDecoder}, which decodes
  * heartbeats. {@link org.pdtoolkit.cluster.region.RegionPersister} persists regions, {@link
- * org.pdtoolkit.cluster.region.RegionHistory} buffers changes for followers, and {@link
+ * org.pdtoolkit.cluster.region.RegionSyncBuffer} buffers changes for followers, and {@link
  * org.pdtoolkit.cluster.region.RegionStatistics} serves the statistics endpoints.
  */
 package org.pdtoolkit.cluster.region;

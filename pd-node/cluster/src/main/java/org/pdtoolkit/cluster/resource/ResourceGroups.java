@@ -143,6 +143,13 @@ public final class ResourceGroups implements LeaderService {
                 : CompletableFuture.completedFuture(null);
     }
 
+    /** Reads the groups and service limits without a running cluster, to find unreadable keys. */
+    public static void check(StoreSnapshot store, UnreadableKeys unreadable) {
+        GroupLoader loader = new GroupLoader(store, unreadable);
+        loader.loadGroups(new TreeMap<>());
+        loader.loadLimits(new TreeMap<>(), 0);
+    }
+
     @Override
     public void endTerm() {
         held = null;
@@ -261,11 +268,31 @@ public final class ResourceGroups implements LeaderService {
                 () -> write(now, stored(id, group)).thenRun(() -> now.groups().put(id, group)));
     }
 
-    /** Changes the settings of a group. The mode cannot be changed. */
+    /**
+     * Returns whether the group is missing, and a restore or force-new-cluster may have lost it.
+     * TiDB keeps its own copy of each group, so it refuses CREATE, and its ALTER and DROP must
+     * succeed.
+     */
+    private boolean mayBeLost(GroupId id) {
+        if (find(id) != null || unreadable.contains(id.settingsKey())) {
+            return false;
+        }
+        StoreSnapshot store = new StoreSnapshot(kv::range, 0);
+        KeyValue clusterId = store.get(KeyPath.CLUSTER_ID);
+        return clusterId != null
+                && store.get(new KeyPath(clusterId.value().toLong()).of(KeyPath.RECOVERED)) != null;
+    }
+
+    /**
+     * Changes the settings of a group, or adds one that may be lost. The mode cannot be changed.
+     */
     public CompletableFuture<Void> modify(GroupId id, ResourceGroup change) {
         TermState now = held();
         if (id.name().isEmpty()) {
             throw new ApiException(DataErrors.RESOURCE_GROUP_INVALID, "the group name");
+        }
+        if (mayBeLost(id)) {
+            return add(id, change);
         }
         // Validate the change before queueing it. The queued task validates it again, because the
         // group may change in the meantime.
@@ -280,10 +307,10 @@ public final class ResourceGroups implements LeaderService {
                 });
     }
 
-    /** Deletes a group, even if its stored settings cannot be parsed. */
+    /** Deletes a group, even if it may be lost or its stored settings cannot be parsed. */
     public CompletableFuture<Void> delete(GroupId id) {
         TermState now = held();
-        if (!unreadable.contains(id.settingsKey())) {
+        if (!unreadable.contains(id.settingsKey()) && (id.isDefault() || !mayBeLost(id))) {
             requireKeyspace(now, id);
             if (id.isDefault()) {
                 throw new ApiException(DataErrors.RESOURCE_GROUP_RESERVED);

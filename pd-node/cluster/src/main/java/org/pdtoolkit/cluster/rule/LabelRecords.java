@@ -13,15 +13,23 @@ import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.rule.LabelRule;
 import org.pdtoolkit.schedule.rule.RuleRefused;
 import org.pdtoolkit.wire.JsonTree;
 
 /**
  * Loads and writes region label rules. A stored rule that cannot be parsed might forbid merges or
- * moves, so checkers and schedulers stop until that rule is overwritten or deleted.
+ * balancing, so a rule that forbids both takes its place until it is overwritten or deleted. Labels
+ * never forbid a repair.
  */
 public final class LabelRecords implements RecordReader {
+
+    private static final List<LabelRule.Label> SUBSTITUTE =
+            List.of(
+                    LabelRule.Label.of("schedule", "deny"),
+                    LabelRule.Label.of("merge_option", "deny"),
+                    LabelRule.Label.of("invalid_record", "true"));
 
     private final LongSupplier wallMillis;
 
@@ -49,11 +57,28 @@ public final class LabelRecords implements RecordReader {
         List<String> gone = new ArrayList<>();
         List<LabelRule> set = new ArrayList<>();
         for (String path : changed) {
-            LabelRule rule = StoredJson.orReport(cluster, path, records.get(path), this::rule);
-            if (rule == null) {
-                gone.add(path.substring(KeyPath.REGION_LABELS.length()));
-            } else {
-                set.add(rule);
+            String id = path.substring(KeyPath.REGION_LABELS.length());
+            Bytes record = records.get(path);
+            if (record == null) {
+                gone.add(id);
+                continue;
+            }
+            try {
+                set.add(rule(path, record));
+            } catch (IllegalArgumentException | RuleRefused e) {
+                List<KeySpan> spans =
+                        StoredJson.spans(
+                                record, json -> StoredJson.objects(StoredJson.list(json, "data")));
+                set.add(new LabelRule(id, Long.MAX_VALUE, SUBSTITUTE, spans));
+                String scope =
+                        spans.contains(KeySpan.ALL) ? "regions" : "regions in its key ranges";
+                cluster.failures()
+                        .invalidRecord(
+                                path,
+                                e.getMessage()
+                                        + "; "
+                                        + scope
+                                        + " are repaired, but not balanced or merged");
             }
         }
         cluster.labels(cluster.labels().with(gone, set));
@@ -89,8 +114,7 @@ public final class LabelRecords implements RecordReader {
 
     /** Returns whether a rule is stored, even if it cannot be read. */
     public static boolean exists(Cluster cluster, String id) {
-        return cluster.labels().get(id) != null
-                || cluster.failures().isInvalid(KeyPath.REGION_LABELS + id);
+        return cluster.labels().get(id) != null;
     }
 
     /** Adds the writes that remove expired labels, and that delete rules left without any label. */

@@ -142,11 +142,32 @@ public final class ClusterTimestamps {
                 });
     }
 
-    /** Returns whether a store without a record may lead regions. PD refuses its resolved TS. */
-    private static boolean mayMissStores(Scheduling state) {
+    /**
+     * Returns whether a store whose record a recovery has lost may lead regions. PD refuses its
+     * resolved TS.
+     */
+    private boolean mayMissStores(Scheduling state) {
         UnregisteredStores unregistered = state.recovery().unregistered();
-        return !unregistered.settled()
-                || unregistered.list().stream().anyMatch(UnregisteredStores.Entry::connected);
+        if (!unregistered.settled()) {
+            return true;
+        }
+        List<UnregisteredStores.Entry> lost =
+                unregistered.list().stream()
+                        .filter(
+                                store ->
+                                        store.connected()
+                                                && RecoveredRecords.mayHaveLost(
+                                                        cluster.records(), store.id()))
+                        .toList();
+        return !lost.isEmpty()
+                && (lost.stream().anyMatch(store -> store.peers() > 0)
+                        || !knowsAllPeers(state.cluster()));
+    }
+
+    /** Returns whether regions that cover all keys have sent a heartbeat to this PD leader. */
+    private static boolean knowsAllPeers(Cluster cluster) {
+        return cluster.regions().reported() == cluster.regions().size()
+                && cluster.regions().holes().isEmpty();
     }
 
     /**

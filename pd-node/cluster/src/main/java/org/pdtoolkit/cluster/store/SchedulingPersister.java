@@ -73,7 +73,7 @@ public final class SchedulingPersister {
                     config = config.withStoreLimit(store.getId(), null);
                     config = StoreRegistration.withVersion(config, stores, gone);
                 }
-                case FORGET -> StoreRecords.delete(writes, store.getId());
+                case FORGET -> StoreRecords.delete(writes, cluster.records(), store.getId());
             }
         }
         if (config != before) {

@@ -393,7 +393,7 @@ public final class StoreChanges {
         }
         ConfigDocument config = ConfigDocument.of(cluster.records());
         Change.Writes writes = configWrites(config, config.withStoreLimits(forgotten));
-        forgotten.keySet().forEach(id -> StoreRecords.delete(writes, id));
+        forgotten.keySet().forEach(id -> StoreRecords.delete(writes, cluster.records(), id));
         return writes.then(
                 done -> {
                     if (!left.isEmpty()) {

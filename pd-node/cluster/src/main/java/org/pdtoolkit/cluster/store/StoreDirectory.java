@@ -71,6 +71,16 @@ public final class StoreDirectory {
         return decoded().byId().containsKey(id);
     }
 
+    /**
+     * Returns whether a store that {@link #get} does not find may still exist: its record is
+     * unreadable, or a recovery may have lost it.
+     */
+    public boolean mayExist(long id) {
+        Records records = cluster.records();
+        return records.get(KeyPath.storePath(id)) != null
+                || RecoveredRecords.mayHaveLost(records, id);
+    }
+
     public static boolean removed(Store store) {
         return store.getNodeState() == NodeState.Removed;
     }
@@ -91,6 +101,9 @@ public final class StoreDirectory {
 
     /** Records a store or region heartbeat that is refused because the store has no record. */
     public void onUnregisteredHeartbeat(long id) {
+        if (RecoveredRecords.wasDeleted(cluster.records(), id)) {
+            return;
+        }
         // The query fails only if this member is no longer the leader.
         CompletableFuture<Void> unused =
                 cluster.query(

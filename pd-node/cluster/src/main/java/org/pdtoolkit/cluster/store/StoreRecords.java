@@ -43,7 +43,8 @@ public final class StoreRecords implements RecordReader {
     }
 
     /** Adds deletes for a store's record and weights to {@code writes}. */
-    static Change.Writes delete(Change.Writes writes, long storeId) {
+    static Change.Writes delete(Change.Writes writes, Records records, long storeId) {
+        RecoveredRecords.markDeleted(records, storeId, writes);
         return writes.delete(KeyPath.storePath(storeId))
                 .delete(KeyPath.storeWeightPath(storeId, true))
                 .delete(KeyPath.storeWeightPath(storeId, false));

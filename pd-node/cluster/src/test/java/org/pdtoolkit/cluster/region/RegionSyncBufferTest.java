@@ -9,8 +9,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.schedule.region.Region;
 
-class RegionHistoryTest {
-    private final RegionHistory history = new RegionHistory();
+class RegionSyncBufferTest {
+    private final RegionSyncBuffer history = new RegionSyncBuffer();
 
     /** Each change is a region whose id is its index plus one. */
     private void add(int count) {
@@ -26,12 +26,12 @@ class RegionHistoryTest {
     @ParameterizedTest
     @CsvSource({"0, 0", "0, 5", "19998, 5", "7, 20000", "7, 20001", "123456789012, 45000"})
     void keepsTheNewestChangesSinceARestart(long start, int count) {
-        add(RegionHistory.KEPT_MAX + 3);
+        add(RegionSyncBuffer.KEPT_MAX + 3);
         history.restart(start);
         add(count);
 
         long next = start + count;
-        long first = Math.max(start, next - RegionHistory.KEPT_MAX);
+        long first = Math.max(start, next - RegionSyncBuffer.KEPT_MAX);
         assertEquals(next, history.next());
         assertEquals(
                 LongStream.range(first, next).boxed().toList(), indexes(first, Integer.MAX_VALUE));

@@ -15,8 +15,7 @@ public record JoinRequest(String name, List<String> peerUrls, long previousId) {
 
     /** Returns whether the member is a learner that an earlier attempt of this node left behind. */
     public boolean isLeftover(Member member) {
-        return member.learner()
-                && JoinIds.matches(member.id())
+        return member.isJoining()
                 && (member.id() == previousId
                         || member.name().equals(name)
                         || !Collections.disjoint(member.peerUrls(), peerUrls));

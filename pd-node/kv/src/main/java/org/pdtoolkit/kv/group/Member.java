@@ -21,4 +21,11 @@ public record Member(
         peerUrls = List.copyOf(peerUrls);
         clientUrls = List.copyOf(clientUrls);
     }
+
+    /**
+     * Returns whether this is a learner that added itself with {@code --join} to become a voter.
+     */
+    public boolean isJoining() {
+        return learner && JoinIds.matches(id);
+    }
 }

@@ -60,7 +60,10 @@ public record HistoryStamp(
             return pdClusterId == 0 || other.pdClusterId == 0 || pdClusterId == other.pdClusterId;
         }
         if (lineage.origin() == Origin.UPGRADE || theirs.origin() == Origin.UPGRADE) {
-            return isEmpty() || other.isEmpty();
+            return isEmpty()
+                    || other.isEmpty()
+                    || skippedBootstrapOf(other)
+                    || other.skippedBootstrapOf(this);
         }
         // A term has one leader, which proposes one id. Raft would take two logs with different
         // ids in the same term for equal.
@@ -69,6 +72,19 @@ public record HistoryStamp(
                 && lineage.origin() == theirs.origin()
                 && lineage.source() == theirs.source()
                 && !rivals;
+    }
+
+    /**
+     * Returns whether this member has the log of {@code other}, but skipped its history entry under
+     * release 0.3.0. A bootstrap chooses a random PD cluster id, so no other cluster has that id.
+     */
+    private boolean skippedBootstrapOf(HistoryStamp other) {
+        return lineage.origin() == Origin.UPGRADE
+                && lineage.hasBegun()
+                && other.lineage.origin() == Origin.BOOTSTRAP
+                && other.lineage.hasBegun()
+                && pdClusterId != 0
+                && pdClusterId == other.pdClusterId;
     }
 
     /** Returns whether an operator has begun this history to replace {@code other}. */

@@ -19,8 +19,6 @@ import org.pdtoolkit.kv.AuthListener;
 import org.pdtoolkit.kv.EtcdKv;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
-import org.pdtoolkit.kv.group.History.Origin;
-import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.kv.lease.LeaseTable;
 import org.pdtoolkit.kv.machine.Command;
 import org.pdtoolkit.kv.machine.KvMachine;
@@ -358,7 +356,7 @@ public final class ApplyLoop implements Worker {
     private void applyNormal(Envelope envelope, AppliedState at) {
         Outcome outcome;
         if (envelope.kind() == Envelope.Kind.PUBLISH) {
-            applyPublish(MemberCodec.decode(envelope.payload()), at);
+            applyPublish(envelope, at);
             outcome = DONE;
         } else if (envelope.kind() == Envelope.Kind.KV) {
             Command command = Command.decode(envelope.payload());
@@ -373,13 +371,13 @@ public final class ApplyLoop implements Worker {
         complete(envelope.request(), outcome);
     }
 
-    private void applyPublish(Member published, AppliedState at) {
-        Optional<Lineage> begun = HistoryEntry.of(published);
+    private void applyPublish(Envelope envelope, AppliedState at) {
+        Optional<Lineage> begun = HistoryEntry.of(envelope);
         if (begun.isEmpty()) {
             Batch batch = new Batch();
-            membership.publish(published, batch);
+            membership.publish(MemberCodec.decode(envelope.payload()), batch);
             store.commit(batch, at);
-        } else if (history.apply(begun.get(), at) && begun.get().origin() == Origin.FORCED) {
+        } else if (history.apply(begun.get(), at)) {
             // A new member must get a snapshot. In replaying the log it would take on the
             // predecessor's history, and be refused.
             setApplied(at);
@@ -387,9 +385,8 @@ public final class ApplyLoop implements Worker {
         }
     }
 
-    /** Returns the entry with which a leader begins a pending history. Thread-safe. */
-    byte[] firstEntry(long term) {
-        return history.firstEntry(term);
+    HistoryTracker history() {
+        return history;
     }
 
     private void complete(long request, Outcome outcome) {
@@ -417,7 +414,7 @@ public final class ApplyLoop implements Worker {
             Envelope envelope = Envelope.decode(entry.data());
             switch (envelope.kind()) {
                 case KV -> Command.decode(envelope.payload());
-                case PUBLISH -> HistoryEntry.of(MemberCodec.decode(envelope.payload()));
+                case PUBLISH -> HistoryEntry.of(envelope);
                 case HASH_ASK -> {
                     // This kind of entry has no payload to validate.
                 }

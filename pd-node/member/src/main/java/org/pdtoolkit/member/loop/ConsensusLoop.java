@@ -135,7 +135,7 @@ public final class ConsensusLoop implements Worker {
         this.proposals = new ProposalQueue(raft, rules, MAILBOX_MAX, state, apply);
         this.forwarded = new ForwardedProposals(context, raft, proposals, FORWARDED_MAX);
         this.reads = new ReadRounds(context, raft);
-        this.history = new HistoryProposal(state, log);
+        this.history = new HistoryProposal(state, log, apply.history().proposalIndex());
         this.fence =
                 new FenceHeartbeats(
                         context, raft.id(), state, transport, promise, () -> onElection.run());

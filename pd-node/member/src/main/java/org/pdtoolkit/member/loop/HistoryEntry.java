@@ -7,6 +7,8 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.member.group.Lineage;
 import org.pdtoolkit.member.group.MemberCodec;
+import org.pdtoolkit.raft.Entry;
+import org.pdtoolkit.raft.EntryType;
 
 /**
  * The log entry that begins a history. It is a PUBLISH entry for member 0, whose name is the record
@@ -26,11 +28,29 @@ final class HistoryEntry {
     }
 
     /**
+     * Returns the record in a log entry, or empty if the entry is of another kind.
+     *
+     * @throws IllegalArgumentException if the entry is malformed
+     */
+    static Optional<Lineage> of(Entry entry) {
+        return entry.type() == EntryType.NORMAL && entry.data().length > 0
+                ? of(Envelope.decode(entry.data()))
+                : Optional.empty();
+    }
+
+    /** Like {@link #of(Entry)}, for a decoded entry. */
+    static Optional<Lineage> of(Envelope envelope) {
+        return envelope.kind() == Envelope.Kind.PUBLISH
+                ? of(MemberCodec.decode(envelope.payload()))
+                : Optional.empty();
+    }
+
+    /**
      * Returns the record in a PUBLISH entry, or empty if a member publishes its URLs.
      *
      * @throws IllegalArgumentException if the record is malformed
      */
-    static Optional<Lineage> of(Member published) {
+    private static Optional<Lineage> of(Member published) {
         return published.id() == 0
                 ? Optional.of(Lineage.decode(Bytes.wrap(HexFormat.of().parseHex(published.name()))))
                 : Optional.empty();

@@ -7,9 +7,7 @@ import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.member.group.GroupState;
 import org.pdtoolkit.member.group.HistoryStamp;
 import org.pdtoolkit.member.group.Lineage;
-import org.pdtoolkit.member.group.MemberCodec;
 import org.pdtoolkit.raft.Entry;
-import org.pdtoolkit.raft.EntryType;
 import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.RaftStorage;
 
@@ -20,7 +18,6 @@ import org.pdtoolkit.raft.RaftStorage;
  */
 final class HistoryProposal {
     private static final Logger LOG = LogManager.getLogger(HistoryProposal.class);
-    private static final long READ_BYTES_MAX = 4 << 20;
 
     private final GroupState state;
     private final RaftStorage log;
@@ -30,15 +27,13 @@ final class HistoryProposal {
 
     private long loggedTerm;
 
-    HistoryProposal(GroupState state, RaftStorage log) {
+    /**
+     * @param index the index of the entry that the log had at the start, or 0
+     */
+    HistoryProposal(GroupState state, RaftStorage log, long index) {
         this.state = state;
         this.log = log;
-        long next = log.firstIndex();
-        while (state.stamp().isPending() && index == 0 && next <= log.lastIndex()) {
-            List<Entry> entries = log.entries(next, log.lastIndex() + 1, READ_BYTES_MAX);
-            onAppend(entries);
-            next += entries.size();
-        }
+        this.index = index;
     }
 
     /** Call before the entries are written or sent. They replace any at the same indexes. */
@@ -50,7 +45,7 @@ final class HistoryProposal {
             clear();
         }
         for (int i = 0; index == 0 && i < entries.size(); i++) {
-            Optional<Lineage> proposed = proposedIn(entries.get(i));
+            Optional<Lineage> proposed = HistoryEntry.of(entries.get(i));
             if (proposed.isPresent()) {
                 index = entries.get(i).index();
                 state.updateStamp(stamp -> stamp.withProposal(proposed.get()));
@@ -62,16 +57,6 @@ final class HistoryProposal {
     void clear() {
         index = 0;
         state.updateStamp(stamp -> stamp.withProposal(Lineage.NONE));
-    }
-
-    private static Optional<Lineage> proposedIn(Entry entry) {
-        if (entry.type() != EntryType.NORMAL || entry.data().length == 0) {
-            return Optional.empty();
-        }
-        Envelope envelope = Envelope.decode(entry.data());
-        return envelope.kind() == Envelope.Kind.PUBLISH
-                ? HistoryEntry.of(MemberCodec.decode(envelope.payload()))
-                : Optional.empty();
     }
 
     /**

@@ -8,15 +8,15 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.group.History.Origin;
-import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.kv.machine.Command;
 import org.pdtoolkit.kv.mvcc.StoredHistory;
+import org.pdtoolkit.member.disk.LogScan;
 import org.pdtoolkit.member.group.HistoryStamp;
 import org.pdtoolkit.member.group.Lineage;
 import org.pdtoolkit.member.group.MemberCodec;
 import org.pdtoolkit.member.group.Membership;
+import org.pdtoolkit.raft.Entry;
 import org.pdtoolkit.raft.EntryType;
-import org.pdtoolkit.storage.LogRecord;
 import org.pdtoolkit.storage.LogStore;
 import org.pdtoolkit.storage.OrderedStore;
 import org.pdtoolkit.storage.Space;
@@ -29,8 +29,6 @@ public final class HistoryReader {
     /** PD's key for its cluster id, which identifies data that has no history record. */
     static final Bytes PD_CLUSTER_ID = Bytes.utf8("/pd/cluster_id");
 
-    private static final long READ_BYTES_MAX = 4 << 20;
-
     private final long raftClusterId;
     private Lineage record;
     private long pdClusterId;
@@ -41,8 +39,11 @@ public final class HistoryReader {
      */
     private boolean oldRelease;
 
-    /** Whether the log has an uncommitted {@link HistoryEntry}. */
-    private boolean proposed;
+    /** The record in the first uncommitted {@link HistoryEntry} of the log. */
+    private Lineage proposal = Lineage.NONE;
+
+    /** The index of that entry, or 0 if there is none. */
+    private long proposalIndex;
 
     /** The index of the last entry that {@link #follow} took the history from. */
     private long decidedIndex;
@@ -91,31 +92,26 @@ public final class HistoryReader {
 
     /** Takes the log entries after {@code applied} into account. */
     void follow(LogStore log, long applied, long committed) {
-        long next = Math.max(applied + 1, log.firstIndex());
-        while (next <= log.lastIndex()) {
-            for (LogRecord entry : log.read(next, log.lastIndex() + 1, READ_BYTES_MAX)) {
-                if (entry.kind() == EntryType.NORMAL.ordinal() && entry.data().size() > 0) {
-                    follow(Envelope.decode(entry.data().toArray()), entry.index(), committed);
-                }
-                next = entry.index() + 1;
+        for (Entry entry : LogScan.after(log, applied)) {
+            if (entry.type() == EntryType.NORMAL && entry.data().length > 0) {
+                follow(Envelope.decode(entry.data()), entry.index(), committed);
             }
         }
     }
 
     private void follow(Envelope envelope, long index, long committed) {
-        Optional<Lineage> begun = Optional.empty();
         if (envelope.kind() == Envelope.Kind.PUBLISH) {
-            Member member = MemberCodec.decode(envelope.payload());
-            published.add(member.id());
-            begun = HistoryEntry.of(member);
+            published.add(MemberCodec.decode(envelope.payload()).id());
         }
+        Optional<Lineage> begun = HistoryEntry.of(envelope);
         if (begun.isPresent()) {
-            if (index > committed) {
-                proposed = true;
-            } else if (accept(begun.get())) {
-                decidedIndex = index;
+            if (index <= committed) {
+                decidedIndex = accept(begun.get()) ? index : decidedIndex;
+            } else if (proposalIndex == 0) {
+                proposal = begun.get();
+                proposalIndex = index;
             }
-        } else if (!record.hasBegun() && !proposed) {
+        } else if (!record.hasBegun() && proposalIndex == 0) {
             if (!oldRelease && envelope.kind() == Envelope.Kind.PUBLISH) {
                 oldRelease = true;
                 decidedIndex = index;
@@ -142,7 +138,9 @@ public final class HistoryReader {
         boolean takesEffect =
                 switch (begun.origin()) {
                     case FORCED -> true;
-                    case UPGRADE -> !record.hasBegun();
+                    // A member that skipped the bootstrap entry under release 0.3.0 can only derive
+                    // this history, so the others adopt it.
+                    case UPGRADE -> !record.hasBegun() || record.origin() == Origin.BOOTSTRAP;
                     case BOOTSTRAP, RESTORE -> !record.hasBegun() && !oldRelease;
                 };
         if (takesEffect) {
@@ -154,6 +152,14 @@ public final class HistoryReader {
     /** Returns the ids of the members that publish their client URLs in the followed entries. */
     Set<Long> published() {
         return Set.copyOf(published);
+    }
+
+    Lineage proposal() {
+        return proposal;
+    }
+
+    long proposalIndex() {
+        return proposalIndex;
     }
 
     long decidedIndex() {

@@ -9,11 +9,14 @@ import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.group.History.Origin;
 import org.pdtoolkit.kv.machine.KvMachine;
+import org.pdtoolkit.member.disk.LogScan;
 import org.pdtoolkit.member.group.GroupState;
 import org.pdtoolkit.member.group.HistoryFormat;
 import org.pdtoolkit.member.group.HistoryStamp;
 import org.pdtoolkit.member.group.Lineage;
 import org.pdtoolkit.member.start.StartDecision;
+import org.pdtoolkit.raft.Entry;
+import org.pdtoolkit.raft.EntryType;
 import org.pdtoolkit.storage.AppliedState;
 import org.pdtoolkit.storage.Batch;
 import org.pdtoolkit.storage.LogStore;
@@ -40,6 +43,10 @@ public final class HistoryTracker {
     /** The store does not show the history that was read from the log until it has this index. */
     private long replayIndex;
 
+    /** Whether the log has, or had, the entry that begins the history of a bootstrap. */
+    private boolean bootstrapLogged;
+
+    private long proposalIndex;
     private volatile boolean recorded;
     private volatile Set<Long> publishedInLog = Set.of();
 
@@ -73,16 +80,43 @@ public final class HistoryTracker {
         replayIndex = reader.decidedIndex();
         publishedInLog = reader.published();
         recorded = reader.isRecorded();
-        if (replayIndex == 0 && reader.lineage().origin() == Origin.FORCED) {
+        Lineage lineage = reader.lineage();
+        bootstrapLogged = lineage.origin() == Origin.UPGRADE && beginsWithBootstrap(log);
+        if (replayIndex == 0 && recorded && replacesLoggedHistory(lineage)) {
             // Repeat the compaction that follows the entry, in case a crash has prevented it.
-            long index = reader.lineage().source();
+            long index =
+                    lineage.origin() == Origin.FORCED ? lineage.source() : store.applied().index();
             if (index >= log.firstIndex() && index <= log.lastIndex()) {
                 store.sync();
                 log.compact(index);
             }
         }
         boolean joining = decision.kind() != StartDecision.Kind.FOUND && log.lastIndex() == 0;
-        state.updateStamp(none -> reader.stamp(new HistoryStamp(Lineage.NONE, 0, joining, 0, 0)));
+        HistoryStamp stamp = reader.stamp(new HistoryStamp(Lineage.NONE, 0, joining, 0, 0));
+        proposalIndex = stamp.isPending() ? reader.proposalIndex() : 0;
+        state.updateStamp(none -> stamp.withProposal(reader.proposal()));
+    }
+
+    private static boolean beginsWithBootstrap(LogStore log) {
+        for (Entry entry : LogScan.after(log, 0)) {
+            if (entry.type() == EntryType.NORMAL && entry.data().length > 0) {
+                return HistoryEntry.of(entry)
+                        .filter(first -> first.origin() == Origin.BOOTSTRAP)
+                        .isPresent();
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether the log may begin another history before this one. */
+    private boolean replacesLoggedHistory(Lineage lineage) {
+        return lineage.origin() == Origin.FORCED
+                || (lineage.origin() == Origin.UPGRADE && bootstrapLogged);
+    }
+
+    /** Returns the index of the uncommitted history entry that {@link #load} found, or 0. */
+    long proposalIndex() {
+        return proposalIndex;
     }
 
     /**
@@ -111,10 +145,14 @@ public final class HistoryTracker {
         }
     }
 
-    /** Applies a {@link HistoryEntry}, and returns whether it has begun a history. */
+    /** Applies a {@link HistoryEntry}, and returns whether the log must be compacted up to it. */
     boolean apply(Lineage begun, AppliedState at) {
         Batch batch = new Batch();
-        boolean takesEffect = reader().accept(begun);
+        HistoryReader reader = reader();
+        bootstrapLogged |=
+                begun.origin() == Origin.BOOTSTRAP
+                        || (reader.isRecorded() && reader.lineage().origin() == Origin.BOOTSTRAP);
+        boolean takesEffect = reader.accept(begun);
         if (takesEffect) {
             batch.put(Space.META, Lineage.KEY, begun.encode());
         }
@@ -125,7 +163,7 @@ public final class HistoryTracker {
             LOG.info("history begun: {}", HistoryFormat.describe(begun.history()));
             refresh();
         }
-        return takesEffect;
+        return takesEffect && replacesLoggedHistory(begun);
     }
 
     /** Called after entries were applied. */

@@ -84,6 +84,7 @@ public final class EtcdLayout {
                             + " 'pdctl migrate plan' to move the cluster to pd-node");
         }
         try {
+            RequiredFeature.requireKnown(dataDir);
             Optional<Path> found = foreignFile(dataDir);
             if (found.isPresent() && StorageFormat.of(dataDir).isEmpty()) {
                 throw new NodeStartException(

@@ -15,6 +15,7 @@ import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.member.disk.ConfStateCodec;
+import org.pdtoolkit.member.disk.LogScan;
 import org.pdtoolkit.member.group.MemberChange;
 import org.pdtoolkit.raft.Change;
 import org.pdtoolkit.raft.ChangeType;
@@ -51,8 +52,6 @@ public final class ForcedCluster {
                     + " exists.\nDelete it only if the quorum is lost for good again.\n";
 
     private static final Logger LOG = LogManager.getLogger(ForcedCluster.class);
-    private static final EntryType[] TYPES = EntryType.values();
-    private static final long READ_BYTES_MAX = 4 << 20;
 
     private ForcedCluster() {}
 
@@ -107,13 +106,7 @@ public final class ForcedCluster {
             Consumer<List<Member>> check,
             LongFunction<byte[]> historyEntry) {
         Members members = new Members(ConfStateCodec.decode(applied.confState()));
-        long next = applied.index() + 1;
-        while (next <= log.lastIndex()) {
-            for (LogRecord record : log.read(next, log.lastIndex() + 1, READ_BYTES_MAX)) {
-                members.follow(record);
-                next = record.index() + 1;
-            }
-        }
+        LogScan.after(log, applied.index()).forEach(members::follow);
         if (!members.all.contains(self)) {
             throw new NodeStartException(
                     "--force-new-cluster: this member was removed from the cluster, so"
@@ -156,13 +149,10 @@ public final class ForcedCluster {
             learners.addAll(applied.learners());
         }
 
-        void follow(LogRecord record) {
-            EntryType type = TYPES[record.kind()];
-            if (type == EntryType.NORMAL) {
+        void follow(Entry entry) {
+            if (entry.type() == EntryType.NORMAL) {
                 return;
             }
-            byte[] data = record.data().toArray();
-            Entry entry = new Entry(record.term(), record.index(), type, data);
             ConfChange decoded = ConfChange.decode(entry);
             Member member = MemberChange.of(decoded).member();
             if (member != null) {

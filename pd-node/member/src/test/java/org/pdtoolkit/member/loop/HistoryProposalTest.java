@@ -4,13 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.group.History.Origin;
+import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.member.group.GroupState;
 import org.pdtoolkit.member.group.HistoryStamp;
 import org.pdtoolkit.member.group.Lineage;
@@ -19,6 +23,10 @@ import org.pdtoolkit.raft.EntryType;
 import org.pdtoolkit.raft.MemoryStorage;
 import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.MessageType;
+import org.pdtoolkit.storage.HardState;
+import org.pdtoolkit.storage.LogRecord;
+import org.pdtoolkit.storage.OrderedStore;
+import org.pdtoolkit.storage.Storage;
 
 class HistoryProposalTest {
     private static final Lineage RESTORED = Lineage.NONE.successor(Origin.RESTORE, 77);
@@ -33,7 +41,7 @@ class HistoryProposalTest {
     @BeforeEach
     void propose() {
         state.updateStamp(none -> HistoryStamp.of(RESTORED, 1));
-        proposal = new HistoryProposal(state, log);
+        proposal = new HistoryProposal(state, log, 0);
         append(empty(2, 1), history(2, 2, OWN_ID), empty(4, 3), history(4, 4, 7));
     }
 
@@ -65,14 +73,31 @@ class HistoryProposalTest {
     }
 
     @Test
-    void aRivalOfTheSameTermIsRefusedBeforeAndAfterARestart() {
+    void aRivalOfTheSameTermIsRefusedBeforeAndAfterARestart(@TempDir Path directory) {
         HistoryStamp running = state.stamp();
         assertFalse(running.accepts(begun(11, 2)));
         assertTrue(running.accepts(begun(OWN_ID, 2)));
 
-        state.updateStamp(old -> HistoryStamp.of(RESTORED, 1));
-        proposal = new HistoryProposal(state, log);
-        assertEquals(running, state.stamp());
+        try (Storage storage = StorageChoice.of("file").open(directory);
+                OrderedStore.View view = storage.ordered().view()) {
+            storage.log().initialize(Bytes.EMPTY);
+            storage.log()
+                    .append(
+                            new HardState(4, 0, 0),
+                            log.entries(1, 5, Long.MAX_VALUE).stream()
+                                    .map(
+                                            entry ->
+                                                    new LogRecord(
+                                                            entry.term(),
+                                                            entry.index(),
+                                                            0,
+                                                            Bytes.wrap(entry.data())))
+                                    .toList());
+            HistoryReader restarted = new HistoryReader(view, 1, 1);
+            restarted.follow(storage.log(), 0, 0);
+            assertEquals(2, restarted.proposalIndex());
+            assertEquals(running, HistoryStamp.of(RESTORED, 1).withProposal(restarted.proposal()));
+        }
     }
 
     @Test

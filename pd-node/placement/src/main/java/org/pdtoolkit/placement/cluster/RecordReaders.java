@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyRange;
+import org.pdtoolkit.kv.StoreSnapshot;
 import org.pdtoolkit.placement.RecordReader;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.placement.keys.KeyPath;
@@ -47,8 +48,26 @@ public final class RecordReaders {
         this.failures = scheduling.cluster().failures();
     }
 
-    /** Returns the key ranges of all readers. */
-    List<KeyRange> ranges(KeyPath keys) {
+    /** Reads the records of all readers, by path. */
+    public Map<String, Bytes> load(StoreSnapshot store, KeyPath keys) {
+        Map<String, Bytes> found = new HashMap<>();
+        for (KeyRange range : ranges(keys)) {
+            store.forEach(
+                    range,
+                    pair -> {
+                        String path = keys.path(pair.key());
+                        if (keys.of(path).equals(pair.key())) {
+                            found.put(path, pair.value());
+                        } else {
+                            failures.invalidRecord(
+                                    path, "the key is not valid UTF-8; delete it with etcdctl");
+                        }
+                    });
+        }
+        return found;
+    }
+
+    private List<KeyRange> ranges(KeyPath keys) {
         return readers.stream()
                 .flatMap(reader -> reader.paths().stream())
                 .distinct()

@@ -2,7 +2,6 @@ package org.pdtoolkit.placement.cluster;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -14,8 +13,6 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.kv.KeyRange;
-import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PlacementError;
@@ -135,10 +132,7 @@ final class RecordStore {
     }
 
     private RecordWriter.Journal reload() {
-        Map<String, Bytes> found = new HashMap<>();
-        for (KeyRange range : readers.ranges(keys)) {
-            kv.local().forEach(range, pair -> add(pair, found));
-        }
+        Map<String, Bytes> found = readers.load(kv.local(), keys);
         RecordWriter.Journal journal =
                 writer.open(e -> scheduling.cluster().failures().report("records", e));
         Records now = Records.of(found);
@@ -152,18 +146,6 @@ final class RecordStore {
         changed.removeIf(path -> Objects.equals(before.get(path), after.get(path)));
         applyToMemory(changed, after);
         return journal;
-    }
-
-    private void add(KeyValue pair, Map<String, Bytes> found) {
-        String path = keys.path(pair.key());
-        if (keys.of(path).equals(pair.key())) {
-            found.put(path, pair.value());
-        } else {
-            scheduling
-                    .cluster()
-                    .failures()
-                    .invalidRecord(path, "the key is not valid UTF-8; delete it with etcdctl");
-        }
     }
 
     private void applyToMemory(Set<String> changed, Records now) {

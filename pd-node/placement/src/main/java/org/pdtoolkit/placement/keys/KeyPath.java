@@ -194,6 +194,9 @@ public final class KeyPath {
     /** Path of a copy of {@link #RECOVERED}, written when an administrator ends its GC hold. */
     public static final String GC_HOLD_RELEASED = "recovery/gc_hold_released";
 
+    /** Path prefix of the stores from before a recovery whose tombstones were deleted after it. */
+    public static final String DELETED_STORES = "recovery/deleted_store/";
+
     /** The audit and rate limit settings, as JSON. */
     public static final String SERVICE_MIDDLEWARE = "service_middleware";
 
@@ -231,6 +234,11 @@ public final class KeyPath {
     /** Returns the path of a store's leader weight or region weight, a decimal number. */
     public static String storeWeightPath(long storeId, boolean leader) {
         return STORE_WEIGHTS + padded(storeId) + (leader ? "/leader" : "/region");
+    }
+
+    /** Returns the path of a store below {@link #DELETED_STORES}. */
+    public static String deletedStorePath(long storeId) {
+        return DELETED_STORES + padded(storeId);
     }
 
     /** Returns the path of a store's maintenance record. */

@@ -3,24 +3,35 @@ package org.pdtoolkit.schedule.rule;
 import java.time.DateTimeException;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.ResolverStyle;
 import java.util.Locale;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Parses and formats points in time like Go's {@code time} package, with the same error messages.
  */
 public final class GoTime {
-    /** The format {@code Mon Jan 2 15:04:05 UTC 2006}. Parsing ignores the time zone. */
+    /** The format {@code Mon Jan 2 15:04:05 UTC 2006}. */
     private static final DateTimeFormatter UNIX_DATE =
+            DateTimeFormatter.ofPattern("EEE MMM ppd HH:mm:ss 'UTC' yyyy", Locale.ENGLISH);
+
+    /** The same in any zone. Like Go, this does not compare the weekday with the date. */
+    private static final Pattern ZONED =
+            Pattern.compile(
+                    "(?i:sun|mon|tue|wed|thu|fri|sat) +(?<time>\\w+ +\\d+"
+                            + " +[\\d:]+) +(?<zone>\\S+) +(?<year>\\d{4})");
+
+    private static final DateTimeFormatter LOCAL_DATE =
             new DateTimeFormatterBuilder()
                     .parseCaseInsensitive()
-                    .appendPattern("EEE MMM ppd HH:mm:ss 'UTC' yyyy")
-                    .toFormatter(Locale.ENGLISH);
-
-    private static final Pattern ZONE = Pattern.compile(" [A-Z]{3,5}(?= \\d{4}$)");
+                    .appendPattern("uuuu MMM d H:mm:ss")
+                    .toFormatter(Locale.ENGLISH)
+                    .withResolverStyle(ResolverStyle.STRICT);
 
     private GoTime() {}
 
@@ -48,10 +59,25 @@ public final class GoTime {
         return UNIX_DATE.format(LocalDateTime.ofEpochSecond(seconds, 0, ZoneOffset.UTC));
     }
 
-    static long parseUnixDate(String text) {
+    /**
+     * Parses a time that PD has formatted in its host's time zone.
+     *
+     * @param local decides between the zones that share an abbreviation
+     */
+    static long parseUnixDate(String text, ZoneId local) {
         try {
-            String inUtc = ZONE.matcher(text).replaceFirst(" UTC");
-            return LocalDateTime.parse(inUtc, UNIX_DATE).toEpochSecond(ZoneOffset.UTC) * 1_000;
+            Matcher parts = ZONED.matcher(text);
+            if (!parts.matches()) {
+                throw new DateTimeException("not in the format of the date command");
+            }
+            LocalDateTime time =
+                    LocalDateTime.parse(
+                            parts.group("year") + " " + parts.group("time").replaceAll(" +", " "),
+                            LOCAL_DATE);
+            return time.toEpochSecond(
+                            ZoneAbbreviations.offset(
+                                    parts.group("zone"), local.getRules().getOffset(time)))
+                    * 1_000;
         } catch (DateTimeException e) {
             throw new IllegalArgumentException(
                     "parsing time \""

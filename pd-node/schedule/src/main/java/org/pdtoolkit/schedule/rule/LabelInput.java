@@ -1,5 +1,6 @@
 package org.pdtoolkit.schedule.rule;
 
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import org.pdtoolkit.schedule.region.KeySpan;
@@ -87,7 +88,10 @@ public record LabelInput(
             long ttl = GoDuration.parseMillis(label.ttl());
             String startAt =
                     label.startAt().isEmpty() ? GoTime.unixDate(unixMillis) : label.startAt();
-            long start = label.startAt().isEmpty() ? unixMillis : GoTime.parseUnixDate(startAt);
+            long start =
+                    label.startAt().isEmpty()
+                            ? unixMillis
+                            : GoTime.parseUnixDate(startAt, ZoneId.systemDefault());
             return new LabelRule.Label(
                     label.key(), label.value(), label.ttl(), startAt, start + ttl);
         } catch (IllegalArgumentException e) {

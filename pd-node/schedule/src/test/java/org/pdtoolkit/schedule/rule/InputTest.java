@@ -3,6 +3,7 @@ package org.pdtoolkit.schedule.rule;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -157,7 +158,7 @@ class InputTest {
     void aLabelIsValidForItsTtl() {
         LabelInput.Label brief = new LabelInput.Label("k", "v", "1h1m1.5s", "");
         LabelInput.Label begun =
-                new LabelInput.Label("l", "v", "1h", "Mon Jul 15 12:00:05 CST 2024");
+                new LabelInput.Label("l", "v", "1h", "Mon Jul 15 21:00:05 JST 2024");
         List<LabelInput.Span> spans = List.of(new LabelInput.Span("61", ""));
         LabelRule rule =
                 new LabelInput("r", 0, List.of(brief, begun), "key-range", spans, "").check(NOW);
@@ -165,6 +166,8 @@ class InputTest {
         assertEquals(NOW + 3_661_500, rule.labels().get(0).expiresMillis());
         assertEquals(NOW + 1_800_000, rule.labels().get(1).expiresMillis());
         assertEquals("Fri Mar  1 00:00:00 UTC 2024", GoTime.unixDate(1_709_251_200_000L));
-        assertEquals(1_709_251_200_000L, GoTime.parseUnixDate("Fri Mar  1 00:00:00 UTC 2024"));
+        assertEquals(
+                1_709_251_200_000L,
+                GoTime.parseUnixDate("Fri Mar  1 00:00:00 UTC 2024", ZoneOffset.UTC));
     }
 }

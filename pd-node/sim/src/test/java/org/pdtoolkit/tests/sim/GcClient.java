@@ -1,7 +1,9 @@
 package org.pdtoolkit.tests.sim;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.pdtoolkit.bytes.Bytes;
@@ -14,6 +16,7 @@ import org.pdtoolkit.placement.tso.Timestamps;
 import org.pdtoolkit.tests.sim.GcInvariants.Key;
 import org.pdtoolkit.tests.sim.GcInvariants.Promise;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
+import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
 
 /** Advances the safe points as TiDB's GC worker does, and sets barriers as BR and TiCDC do. */
 final class GcClient extends AuditedClient {
@@ -30,6 +33,9 @@ final class GcClient extends AuditedClient {
 
     /** The time from which safe points are computed, less the GC life time. */
     LongSupplier nowMillis = world::wallMillis;
+
+    /** The scopes whose safe points a store has received since {@link #scopes} was called. */
+    private final Set<Long> served = new HashSet<>();
 
     private int idPairs;
     private long advances;
@@ -95,6 +101,57 @@ final class GcClient extends AuditedClient {
                     request(
                             "advance GC safe point",
                             request -> safePoints(request).advanceGcSafePoint(keyspace, gc));
+                });
+    }
+
+    /** Returns the scopes with a safe point that stores poll. */
+    List<Long> scopes() {
+        served.clear();
+        List<Long> scopes = new ArrayList<>(List.of(GcScope.NO_KEYSPACE));
+        invariants.state().keyspaces().stream()
+                .filter(keyspace -> keyspace.getState() == KeyspaceState.ENABLED)
+                .filter(KeyspaceDirectory::managesOwnGc)
+                .forEach(keyspace -> scopes.add((long) keyspace.getId()));
+        return scopes;
+    }
+
+    boolean isServed(long keyspace) {
+        return served.contains(keyspace);
+    }
+
+    /** Collects up to a new timestamp, and then polls all keyspaces as a store does. */
+    void collectUpToNow(long keyspace) {
+        request(
+                "collect up to now",
+                request ->
+                        request.server
+                                .driver
+                                .allocateGlobalTimestamps(1)
+                                .thenCompose(
+                                        now ->
+                                                safePoints(request)
+                                                        .advanceTxnSafePoint(keyspace, now)),
+                (advance, failure) -> {
+                    if (failure == null) {
+                        invariants.gc.onRequested(advance.reached());
+                        request(
+                                "advance GC safe point",
+                                request ->
+                                        safePoints(request)
+                                                .advanceGcSafePoint(keyspace, advance.reached()),
+                                (done, refused) -> pollAllKeyspaces());
+                    }
+                });
+    }
+
+    private void pollAllKeyspaces() {
+        request(
+                "poll all keyspaces",
+                request -> safePoints(request).states(false).thenApply(SafePoints::withoutHeld),
+                (states, failure) -> {
+                    if (failure == null) {
+                        states.forEach(state -> served.add(state.keyspaceId()));
+                    }
                 });
     }
 

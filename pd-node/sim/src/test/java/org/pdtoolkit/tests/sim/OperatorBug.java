@@ -25,6 +25,12 @@ enum OperatorBug {
             "a store sees a lower safe point",
             patch("cluster", "gc/GcHold.java", "if (recovered == null)", "if (true)")),
 
+    /** A recovered cluster tells clients that a store whose record it has lost does not exist. */
+    LOST_STORE_NOT_FOUND(
+            1,
+            "a client drops a store that was never removed",
+            patch("pd-api", "grpc/store/StoreCalls.java", "stores.mayExist(id)", "false")),
+
     /** A restore adds a constant to the backup's id limit, so a second one starts there too. */
     SECOND_RESTORE_REPEATS_IDS(
             1,

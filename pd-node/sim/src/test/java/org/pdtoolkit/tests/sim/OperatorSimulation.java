@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * A {@link ServerSimulation} with an operator, who takes backups and meets a few incidents while
@@ -291,6 +292,19 @@ class OperatorSimulation extends ServerSimulation {
         }
     }
 
+    /** Returns the first running member that meets the condition, as soon as it does. */
+    Node awaitFirst(String what, Predicate<Node> condition) {
+        long end = world.now() + 60 * World.SECOND;
+        while (true) {
+            List<Node> found = hosts.all(node -> node.isRunning() && condition.test(node));
+            if (!found.isEmpty()) {
+                return found.get(0);
+            }
+            world.check(world.now() < end, () -> "no member " + what);
+            world.runFor(50 * World.MICRO);
+        }
+    }
+
     private void finish() {
         hosts.stopStepFaults();
         members.stopFaults();
@@ -301,6 +315,12 @@ class OperatorSimulation extends ServerSimulation {
         BooleanSupplier polled = () -> invariants.gc.polls() > polls;
         if (hosts.await(12, polled)) {
             heal();
+            return;
+        }
+        if (world.chance(0.5)) {
+            // GC ends the hold without the operator.
+            heal();
+            await("the stores get no safe point", polled, () -> {});
             return;
         }
         stores.heal();

@@ -212,9 +212,9 @@ class OperatorSimulationTest {
             if (kind != NewVoter.JOINING) {
                 long added = members.leaderOr(null).runtime().appliedIndex();
                 hosts.start(node);
-                while (node.runtime().appliedIndex() < added) {
-                    world.runFor(100 * World.MICRO);
-                }
+                awaitFirst(
+                        "applies its addition",
+                        one -> one == node && one.runtime().appliedIndex() >= added);
                 // The restart syncs the state in which the member is a learner.
                 hosts.stop(node);
                 hosts.start(node);

@@ -1,7 +1,6 @@
 package org.pdtoolkit.tests.sim;
 
 import java.util.List;
-import java.util.function.Predicate;
 import org.pdtoolkit.member.start.InitialCluster;
 
 /**
@@ -23,14 +22,17 @@ final class RivalRestores extends OperatorSimulation {
             return;
         }
         restore(members.nodes);
-        Node old = awaitFirst(node -> node.runtime().history().hasBegun());
+        Node old = awaitFirst("begins a history", node -> node.runtime().history().hasBegun());
         if (!hosts.all(members.histories::isGoodCopy).isEmpty()) {
             // The first restore has already written, so only a new token would keep it out.
             return;
         }
         List<Node> others = hosts.all(node -> node != old);
         restore(others);
-        Node leader = awaitFirst(node -> node.runtime().consensus().leaderId() == node.memberId());
+        Node leader =
+                awaitFirst(
+                        "is elected",
+                        node -> node.runtime().consensus().leaderId() == node.memberId());
         for (Node other : members.nodes) {
             members.network().cut(other, leader, 5 * World.SECOND);
             members.network().cut(leader, other, 5 * World.SECOND);
@@ -48,18 +50,5 @@ final class RivalRestores extends OperatorSimulation {
             procedures.restoreOn(node, procedures.newestBackup(), cluster);
         }
         nodes.forEach(hosts::start);
-    }
-
-    /** Returns the first running member that meets the condition, as soon as it does. */
-    private Node awaitFirst(Predicate<Node> condition) {
-        long end = world.now() + 60 * World.SECOND;
-        while (true) {
-            List<Node> found = hosts.all(node -> node.isRunning() && condition.test(node));
-            if (!found.isEmpty()) {
-                return found.get(0);
-            }
-            world.check(world.now() < end, "the restored members elect no leader");
-            world.runFor(50 * World.MICRO);
-        }
     }
 }

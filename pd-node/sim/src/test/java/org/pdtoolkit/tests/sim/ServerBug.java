@@ -67,6 +67,26 @@ enum ServerBug {
             patch("cluster", "gc/GcStore.java", "writes.size() > GROUP_OPS", "false"),
             patch("cluster", "gc/GcStore.java", "(unchanged), groups)", "(unchanged), writes)")),
 
+    /** One keyspace's GC hold keeps the safe points of all keyspaces from the stores. */
+    GC_HOLD_OF_ALL_KEYSPACES(
+            1,
+            "does not end",
+            patch(
+                    "cluster",
+                    "gc/SafePoints.java",
+                    "return served;",
+                    "states.forEach(KeyspaceGcState::requireNotHeld); return" + " served;")),
+
+    /** A store whose tombstone was deleted holds the min resolved TS back while it runs. */
+    DELETED_STORE_HOLDS_RESOLVED_TS(
+            1,
+            "the min resolved TS does not advance",
+            patch(
+                    "cluster",
+                    "store/ClusterTimestamps.java",
+                    "return !lost.isEmpty()",
+                    "return !unregistered.list().isEmpty() || !lost.isEmpty()")),
+
     /** A full disk ends the writing of regions until the next restart. */
     REGION_FILE_AFTER_FULL_DISK(
             12,

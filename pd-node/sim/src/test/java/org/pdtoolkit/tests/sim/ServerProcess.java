@@ -27,6 +27,7 @@ import org.pdtoolkit.cluster.region.BucketReports;
 import org.pdtoolkit.cluster.region.RegionPersister;
 import org.pdtoolkit.cluster.replication.ReplicationMode;
 import org.pdtoolkit.cluster.settings.TemporarySettings;
+import org.pdtoolkit.cluster.store.ClusterTimestamps;
 import org.pdtoolkit.cluster.store.StoreChanges;
 import org.pdtoolkit.cluster.store.StoreDirectory;
 import org.pdtoolkit.cluster.store.StoreHeartbeats;
@@ -68,6 +69,7 @@ final class ServerProcess implements TimeSource, ClusterExecutors {
     final RunningCluster cluster;
     final StoreDirectory stores;
     final TemporarySettings temporary;
+    final ClusterTimestamps timestamps;
     final RegionFile regionFile;
     final Lane regionsThread;
 
@@ -108,6 +110,7 @@ final class ServerProcess implements TimeSource, ClusterExecutors {
         cluster = assembly.cluster();
         stores = assembly.stores();
         temporary = assembly.temporarySettings();
+        timestamps = assembly.timestamps();
         streams = new HeartbeatStreams(driver, stores);
         addServices(assembly.replication());
         startRegionDisk(persister);

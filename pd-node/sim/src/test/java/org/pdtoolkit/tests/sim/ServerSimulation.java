@@ -1,11 +1,14 @@
 package org.pdtoolkit.tests.sim;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.pdtoolkit.cluster.gc.GcScope;
 import org.pdtoolkit.cluster.region.RegionMessages;
 import org.pdtoolkit.net.work.FailureLog;
+import org.pdtoolkit.placement.keys.KeyPath;
+import org.pdtoolkit.placement.tso.Timestamps;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.wire.metapb.Region;
 
@@ -23,6 +26,7 @@ class ServerSimulation implements Scenario {
     final Members members;
     final AdminClient admin;
     final GcClient gc;
+    private final StoreCacheClient storeCache;
 
     ServerSimulation(long seed) {
         this(seed, false);
@@ -35,6 +39,7 @@ class ServerSimulation implements Scenario {
         members = new Members(world, invariants, operated);
         admin = new AdminClient(world, members, stores, invariants);
         gc = new GcClient(world, members, invariants);
+        storeCache = new StoreCacheClient(world, members, stores);
     }
 
     @Override
@@ -46,8 +51,13 @@ class ServerSimulation implements Scenario {
     public void run() {
         List<FailureLog.Entry> internalErrors = FailureLog.entries();
         Predicate<Node> current = members::isCurrent;
-        world.afterEvent(() -> invariants.afterEvent(members.nodes, current));
+        world.afterEvent(
+                () -> {
+                    invariants.afterEvent(members.nodes, current);
+                    storeCache.observe(invariants.state());
+                });
         members.start();
+        storeCache.start();
         gc.start();
         play();
         world.check(
@@ -107,7 +117,9 @@ class ServerSimulation implements Scenario {
         members.start();
     }
 
-    /** Stops the faults, and checks that regions, GC and the region cache recover. */
+    /**
+     * Stops the faults, and checks that regions, GC, the region cache and the resolved TS recover.
+     */
     void heal() {
         admin.stop();
         gc.stop();
@@ -125,6 +137,60 @@ class ServerSimulation implements Scenario {
                 "the region cache differs from the stores",
                 this::cacheIsCurrent,
                 stores::reportRegions);
+        awaitEndOfHolds();
+        awaitResolvedTs();
+    }
+
+    /** Runs GC in one scope after another. Each hold must end while the later ones last. */
+    void awaitEndOfHolds() {
+        if (invariants.state().get(KeyPath.RECOVERED) == null) {
+            return;
+        }
+        for (long keyspace : gc.scopes()) {
+            await(
+                    "the GC hold of keyspace " + keyspace + " does not end",
+                    () -> gc.isServed(keyspace),
+                    () -> gc.collectUpToNow(keyspace));
+        }
+        world.count("gc.holds ended");
+    }
+
+    /** Checks that the min resolved TS follows the stores, while removed stores keep running. */
+    private void awaitResolvedTs() {
+        long target = Timestamps.of(world.wallMillis(), 0);
+        boolean[] reached = {false};
+        await(
+                "the min resolved TS does not advance",
+                () -> reached[0],
+                () -> {
+                    stores.reportRegions();
+                    ServerProcess leader = members.leader();
+                    if (leader != null) {
+                        leader.enter(
+                                () -> reportResolvedTs(leader, target, () -> reached[0] = true));
+                    }
+                });
+    }
+
+    private void reportResolvedTs(ServerProcess leader, long target, Runnable onReached) {
+        for (long id : storeCache.tombstones()) {
+            if (!leader.stores.contains(id) && stores.model.peerCount(id) == 0) {
+                world.count("store.heartbeat after its tombstone was deleted");
+                leader.stores.onUnregisteredHeartbeat(id);
+            }
+        }
+        stores.ids(store -> !store.isDestroyed())
+                .forEach(id -> leader.timestamps.resolved(id, target));
+        // A cluster that is not initialized has the largest unsigned value.
+        CompletableFuture<Void> unused =
+                leader.timestamps
+                        .minResolved()
+                        .thenAccept(
+                                resolved -> {
+                                    if (Long.compareUnsigned(resolved, target) >= 0) {
+                                        onReached.run();
+                                    }
+                                });
     }
 
     /** Repeats {@code step} every second, without faults, until the condition holds. */

@@ -13,7 +13,8 @@ import picocli.CommandLine.Command;
         subcommands = {
             SnapshotStatusCommand.class,
             SnapshotRestoreCommand.class,
-            SnapshotConvertCommand.class
+            SnapshotConvertCommand.class,
+            CheckRecordsCommand.class
         },
         footer = "Example: pd-node snapshot status backup.db")
 public final class SnapshotCommand extends ToolCommand {

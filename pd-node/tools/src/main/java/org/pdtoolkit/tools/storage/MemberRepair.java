@@ -14,7 +14,6 @@ import org.pdtoolkit.config.ConfigLoader;
 import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.kv.group.History;
-import org.pdtoolkit.kv.group.JoinIds;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.member.peer.PeerHttpClient.Listing;
 import org.pdtoolkit.member.start.ClusterIdentity;
@@ -104,7 +103,7 @@ final class MemberRepair {
         Optional<RepairState> earlier = data.earlierRepair();
         // An earlier run adds even a voter as a learner, so its record decides the role.
         boolean voter =
-                old.filter(member -> !member.learner() || JoinIds.matches(member.id())).isPresent()
+                old.filter(member -> !member.learner() || member.isJoining()).isPresent()
                         || earlier.map(RepairState::voter).orElse(old.isEmpty() && !wasLearner);
         RepairState state =
                 earlier.filter(run -> run.phase() == RepairState.Phase.REPLACING)

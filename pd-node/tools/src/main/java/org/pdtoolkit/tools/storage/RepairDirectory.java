@@ -14,7 +14,6 @@ import org.pdtoolkit.config.ConfigKey;
 import org.pdtoolkit.config.ConfigSchema;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.kv.group.History;
-import org.pdtoolkit.kv.group.JoinIds;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.member.StoredGroup;
 import org.pdtoolkit.member.content.ContentSink;
@@ -166,7 +165,13 @@ final class RepairDirectory {
                     history = StoredGroup.history(view, storage.log(), identity.get());
                     long id = identity.get().memberId();
                     wasLearner =
-                            !JoinIds.matches(id) && StoredGroup.isLearner(view, storage.log(), id);
+                            members.stream()
+                                            .anyMatch(
+                                                    m ->
+                                                            m.id() == id
+                                                                    && m.learner()
+                                                                    && !m.isJoining())
+                                    && !StoredGroup.isPromotedInLog(view, storage.log(), id);
                 }
             }
             Verification verification = new Verification();

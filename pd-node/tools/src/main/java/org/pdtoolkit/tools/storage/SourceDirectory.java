@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.member.start.EtcdLayout;
+import org.pdtoolkit.member.start.RequiredFeature;
 import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.support.FileAccess;
 import org.pdtoolkit.storage.support.StorageFormat;
@@ -55,6 +56,7 @@ record SourceDirectory(Path path, String backend, Optional<StorageFormat> format
         }
         Optional<StorageFormat> format = StorageFormat.of(path);
         if (format.isPresent()) {
+            RequiredFeature.requireKnown(path);
             return format.get().backend();
         }
         if (Files.isDirectory(path.resolve("log")) && Files.isDirectory(path.resolve("state"))) {

@@ -18,6 +18,7 @@ import picocli.CommandLine.Command;
             ImportCommand.class,
             ConvertCommand.class,
             RepairCommand.class,
+            DowngradeCommand.class,
             BackendsCommand.class,
             TestCommand.class
         },

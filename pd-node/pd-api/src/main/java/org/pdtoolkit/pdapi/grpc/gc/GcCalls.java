@@ -91,7 +91,9 @@ public final class GcCalls implements PdCalls {
                         barriers || global)
                 .thenApply(
                         scoped -> {
-                            withholdFromStores(request.getHeader(), List.of(scoped));
+                            if (isStore(request.getHeader())) {
+                                scoped.requireNotHeld();
+                            }
                             GetGCStateResponse.Builder response =
                                     GetGCStateResponse.newBuilder()
                                             .setGcState(message(scoped, barriers));
@@ -112,10 +114,14 @@ public final class GcCalls implements PdCalls {
                 .states(barriers || global)
                 .thenApply(
                         all -> {
-                            withholdFromStores(request.getHeader(), all);
+                            List<SafePoints.KeyspaceGcState> served =
+                                    isStore(request.getHeader())
+                                            ? SafePoints.withoutHeld(all)
+                                            : all;
                             GetAllKeyspacesGCStatesResponse.Builder response =
                                     GetAllKeyspacesGCStatesResponse.newBuilder();
-                            all.forEach(scoped -> response.addGcStates(message(scoped, barriers)));
+                            served.forEach(
+                                    scoped -> response.addGcStates(message(scoped, barriers)));
                             if (global) {
                                 response.addAllGlobalGcBarriers(globalBarriers(all.get(0).state()));
                             }
@@ -124,15 +130,12 @@ public final class GcCalls implements PdCalls {
     }
 
     /**
-     * Fails the request if a GC safe point is held, unless it has a caller id. PD's Go client
-     * always sends one, and TiKV never does. TiDB must receive the state, because it cannot run
-     * transactions without the txn safe point.
+     * Returns whether a held GC safe point must be withheld from the caller, because it has no
+     * caller id. PD's Go client always sends one, and TiKV never does. TiDB must receive the state,
+     * because it cannot run transactions without the txn safe point.
      */
-    private static void withholdFromStores(
-            RequestHeader header, List<SafePoints.KeyspaceGcState> states) {
-        if (header.getCallerId().isEmpty()) {
-            states.forEach(SafePoints.KeyspaceGcState::requireNotHeld);
-        }
+    private static boolean isStore(RequestHeader header) {
+        return header.getCallerId().isEmpty();
     }
 
     private GCState message(SafePoints.KeyspaceGcState scoped, boolean barriers) {

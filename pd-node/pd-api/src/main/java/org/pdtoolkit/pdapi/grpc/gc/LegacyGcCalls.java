@@ -182,8 +182,7 @@ public final class LegacyGcCalls implements PdCalls {
                         all -> {
                             GetAllGCSafePointV2Response.Builder response =
                                     GetAllGCSafePointV2Response.newBuilder();
-                            for (SafePoints.KeyspaceGcState scoped : all) {
-                                scoped.requireNotHeld();
+                            for (SafePoints.KeyspaceGcState scoped : SafePoints.withoutHeld(all)) {
                                 if (scoped.keyspaceId() != GcScope.NO_KEYSPACE) {
                                     response.addGcSafePoints(
                                             GCSafePointV2.newBuilder()

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
-import org.pdtoolkit.cluster.region.RegionHistory;
+import org.pdtoolkit.cluster.region.RegionSyncBuffer;
 import org.pdtoolkit.cluster.region.SyncMessages;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.net.grpc.MemberChannels;
@@ -38,7 +38,7 @@ public final class RegionSyncClient implements AutoCloseable {
     private final PdLeadership leadership;
     private final PdCluster identity;
     private final RunningCluster cluster;
-    private final RegionHistory history;
+    private final RegionSyncBuffer history;
     private final String name;
     private final List<String> clientUrls;
     private final MemberChannels channels;
@@ -56,7 +56,7 @@ public final class RegionSyncClient implements AutoCloseable {
             PdLeadership leadership,
             PdCluster identity,
             RunningCluster cluster,
-            RegionHistory history,
+            RegionSyncBuffer history,
             String name,
             List<String> clientUrls,
             MemberChannels channels) {

@@ -6,7 +6,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import org.pdtoolkit.cluster.region.RegionHistory;
+import org.pdtoolkit.cluster.region.RegionSyncBuffer;
 import org.pdtoolkit.pdapi.grpc.PdCallTable;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
 import org.pdtoolkit.pdapi.grpc.PdChecks;
@@ -29,7 +29,7 @@ public final class SyncCalls implements PdCalls {
 
     private final PdChecks checks;
     private final PdScheduling cluster;
-    private final RegionHistory history;
+    private final RegionSyncBuffer history;
     private final Executor sender;
 
     /** The open streams by member name. */
@@ -39,7 +39,7 @@ public final class SyncCalls implements PdCalls {
      * @param sender the executor that sends the batches
      */
     public SyncCalls(
-            PdChecks checks, PdScheduling cluster, RegionHistory history, Executor sender) {
+            PdChecks checks, PdScheduling cluster, RegionSyncBuffer history, Executor sender) {
         this.checks = checks;
         this.cluster = cluster;
         this.history = history;
@@ -61,7 +61,7 @@ public final class SyncCalls implements PdCalls {
         return cluster;
     }
 
-    RegionHistory history() {
+    RegionSyncBuffer history() {
         return history;
     }
 

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.cluster.region.RegionHistory;
+import org.pdtoolkit.cluster.region.RegionSyncBuffer;
 import org.pdtoolkit.cluster.region.SyncMessages;
 import org.pdtoolkit.pdapi.grpc.PdChecks;
 import org.pdtoolkit.schedule.region.KeySpan;
@@ -75,7 +75,7 @@ final class SyncRegionsStream implements StreamObserver<SyncRegionRequest> {
                                 });
     }
 
-    private synchronized void begin(RegionHistory.SyncStart start) {
+    private synchronized void begin(RegionSyncBuffer.SyncStart start) {
         next = start.next();
         all = start.snapshot();
         position = 0;

@@ -76,7 +76,12 @@ public final class StoreCalls implements PdCalls {
         long id = request.getStoreId();
         Store store = stores.get(id);
         if (store == null) {
-            throw new ApiException(ClusterErrors.STORE_NOT_FOUND, Long.toUnsignedString(id));
+            // TiKV's Go client takes "not found" for a removal, and never asks again.
+            throw new ApiException(
+                    stores.mayExist(id)
+                            ? ClusterErrors.STORE_UNREGISTERED
+                            : ClusterErrors.STORE_NOT_FOUND,
+                    Long.toUnsignedString(id));
         }
         return GetStoreResponse.newBuilder().setStore(store).setStats(stores.stats(id)).build();
     }

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.group.Consensus;
-import org.pdtoolkit.kv.group.JoinIds;
 import org.pdtoolkit.kv.group.MemberChanges;
 import org.pdtoolkit.kv.group.PeerStatus;
 import org.pdtoolkit.net.port.HttpCall;
@@ -55,7 +54,7 @@ public final class PeerEndpoints implements HttpEndpoints {
         json.put("member_id", Long.toUnsignedString(peer.member().id()));
         json.put("name", peer.member().name());
         json.put("is_learner", peer.member().learner());
-        json.put("joining", peer.member().learner() && JoinIds.matches(peer.member().id()));
+        json.put("joining", peer.member().isJoining());
         json.put("peer_urls", peer.member().peerUrls());
         json.put("client_urls", peer.member().clientUrls());
         json.put("connected", peer.connected());

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.pdtoolkit.cluster.region.RegionHistory;
+import org.pdtoolkit.cluster.region.RegionSyncBuffer;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.net.grpc.MemberChannels;
@@ -34,7 +34,7 @@ class RegionSyncClientTest {
     private final MemberChannels channels = new MemberChannels(Optional.empty());
     private final RegionSyncClient follower =
             new RegionSyncClient(
-                    placement, placement, null, new RegionHistory(), "pd1", List.of(), channels);
+                    placement, placement, null, new RegionSyncBuffer(), "pd1", List.of(), channels);
 
     @AfterEach
     void close() {

@@ -101,7 +101,7 @@ class RuleRecordsTest {
             String path, String value, String method, String route, String body) {
         store(path, value);
         assertEquals(List.of(path), invalid());
-        assertEquals(!path.startsWith("affinity"), pd.cluster.failures().blocksScheduling());
+        assertEquals(path.startsWith("rule"), pd.cluster.failures().blocksScheduling());
         assertNotNull(pd.cluster.rules().get("g", "good"));
         assertNotNull(pd.cluster.labels().get("good"));
         pd.call("POST", RULES, "[" + rule("unrelated", KEYS, "") + "]");

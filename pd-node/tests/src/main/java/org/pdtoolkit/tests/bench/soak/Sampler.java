@@ -10,7 +10,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.pdtoolkit.cluster.region.RegionHistory;
+import org.pdtoolkit.cluster.region.RegionSyncBuffer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.tests.bench.LiveHeap;
 import org.pdtoolkit.tests.process.NodeProcess;
@@ -24,7 +24,7 @@ final class Sampler {
     private static final int HISTOGRAM_LINES = 60;
     private static final double MIB = 1 << 20;
 
-    /** The heap that one region in the {@link RegionHistory} takes. */
+    /** The heap that one region in the {@link RegionSyncBuffer} takes. */
     private static final int REGION_BYTES = 450;
 
     private final SoakCluster cluster;
@@ -60,7 +60,7 @@ final class Sampler {
         LiveHeap heap = LiveHeap.of(node.pid());
         values.put(Measure.HEAP_MIB, heap.mib());
         long extra = Math.max(0, heap.instances(Region.class) - regions);
-        long old = Math.min(RegionHistory.KEPT_MAX, extra);
+        long old = Math.min(RegionSyncBuffer.KEPT_MAX, extra);
         values.put(Measure.NET_HEAP_MIB, heap.mib() - old * REGION_BYTES / MIB);
         Sample sample = new Sample(seconds, node.name(), node.pid(), leader, values);
         samples.add(sample);
