@@ -366,15 +366,18 @@ class DoctorTest {
     @Test
     void namesUnregisteredStoresAndTheWayOutOfTheGcHold() {
         responses.put("stores?unregistered", "{'unregistered_stores':[{'id':7},{'id':8}]}");
-        responses.put("gc/hold", "{'held':true,'since':'T','stores_not_restarted':[1,7]}");
+        responses.put(
+                "gc/hold",
+                "{'held':true,'since':'T','stores_not_restarted':[1,7],'keyspaces':[4294967295]}");
 
         Cli cli = doctor();
 
-        assertEquals("stores failed, gc warning", problems(cli), cli.out());
+        assertEquals("stores failed, gc warning, recovery warning", problems(cli), cli.out());
         for (String phrase :
                 List.of(
                         "no record of stores 7, 8",
                         "restart stores 1, 7",
+                        "ALTER RESOURCE GROUP",
                         "gc-state hold release")) {
             assertTrue(cli.out().contains(phrase), cli.out());
         }

@@ -309,7 +309,7 @@ class ClusterCallsTest {
         assertEquals(7_002, placement.idPool().highest());
         StoreHeartbeatRequest.Builder unknown =
                 StoreHeartbeatRequest.newBuilder().setHeader(HEADER);
-        unknown.getStatsBuilder().setStoreId(8_000);
+        unknown.getStatsBuilder().setStoreId(8_000).setRegionCount(1);
         assertTrue(pd.storeHeartbeat(unknown.build()).getHeader().hasError());
         assertEquals(8_000, placement.idPool().highest());
         assertEquals(

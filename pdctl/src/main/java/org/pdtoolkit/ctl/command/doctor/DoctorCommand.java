@@ -84,5 +84,6 @@ public final class DoctorCommand {
                 SchedulingChecks.CHECK,
                 () -> new SchedulingChecks(cluster, commands, report).run(stores));
         report.attempt(GcChecks.CHECK, new GcChecks(cluster, commands, report)::run);
+        report.attempt(RecoveryChecks.CHECK, new RecoveryChecks(cluster, commands, report)::run);
     }
 }

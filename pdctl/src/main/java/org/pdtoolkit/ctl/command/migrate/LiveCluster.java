@@ -149,11 +149,12 @@ final class LiveCluster {
         String end = prefix.substring(0, prefix.length() - 1) + (char) ('/' + 1);
         ProtoMessage range =
                 new ProtoMessage().with(1, prefix).with(2, end).with(3, 1000).with(8, 1);
+        return range(range).messages(2).stream().map(pair -> pair.text(1)).toList();
+    }
+
+    /** Calls etcd's Range. */
+    ProtoMessage range(ProtoMessage request) {
         return new GrpcCall(client.connection())
-                        .askAny("list the keys below " + prefix, "etcdserverpb.KV/Range", range)
-                        .messages(2)
-                        .stream()
-                        .map(pair -> pair.text(1))
-                        .toList();
+                .askAny("list the keys from " + request.text(1), "etcdserverpb.KV/Range", request);
     }
 }

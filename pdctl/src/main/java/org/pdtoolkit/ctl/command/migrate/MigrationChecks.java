@@ -1,5 +1,8 @@
 package org.pdtoolkit.ctl.command.migrate;
 
+import java.io.IOException;
+import java.math.BigInteger;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +24,7 @@ import org.pdtoolkit.ctl.model.StoreMaintenance;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.model.TemporarySettings;
 import org.pdtoolkit.ctl.text.Sizes;
+import org.pdtoolkit.ctl.text.Times;
 
 /** The checks of {@code migrate check}. A failed check blocks the move; a warning names a loss. */
 final class MigrationChecks {
@@ -28,6 +32,11 @@ final class MigrationChecks {
 
     /** The share of pd-node's heap that keys and values may take with the default backend. */
     private static final double QUOTA_SHARE = 160.0 / 1024;
+
+    private static final Duration LEAD_MAX = Duration.ofMinutes(1);
+
+    /** pd-node slows timestamps by a tenth while they are ahead of the clock. */
+    private static final int CATCH_UP_FACTOR = 10;
 
     private static final List<String> SUPPORTED =
             Resources.text("pd-node-features.txt").lines().toList();
@@ -56,9 +65,11 @@ final class MigrationChecks {
         check("features", this::features, "no feature is in use that cannot be moved");
         if (back) {
             check("gc-hold", this::gcHold, "the GC safe point is not withheld");
+            check("timestamps", this::timestamps, "timestamps are not ahead of the clock");
         } else {
             check("schedulers", this::schedulers, "pd-node has every scheduler in use");
             check("settings", this::settings, "pd-node has every setting that was changed");
+            check("records", this::records, "pd-node can load every stored record");
             check("size", () -> size(heapBytes), "");
             check("version", this::version, "");
             check("upgrades", this::upgrades, "the members do not run from TiUP's directories");
@@ -161,6 +172,49 @@ final class MigrationChecks {
                             + " would return an old one, on which TiKV panics",
                     "wait until GC has advanced the safe point, or end the hold",
                     shell.pdctl("doctor"));
+        }
+    }
+
+    private void timestamps() {
+        ProtoMessage key = new ProtoMessage().with(1, "/pd/" + cluster.id() + "/timestamp");
+        for (ProtoMessage pair : cluster.range(key).messages(2)) {
+            Instant limit = Instant.EPOCH.plusNanos(new BigInteger(1, pair.blob(5)).longValue());
+            Duration lead = Duration.between(cluster.client().connection().now(), limit);
+            if (lead.compareTo(LEAD_MAX) > 0) {
+                report.warning(
+                        "timestamps",
+                        "timestamps are "
+                                + Times.span(lead)
+                                + " ahead of this machine's clock, as after a restore;"
+                                + " pd-server would not advance their physical part for"
+                                + " that long, so locks would not expire and GC would stand"
+                                + " still",
+                        "wait about "
+                                + Times.span(lead.multipliedBy(CATCH_UP_FACTOR))
+                                + ", until pd-node has let the clock catch up");
+            }
+        }
+    }
+
+    private void records() {
+        try {
+            for (Object record : UnloadableRecords.find(cluster)) {
+                boolean blocks = Json.text(record, "blocks_scheduling").equals("true");
+                report.add(
+                        "records",
+                        blocks ? CheckReport.Verdict.FAILED : CheckReport.Verdict.WARNING,
+                        "pd-node would not load "
+                                + Json.text(record, "key")
+                                + (blocks ? ", and would stop scheduling: " : ": ")
+                                + Json.text(record, "reason"),
+                        "set the record again through its API, or delete it",
+                        List.of());
+            }
+        } catch (IOException e) {
+            report.warning(
+                    "records",
+                    "not checked: " + e.getMessage(),
+                    "install pd-node of the same release on this machine");
         }
     }
 

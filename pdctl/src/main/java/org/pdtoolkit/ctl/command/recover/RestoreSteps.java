@@ -27,7 +27,11 @@ record RestoreSteps(Observations seen, List<Cluster> blank, RecoverOptions optio
                         ? "pd-server may now have an older GC safe point than the stores, on which"
                                 + " TiKV panics; restart the stores, or let GC advance first."
                         : "PD withholds the GC safe point from the stores until GC has run again;"
-                                + " 'pdctl doctor' shows the state.");
+                                + " 'pdctl doctor' shows the state, and the stores to"
+                                + " restart before any TiDB restarts. In TiDB, repeat lost"
+                                + " changes with ALTER RESOURCE GROUP and ALTER PLACEMENT"
+                                + " POLICY. Stores may stall for a minute, because"
+                                + " timestamps jump beyond their storage.max-ts.max-drift.");
     }
 
     void add() {

@@ -124,7 +124,10 @@ public final class StoreCalls implements PdCalls {
             throw new ApiException(ClusterErrors.STORE_REMOVED);
         }
         if (!stores.contains(id)) {
-            stores.onUnregisteredHeartbeat(id);
+            // An empty store whose record cannot be lost is a tombstone that was deleted.
+            if (request.getStats().getRegionCount() != 0 || stores.mayExist(id)) {
+                stores.onUnregisteredHeartbeat(id);
+            }
             throw new ApiException(
                     ClusterErrors.HEARTBEAT_STORE_NOT_FOUND, Long.toUnsignedString(id));
         }

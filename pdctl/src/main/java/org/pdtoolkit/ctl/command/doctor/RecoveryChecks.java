@@ -1,0 +1,56 @@
+package org.pdtoolkit.ctl.command.doctor;
+
+import java.util.List;
+import org.pdtoolkit.ctl.cli.CheckReport;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.model.GcStates;
+import org.pdtoolkit.ctl.text.Words;
+
+/** Names the steps that remain after a restore or force-new-cluster, and what waits for them. */
+final class RecoveryChecks {
+    static final String CHECK = "recovery";
+
+    private static final int KEYSPACES_SHOWN_MAX = 10;
+
+    private final ClusterView cluster;
+    private final Commands commands;
+    private final CheckReport report;
+
+    RecoveryChecks(ClusterView cluster, Commands commands, CheckReport report) {
+        this.cluster = cluster;
+        this.commands = commands;
+        this.report = report;
+    }
+
+    /**
+     * Reports nothing once the GC hold has ended, because PD cannot tell when the steps are done.
+     */
+    void run() {
+        Object hold = cluster.find("the hold of the GC safe point", "gc/hold");
+        List<String> keyspaces =
+                Json.list(hold, "keyspaces").stream().map(String::valueOf).toList();
+        if (keyspaces.contains(Long.toString(GcStates.NO_KEYSPACE))) {
+            report.warning(
+                    CHECK,
+                    "PD was recovered at "
+                            + Json.text(hold, "since")
+                            + ", and may lack changes that TiKV and TiDB remember",
+                    "restart the stores whose address or labels PD has lost,"
+                            + " and repeat lost changes in TiDB with ALTER RESOURCE"
+                            + " GROUP, ALTER PLACEMENT POLICY and SET TIFLASH REPLICA;"
+                            + " see 'After a restore' in the backup guide");
+        } else if (!keyspaces.isEmpty()) {
+            report.warning(
+                    CHECK,
+                    "the GC safe point is still withheld only for "
+                            + Words.count(keyspaces.size(), "keyspace")
+                            + ": "
+                            + String.join(
+                                    ", ",
+                                    keyspaces.subList(
+                                            0, Math.min(keyspaces.size(), KEYSPACES_SHOWN_MAX))),
+                    "run GC there; the other keyspaces are not affected",
+                    commands.pdctl("gc-state hold"));
+        }
+    }
+}
