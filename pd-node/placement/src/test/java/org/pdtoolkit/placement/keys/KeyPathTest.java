@@ -56,6 +56,7 @@ class KeyPathTest {
             RECOVERED recovery/recovered
             RECOVERY_PENDING recovery/pending
             GC_HOLD_RELEASED recovery/gc_hold_released
+            DELETED_STORES recovery/deleted_store/
             SERVICE_MIDDLEWARE service_middleware
             AUDIT_HEAD audit/head
             AUDIT_LOG audit/log/
