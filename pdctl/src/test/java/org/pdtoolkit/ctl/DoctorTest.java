@@ -197,6 +197,7 @@ class DoctorTest {
             case "store silent" -> stores("Down", "Up", "Up", "Up");
             case "last spare gone" -> stores("Down", "Up", "Up");
             case "quorum lost" -> stores("Down", "Disconnected", "Up", "Up", "Up");
+            case "store low" -> stores("Up 9GiB", "Up", "Up");
             case "store full" -> stores("Up 5GiB", "Up", "Up");
             case "drain stalls" -> stores("Offline", "Up", "Up", "Up");
             case "peers missing" ->
@@ -241,7 +242,8 @@ class DoctorTest {
             store silent     | replicas warning, stores failed | store delete 1
             last spare gone  | replicas warning, stores failed | add a new one first
             quorum lost      | regions failed, replicas warning, stores failed | dead stores 1, 2
-            store full       | space warning                   | low-space-ratio (0.8) on store 1
+            store full       | space failed                    | disk is full on store 1
+            store low        | space warning                   | low-space-ratio (0.8) on store 1
             drain stalls     | scale-in warning                | store cancel-delete 1
             peers missing    | replicas warning                | 12 with miss-peer
             ids repeat       | ids failed                      | id 5174 is in use

@@ -202,8 +202,8 @@ class OkToStopTest {
         assertEquals(
                 """
                 REGION  CAUSE           PEERS BY STORE
-                10      store down      1 to stop, 2 up, 5 down
-                11      store down      1 to stop, 3 up, 5 down
+                10      store down      1 to stop, 2 up, 5 silent
+                11      store down      1 to stop, 3 up, 5 silent
                 -       key range hole  keys "2BFF" to "30"
                 """,
                 cli.out());

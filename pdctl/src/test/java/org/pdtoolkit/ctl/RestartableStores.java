@@ -120,7 +120,7 @@ final class RestartableStores implements AutoCloseable {
 
     private String end(String query) {
         for (String parameter : query.split("&", -1)) {
-            maintenance.remove(parameter.substring("store_id=".length()));
+            maintenance.remove(parameter.replace("store_id=", ""));
         }
         return "{}";
     }

@@ -80,6 +80,17 @@ class StoreRestartTest {
     }
 
     @Test
+    void anotherUsersMaintenanceIsEndedOnlyByForce() {
+        pd.maintenance.put("1", "bob@elsewhere");
+        for (String command : List.of("begin 1", "end 1", "end 1 --now")) {
+            assertExit(7, "by bob@elsewhere", run("store maintenance " + command));
+        }
+        assertEquals(Map.of("1", "bob@elsewhere"), pd.maintenance);
+        assertExit(0, "", run("store maintenance end 1 --force"));
+        assertEquals(Map.of(), pd.maintenance);
+    }
+
+    @Test
     void valuesReachTheCommandAsVariablesAndItsOutputStaysOutOfTheResult() {
         Cli done =
                 restart(
@@ -150,7 +161,8 @@ class StoreRestartTest {
         pd.faults.add("leading");
 
         assertExit(7, "store 2 is in maintenance", restart("", RESTART));
-        assertExit(5, "leaders left", run("store maintenance begin 1 2 --limit 1ms"));
+        assertExit(7, "by ana", run("store maintenance begin 1 2"));
+        assertExit(5, "leaders left", run("store maintenance begin 1 --limit 1ms"));
 
         assertEquals(Map.of("2", "ana"), pd.maintenance);
         assertEquals("00", restarts());
@@ -163,7 +175,7 @@ class StoreRestartTest {
         Files.writeString(home.resolve("1"), "x");
         pd.faults.add(fault);
 
-        for (String wait : List.of("wait restart 1", "store maintenance end 1")) {
+        for (String wait : List.of("wait restart 1", "store maintenance end 1 --force")) {
             // The first poll never succeeds, and a slow machine may have no time for a second.
             Cli waited = run(wait + " --limit 400ms");
             assertEquals(5, waited.exit(), waited.err());
@@ -172,7 +184,7 @@ class StoreRestartTest {
                     waited.err());
         }
         assertEquals(Set.of("1"), pd.maintenance.keySet());
-        assertEquals(0, run("store maintenance end 1 --now").exit());
+        assertEquals(0, run("store maintenance end 1 --now --force").exit());
         assertEquals(Map.of(), pd.maintenance);
     }
 

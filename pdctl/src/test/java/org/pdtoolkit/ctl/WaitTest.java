@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.ctl.model.StoreStatus;
 
 /** Tests the {@code wait} command. */
@@ -64,5 +66,20 @@ class WaitTest {
         Cli cli = Cli.script("wait store 4 Tombstone\nmember leader show\n", "-u", pd.url());
 
         assertEquals(0, cli.exit(), cli.err());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"store 7 Up, 5", "restart 7, 5", "store 8 Up, 3", "restart 8, 3"})
+    void waitsForAnUnregisteredStoreButNotForAnUnknownOne(String condition, int exit) {
+        String stores = "{\"stores\":[],\"unregistered_stores\":[{\"id\":7}]}";
+        try (PdServer server = PdServer.start().on("GET /pd/api/v1/stores?*", 200, stores)) {
+            server.on("GET /pd/api/v1/store/7", 404, "not found")
+                    .on("GET /pd/api/v1/store/8", 404, "not found");
+            Cli cli =
+                    Cli.run(
+                            ("-u " + server.url() + " wait " + condition + " --wait 1ms")
+                                    .split(" "));
+            assertEquals(exit, cli.exit(), cli.err());
+        }
     }
 }

@@ -273,7 +273,7 @@ public final class Scheduling {
         if (store == null) {
             return false;
         }
-        maintenance.onStoreHeartbeat(store);
+        maintenance.onStoreHeartbeat(store, stats);
         store.heartbeat(stats, cluster.now());
         failures.contain(HOT_STATISTICS, () -> cluster.hot().onStoreHeartbeat(storeId, stats));
         return true;

@@ -115,6 +115,11 @@ public enum RequestErrors implements ErrorRow {
             refused(409),
             "%s must not stop now: %s",
             "name fewer stores, or wait until the other stores are back and have caught up"),
+    MAINTENANCE_OWNED(
+            "PD-1992",
+            refused(409),
+            "store %s is already in maintenance, begun by %s",
+            "wait until its owner has ended it; 'pdctl store maintenance' lists it"),
     STORE_INVALID_ID(
             "PD-1910",
             refused(500).named("cluster:ErrInvalidStoreID"),

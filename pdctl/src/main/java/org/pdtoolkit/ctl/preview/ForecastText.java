@@ -86,12 +86,14 @@ final class ForecastText {
                 peers == 0
                         ? "no data to copy"
                         : Words.count(peers, "peer") + " (" + size(forecast) + ") to copy";
+        String estimate =
+                Json.text(forecast, "lower_bound").equals("true") ? ", at least " : ", about ";
         String line =
                 (verdict.equals("finishes")
                                 ? "the change can finish: "
                                 : "no obstacle found, but not all was checked: ")
                         + work
-                        + (seconds == 0 ? "" : ", about " + Times.span(rounded(seconds)));
+                        + (seconds == 0 ? "" : estimate + Times.span(rounded(seconds)));
         String limit = Json.text(forecast, "limited_by");
         return limit.isEmpty()
                 ? List.of(line)

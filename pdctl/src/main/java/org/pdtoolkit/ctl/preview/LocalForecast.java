@@ -27,7 +27,7 @@ import org.pdtoolkit.schedule.forecast.RecoveryForecast;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.RuleRefused;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
-import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreAssessment;
 import org.pdtoolkit.schedule.store.StoreStats;
 
 /**
@@ -165,13 +165,13 @@ final class LocalForecast {
                 list("the schedulers", "schedulers").stream().map(String::valueOf).toList();
         Set<String> evicted = new HashSet<>();
         LeaderEvictions.read(client, schedulers).forEach(one -> evicted.add(one.store()));
-        long newest =
-                stores.stores().values().stream()
-                        .mapToLong(StoreStatus::lastHeartbeatMillis)
-                        .max()
-                        .orElse(0);
+
         Map<Long, ClusterStatus.StoreStatus> all = new HashMap<>();
         for (StoreStatus store : stores.stores().values()) {
+            StoreAssessment.Builder facts =
+                    stores.facts(store.id(), model.cluster.settings(), 0)
+                            .state(StoreAssessment.State.EVICTED, evicted.contains(store.idText()));
+
             all.put(
                     store.id(),
                     new ClusterStatus.StoreStatus(
@@ -181,8 +181,7 @@ final class LocalForecast {
                                     store.bytes("used_size")),
                             (int) store.regionCount(),
                             (long) store.figure("region_size", 0),
-                            silentMillis(store.id(), newest),
-                            evicted.contains(store.idText())));
+                            facts.build()));
         }
         Checker checker = ClusterStatus.repairer(model.cluster);
         boolean paused =
@@ -194,14 +193,6 @@ final class LocalForecast {
                 paused ? List.of(ClusterStatus.paused(checker)) : List.of(),
                 schedulers.contains(balancer)
                         && !list("the schedulers", "schedulers?status=paused").contains(balancer));
-    }
-
-    private long silentMillis(long id, long newestMillis) {
-        return stores.dead(id)
-                ? Math.max(
-                        Store.DISCONNECTED_MILLIS + 1,
-                        newestMillis - stores.get(id).lastHeartbeatMillis())
-                : 0;
     }
 
     private Object get(String what, String path) {

@@ -115,7 +115,7 @@ public final class MaintenanceRequests {
 
     /**
      * Begins or renews the maintenance of all the stores, or of none. Fails with an {@link
-     * ApiException} if a store is unknown or a tombstone.
+     * ApiException} if a store is unknown, a tombstone, or in another owner's maintenance.
      */
     public CompletableFuture<Outcome> begin(Begin request) {
         return begins.submit(
@@ -144,7 +144,9 @@ public final class MaintenanceRequests {
             Store store = existing(now, id);
             stopped &= store.inMaintenance() && store.silent(now.now());
         }
-        return stopped ? null : new ClusterSnapshot(now, state.operators(), List.of());
+        return stopped
+                ? null
+                : new ClusterSnapshot(now, state.operators(), state.maintenance(), List.of());
     }
 
     private static Store existing(Cluster now, long id) {
@@ -179,6 +181,10 @@ public final class MaintenanceRequests {
                     new Maintenance(
                             now.unixMillis(), expires, request.who(), store.info().startSeconds());
             if (old != null) {
+                if (!old.who().equals(request.who())) {
+                    throw new ApiException(
+                            RequestErrors.MAINTENANCE_OWNED, Long.toUnsignedString(id), old.who());
+                }
                 renewed.add(id);
                 next = old.extendedTo(expires);
             }
@@ -219,29 +225,40 @@ public final class MaintenanceRequests {
                                                         request,
                                                         verdict.accepting(Cause.KEY_RANGE_HOLE))
                                         ? CompletableFuture.completedFuture(written)
-                                        : end(begun).thenApply(ended -> Outcome.refused(verdict)));
+                                        : end(begun, List.of(request.who()))
+                                                .thenApply(ended -> Outcome.refused(verdict)));
     }
 
     /**
      * Ends the maintenance of the stores at once, whether or not they are back, and returns those
      * that had a record. Fails with an {@link ApiException} if a store is unknown.
+     *
+     * @param owners the maintenance of any other owner stays; empty to end every owner's
      */
-    public CompletableFuture<List<Long>> end(List<Long> stores) {
+    public CompletableFuture<List<Long>> end(List<Long> stores, List<String> owners) {
         return cluster.change(
                 state -> {
                     Change.Writes writes = new Change.Writes();
                     List<Long> ended = new ArrayList<>();
                     for (long id : stores.stream().distinct().toList()) {
                         String path = KeyPath.storeMaintenancePath(id);
-                        if (cluster.records().get(path) != null) {
+                        Store store = state.cluster().stores().get(id);
+                        if (cluster.records().get(path) != null && owns(owners, store)) {
                             writes.delete(path);
                             ended.add(id);
-                        } else if (state.cluster().stores().get(id) == null) {
+                        } else if (store == null) {
                             throw new ApiException(
                                     RequestErrors.STORE_NOT_THERE, Long.toUnsignedString(id));
                         }
                     }
                     return writes.returning(ended);
                 });
+    }
+
+    private static boolean owns(List<String> owners, Store store) {
+        return owners.isEmpty()
+                || store == null
+                || !store.inMaintenance()
+                || owners.contains(store.maintenance().who());
     }
 }

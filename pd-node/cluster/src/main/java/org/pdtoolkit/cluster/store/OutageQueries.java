@@ -20,6 +20,8 @@ public final class OutageQueries {
      */
     public CompletableFuture<ClusterSnapshot> snapshot(List<Long> mayStop) {
         return cluster.query(
-                state -> new ClusterSnapshot(state.cluster(), state.operators(), mayStop));
+                state ->
+                        new ClusterSnapshot(
+                                state.cluster(), state.operators(), state.maintenance(), mayStop));
     }
 }

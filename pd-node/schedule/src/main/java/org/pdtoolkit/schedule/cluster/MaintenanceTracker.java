@@ -13,9 +13,12 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.StoreRegions;
 import org.pdtoolkit.schedule.store.Maintenance;
 import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreAssessment;
+import org.pdtoolkit.schedule.store.StoreStats;
 
 /**
  * Tracks whether each store in maintenance has given up its leaders, is back and has caught up.
+ * Other stores are tracked while they are busy after a restart.
  *
  * <p>The region cache alone cannot show that a store has caught up. A TiKV leader reports a peer as
  * pending only once the log that the peer needs is truncated, and as down only after ten minutes,
@@ -75,9 +78,9 @@ public final class MaintenanceTracker {
         if (store != null) {
             store.maintenance(maintenance);
         }
-        if (store == null || maintenance == null) {
+        if (store == null) {
             watches.remove(storeId);
-        } else if (!watches.containsKey(storeId)) {
+        } else if (maintenance != null && !watches.containsKey(storeId)) {
             Watch watch = new Watch();
             watch.startSeconds = store.info().startSeconds();
             for (Region region : cluster.regions().onStore(storeId).sample(Integer.MAX_VALUE)) {
@@ -90,14 +93,30 @@ public final class MaintenanceTracker {
     }
 
     /** Detects that a store is back. Call this before the heartbeat is applied to the store. */
-    public void onStoreHeartbeat(Store store) {
-        Watch watch = watches.get(store.id());
-        if (watch != null && !connected(store, watch)) {
+    public void onStoreHeartbeat(Store store, StoreStats stats) {
+        long uptimeMillis = cluster.unixMillis() - store.info().startSeconds() * 1_000;
+        if (!store.inMaintenance()
+                && !(stats.busy() && uptimeMillis <= 2 * StoreAssessment.CATCH_UP_MILLIS)) {
+            watches.remove(store.id());
+            return;
+        }
+        boolean known = watches.containsKey(store.id());
+        Watch watch = watches.computeIfAbsent(store.id(), id -> new Watch());
+        if (!known || !connected(store, watch)) {
             watch.startSeconds = store.info().startSeconds();
             for (Region region : cluster.regions().onStore(store.id()).sample(Integer.MAX_VALUE)) {
                 watch.awaited.add(region.id());
             }
         }
+    }
+
+    /**
+     * Returns a copy of the ids of the regions that have not reported a healthy peer on a store
+     * since it returned, or null if it has not returned.
+     */
+    public Set<Long> unconfirmed(Store store) {
+        Watch watch = watches.get(store.id());
+        return watch != null && connected(store, watch) ? new HashSet<>(watch.awaited) : null;
     }
 
     /** Records a region heartbeat that is not stale, even if it does not change the cache. */

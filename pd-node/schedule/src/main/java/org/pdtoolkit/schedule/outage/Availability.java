@@ -1,34 +1,44 @@
 package org.pdtoolkit.schedule.outage;
 
-/**
- * Whether a store or a peer counts toward a quorum, and if not, why. The reasons are ordered from
- * the most to the least serious.
- */
-public enum Availability {
-    /** The store is disconnected, down, a tombstone, or not registered. */
-    DOWN("down", Cause.STORE_DOWN),
-    /** The store has missed a heartbeat, but PD does not show it as disconnected yet. */
-    LATE("silent", Cause.STORE_SILENT),
-    /** The store has sent no heartbeat to the current PD leader, which is new. */
-    UNKNOWN("no heartbeat yet", Cause.STORE_UNKNOWN),
-    /** The store is shutting down, is in maintenance or has its leaders evicted. */
-    MAINTENANCE("in maintenance", Cause.MAINTENANCE),
-    /** The store is up, but the region's leader reports the peer as down. */
-    PEER_DOWN("peer down", Cause.DOWN_PEER),
-    /** The store is up, but the peer lags behind or waits for a snapshot. */
-    PEER_PENDING("peer pending", Cause.PENDING_PEER),
-    UP("up", null);
+import org.pdtoolkit.schedule.store.StoreAssessment.State;
 
-    private final String text;
+/**
+ * Whether a peer counts toward a quorum, and if not, why: its store's state, or its own. The
+ * reasons are ordered from the most to the least serious.
+ */
+enum Availability {
+    DOWN(Cause.STORE_DOWN),
+    LATE(Cause.STORE_SILENT),
+    UNKNOWN(Cause.STORE_UNKNOWN),
+    MAINTENANCE(Cause.MAINTENANCE),
+    FULL(Cause.STORE_FULL),
+    /** The store is up, but the region's leader reports the peer as down. */
+    PEER_DOWN(Cause.DOWN_PEER),
+    CATCHING_UP(Cause.STORE_CATCHING_UP),
+    /** The store is up, but the peer lags behind or waits for a snapshot. */
+    PEER_PENDING(Cause.PENDING_PEER),
+    UP(null);
+
     private final Cause cause;
 
-    Availability(String text, Cause cause) {
-        this.text = text;
+    Availability(Cause cause) {
         this.cause = cause;
     }
 
-    String text() {
-        return text;
+    /** Classifies the result of {@link StoreAssessment#voteObstacle}. */
+    static Availability of(State obstacle) {
+        if (obstacle == null) {
+            return UP;
+        }
+        return switch (obstacle) {
+            case UNREGISTERED, TOMBSTONE, DOWN, SILENT -> DOWN;
+            case LATE -> LATE;
+            case UNHEARD -> UNKNOWN;
+            case MAINTENANCE, STOPPING -> MAINTENANCE;
+            case FULL -> FULL;
+            case CATCHING_UP -> CATCHING_UP;
+            case LEAVING, BUSY, LOW_SPACE, SLOW, EVICTED -> UP;
+        };
     }
 
     /** Returns the cause to report if a quorum needs such a peer; null for {@link #UP}. */
@@ -36,7 +46,7 @@ public enum Availability {
         return cause;
     }
 
-    /** Returns whether the peer's store is running and expected to keep running. */
+    /** Returns whether the peer's store accepts writes and is expected to keep running. */
     boolean storeUp() {
         return compareTo(PEER_DOWN) >= 0;
     }

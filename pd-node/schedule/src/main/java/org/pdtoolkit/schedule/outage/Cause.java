@@ -17,7 +17,9 @@ public enum Cause {
     MAINTENANCE(
             "%1$s may lose the quorum: another voter may stop at any moment (maintenance, leader"
                     + " eviction or shutdown), on %2$s"),
+    STORE_FULL("%1$s would accept no writes: the disk is full on %2$s"),
     DOWN_PEER("%1$s would lose the quorum: a peer is reported down on %2$s"),
+    STORE_CATCHING_UP("%1$s would wait for a restarted store that is still catching up: %2$s"),
     PENDING_PEER("%1$s would lose the quorum: a peer has not caught up on %2$s"),
     OPERATOR("%1$s would lose the quorum after a step of a running operator"),
     LAST_TIFLASH_REPLICA("%1$s would lose the last available TiFlash replica"),

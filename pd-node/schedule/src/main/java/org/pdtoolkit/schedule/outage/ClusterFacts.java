@@ -12,7 +12,7 @@ import org.pdtoolkit.schedule.operator.Step;
 import org.pdtoolkit.schedule.operator.SwitchWitnesses;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
-import org.pdtoolkit.schedule.store.StoreInfo;
+import org.pdtoolkit.schedule.store.StoreAssessment;
 
 /** The inputs of the checks other than the regions: stores and running operators. Immutable. */
 public final class ClusterFacts {
@@ -102,7 +102,7 @@ public final class ClusterFacts {
         for (int i = 0; i < hosts.length; i++) {
             Peer peer = peers.get(i);
             hosts[i] = store(peer.storeId());
-            states[i] = hosts[i].availability();
+            states[i] = Availability.of(hosts[i].voteObstacle(region.id()));
             if (states[i] == Availability.UP
                     && !region.healthy()
                     && !caughtUp.contains(peer.storeId())) {
@@ -120,7 +120,6 @@ public final class ClusterFacts {
         StoreHealth store = byId.get(id);
         return store != null
                 ? store
-                : new StoreHealth(
-                        StoreInfo.of(id, "", Map.of()), Availability.DOWN, Long.MAX_VALUE);
+                : new StoreHealth(StoreAssessment.unregistered(id), Long.MAX_VALUE, null);
     }
 }

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.MaintenanceTracker;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.operator.Step;
@@ -16,6 +17,8 @@ import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionReader;
 import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreAssessment;
+import org.pdtoolkit.schedule.store.StoreAssessment.State;
 
 /**
  * The PD leader's stores, operators and regions at one moment.
@@ -36,15 +39,21 @@ public final class ClusterSnapshot {
      * @param mayStop the ids of stores that may stop at any moment, besides those in maintenance
      */
     public ClusterSnapshot(
-            Cluster cluster, OperatorController operators, Collection<Long> mayStop) {
+            Cluster cluster,
+            OperatorController operators,
+            MaintenanceTracker returns,
+            Collection<Long> mayStop) {
         List<StoreHealth> stores = new ArrayList<>();
         for (Store store : cluster.stores().all()) {
-            StoreHealth health = health(store, cluster.now());
-            boolean leaving =
-                    store.inMaintenance()
-                            || store.stats().stopping()
-                            || mayStop.contains(store.id());
-            stores.add(leaving ? health.inMaintenance() : health);
+            StoreAssessment known = cluster.assess(store);
+
+            stores.add(
+                    new StoreHealth(
+                            mayStop.contains(store.id()) ? known.with(State.MAINTENANCE) : known,
+                            store.hasHeartbeatInTerm()
+                                    ? cluster.now() - store.lastContact()
+                                    : known.silentMillis(),
+                            known.is(State.CATCHING_UP) ? returns.unconfirmed(store) : null));
         }
         Map<Long, List<Step>> steps = new HashMap<>();
         for (Operator operator : operators.running()) {
@@ -54,20 +63,6 @@ public final class ClusterSnapshot {
         facts = new ClusterFacts(stores, steps, Set.of());
         regions = cluster.regions().snapshot();
         locationLabels = cluster.settings().strings(Setting.LOCATION_LABELS);
-    }
-
-    private static StoreHealth health(Store store, long now) {
-        long silent = store.silentMillis(now);
-        Availability state;
-        if (store.removed() || store.silent(now)) {
-            state = Availability.DOWN;
-        } else if (!store.hasHeartbeatInTerm()) {
-            state = Availability.UNKNOWN;
-        } else {
-            state = silent > StoreHealth.LATE_MILLIS ? Availability.LATE : Availability.UP;
-        }
-        long unheard = state == Availability.UP ? now - store.lastContact() : silent;
-        return new StoreHealth(store.info(), state, unheard);
     }
 
     /** Returns whether the stores may stop together, judging by the heartbeats so far. */

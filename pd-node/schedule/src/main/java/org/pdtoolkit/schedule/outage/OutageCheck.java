@@ -225,7 +225,7 @@ public final class OutageCheck extends RegionSink {
         }
     }
 
-    /** Lists the peers by store, such as {@code 1 up, 3 to stop, 5 down, 7 up (learner)}. */
+    /** Lists the peers by store, such as {@code 1 up, 3 to stop, 5 silent, 7 up (learner)}. */
     private String describe(Configuration peers) {
         StringJoiner text = new StringJoiner(", ");
         for (int i = 0; i < peers.size(); i++) {
@@ -241,10 +241,20 @@ public final class OutageCheck extends RegionSink {
             boolean stops = stops(peers, i) && peers.state(i) != Availability.DOWN;
             text.add(
                     Long.toUnsignedString(peer.storeId())
-                            + (stops ? " to stop" : " " + peers.state(i).text())
+                            + (stops ? " to stop" : " " + text(peers, i))
                             + (kind.isEmpty() ? "" : " (" + kind + ")"));
         }
         return text.toString();
+    }
+
+    private static String text(Configuration peers, int index) {
+        return switch (peers.state(index)) {
+            case UP -> "up";
+            case PEER_DOWN -> "peer down";
+            case PEER_PENDING -> "peer pending";
+            case DOWN, LATE, UNKNOWN, MAINTENANCE, FULL, CATCHING_UP ->
+                    peers.store(index).assessment().voteObstacle().text();
+        };
     }
 
     private Tally tally(Cause cause) {

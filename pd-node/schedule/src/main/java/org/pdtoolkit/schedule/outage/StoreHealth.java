@@ -1,27 +1,30 @@
 package org.pdtoolkit.schedule.outage;
 
+import java.util.Set;
+import org.pdtoolkit.schedule.store.StoreAssessment;
+import org.pdtoolkit.schedule.store.StoreAssessment.State;
 import org.pdtoolkit.schedule.store.StoreInfo;
 
 /**
- * A store, and whether a quorum may rely on it.
+ * A store's assessment, and how fresh the evidence is that a quorum may rely on it.
  *
  * @param silentMillis the time since PD last received a message from the store
+ * @param unconfirmed for a store that is catching up, the ids of the regions that have not reported
+ *     a healthy peer there since it returned; null if that is not known
  */
-public record StoreHealth(StoreInfo info, Availability availability, long silentMillis) {
-    /**
-     * A store that has sent no heartbeat for this long has missed one: TiKV sends them every 10 s.
-     * PD itself shows the store as Up for another 5 s.
-     */
-    public static final long LATE_MILLIS = 15_000;
-
+public record StoreHealth(StoreAssessment assessment, long silentMillis, Set<Long> unconfirmed) {
     public long id() {
-        return info.id();
+        return assessment.id();
     }
 
-    /** Returns this store as one that may stop at any moment, unless it is already unavailable. */
-    public StoreHealth inMaintenance() {
-        return availability == Availability.UP
-                ? new StoreHealth(info, Availability.MAINTENANCE, silentMillis)
-                : this;
+    public StoreInfo info() {
+        return assessment.info();
+    }
+
+    /** Returns why the store's vote does not count in a region, or null if it does. */
+    State voteObstacle(long regionId) {
+        State obstacle = assessment.voteObstacle();
+        boolean confirmed = unconfirmed != null && !unconfirmed.contains(regionId);
+        return obstacle == State.CATCHING_UP && confirmed ? null : obstacle;
     }
 }

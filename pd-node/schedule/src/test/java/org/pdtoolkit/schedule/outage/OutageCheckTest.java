@@ -7,13 +7,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.schedule.Fixture;
+import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.MaintenanceTracker;
 import org.pdtoolkit.schedule.operator.OperatorController;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.store.NodeState;
 import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreInfo;
 import org.pdtoolkit.schedule.store.StoreStats;
@@ -38,7 +43,11 @@ class OutageCheckTest {
     }
 
     private ClusterSnapshot snapshot() {
-        return new ClusterSnapshot(cluster, new OperatorController(cluster), List.of(9L));
+        return new ClusterSnapshot(
+                cluster,
+                new OperatorController(cluster),
+                new MaintenanceTracker(cluster),
+                List.of(9L));
     }
 
     @ParameterizedTest
@@ -90,6 +99,40 @@ class OutageCheckTest {
     }
 
     @Test
+    void aStoreThatIsBusyAfterItsStartCountsWhereARegionHasReportedSince() {
+        Scheduling pd = new Scheduling(cluster);
+        Region region = Fixture.region(100, "1*,2,3");
+        cluster.regions().put(region);
+        long started = cluster.unixMillis() / 1_000;
+        cluster.stores()
+                .get(3)
+                .info(
+                        new StoreInfo(
+                                3,
+                                "store3",
+                                "",
+                                "",
+                                "",
+                                "",
+                                "",
+                                Map.of(),
+                                NodeState.SERVING,
+                                false,
+                                started,
+                                0));
+        pd.storeHeartbeat(
+                3,
+                new StoreStats(0, 0, 0, 1, 0, 0, true, false, 1, Map.of(), 0, 0, 0, 0, 0, 0, 10));
+        Supplier<OutageVerdict> verdict =
+                () ->
+                        new ClusterSnapshot(cluster, pd.operators(), pd.maintenance(), List.of())
+                                .okToStop(List.of(1L));
+        assertTrue(verdict.get().has(Cause.STORE_CATCHING_UP));
+        pd.regionHeartbeat(region);
+        assertEquals("", verdict.get().reasons());
+    }
+
+    @Test
     void anIncompleteCacheIsNeverSafe() {
         assertEquals(
                 "1 key range cannot be checked: PD knows no region there",
@@ -125,7 +168,7 @@ class OutageCheckTest {
                 verdict.reasons());
         assertEquals(100, verdict.problems().get(0).examples().size());
         assertEquals(
-                new OutageVerdict.Example(100, "1 up, 2 to stop, 6 down, 11 up (TiFlash)"),
+                new OutageVerdict.Example(100, "1 up, 2 to stop, 6 silent, 11 up (TiFlash)"),
                 verdict.problems().get(0).examples().get(0));
     }
 

@@ -8,6 +8,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.schedule.Fixture;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.MaintenanceTracker;
 import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.store.StoreInfo;
@@ -35,7 +36,12 @@ class ToleranceCheckTest {
     }
 
     private FaultTolerance tolerance() {
-        return new ClusterSnapshot(cluster, new OperatorController(cluster), List.of()).tolerance();
+        return new ClusterSnapshot(
+                        cluster,
+                        new OperatorController(cluster),
+                        new MaintenanceTracker(cluster),
+                        List.of())
+                .tolerance();
     }
 
     @Test

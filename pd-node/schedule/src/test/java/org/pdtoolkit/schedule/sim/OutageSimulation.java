@@ -16,6 +16,7 @@ import org.pdtoolkit.schedule.operator.Command;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.OperatorBuilder;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
+import org.pdtoolkit.schedule.operator.RemovePeer;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.outage.ClusterSnapshot;
@@ -23,8 +24,10 @@ import org.pdtoolkit.schedule.outage.OutageVerdict;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.PeerRole;
+import org.pdtoolkit.schedule.region.Quorum;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreAssessment;
 import org.pdtoolkit.schedule.store.StoreInfo;
 import org.pdtoolkit.schedule.store.StoreStats;
 
@@ -32,12 +35,14 @@ import org.pdtoolkit.schedule.store.StoreStats;
  * A seeded cluster in which PD is asked whether stores may stop, and the stores then stop.
  *
  * <p>Regions start with learners, witnesses, TiFlash replicas and joint states, and the real
- * checkers and random operators move them. Stores fail, some just before the question, and a new PD
- * leader may start from an old, incomplete cache. The outcome is read from {@link SimWorld} alone.
+ * checkers and random operators move them. Stores fail, some just before the question, restart or
+ * run out of space, and a new PD leader may start from an old, incomplete cache. The outcome is
+ * read from {@link SimWorld} alone.
  */
 final class OutageSimulation {
     private static final long STEP_MILLIS = 1_000;
     private static final long BEAT_STEPS = 10;
+    private static final long REGION_BEAT_STEPS = 60;
     private static final long GIB = 1L << 30;
     private static final List<Long> TIFLASH = List.of(21L, 22L);
 
@@ -51,6 +56,12 @@ final class OutageSimulation {
     private final Map<Long, List<Object>> reported = new HashMap<>();
 
     private final Map<Long, Long> reconnectsAt = new HashMap<>();
+
+    /** The time until which the restarted store's peer lacks entries, by region id. */
+    private final Map<Long, Long> behindUntil = new HashMap<>();
+
+    private long restarted;
+    private long busyUntil;
     private Scheduling pd;
     private long ids = 1_000;
     private long now = 1_000_000;
@@ -122,7 +133,16 @@ final class OutageSimulation {
         int oldFailure = random.nextInt(5 * steps);
         int newFailure = steps - 1 - random.nextInt(80);
         int election = steps - 1 - random.nextInt(150);
+        int fills = random.nextInt(8 * steps);
+        int restarts = steps - 1 - random.nextInt(3 * steps);
         for (int i = 0; i < steps; i++) {
+            // A disk fills slowly, so at least one heartbeat shows it.
+            if (i == fills && i < steps - BEAT_STEPS) {
+                world.full.add(tikv.get(random.nextInt(tikv.size())));
+            }
+            if (i == restarts) {
+                restart(tikv.get(random.nextInt(tikv.size())));
+            }
             if (i == oldFailure || (i == newFailure && i > steps - 20)) {
                 world.dead.putIfAbsent(anyStore(), now);
             }
@@ -132,6 +152,67 @@ final class OutageSimulation {
             }
             step();
         }
+    }
+
+    /**
+     * Restarts a store. Some of its peers need a snapshot, and idle regions keep it busy for
+     * minutes.
+     */
+    private void restart(long id) {
+        if (!world.alive(id)) {
+            return;
+        }
+        restarted = id;
+        busyUntil = now + random.nextLong(240_000);
+        for (long region : world.regions.keySet()) {
+            if (random.nextBoolean()) {
+                behindUntil.put(region, now + random.nextLong(busyUntil - now + 1));
+            }
+        }
+        StoreInfo old = stores.get(id);
+        stores.put(
+                id,
+                new StoreInfo(
+                        id,
+                        old.address(),
+                        "",
+                        "",
+                        "",
+                        "",
+                        "",
+                        old.labels(),
+                        old.state(),
+                        false,
+                        pd.cluster().unixMillis() / 1_000,
+                        0));
+        pd.cluster().stores().get(id).info(stores.get(id));
+    }
+
+    private boolean isBehind(long region, Peer peer) {
+        return peer.storeId() == restarted && now < behindUntil.getOrDefault(region, 0L);
+    }
+
+    private StoreStats stats(long store) {
+        long available = world.full.contains(store) ? GIB : 900 * GIB;
+        boolean busy = store == restarted && now < busyUntil;
+        return new StoreStats(
+                1_000 * GIB,
+                available,
+                1_000 * GIB - available,
+                0,
+                0,
+                0,
+                busy,
+                false,
+                1,
+                Map.of(),
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                10);
     }
 
     private long anyStore() {
@@ -167,7 +248,7 @@ final class OutageSimulation {
         }
         for (long store : stores.keySet()) {
             if (world.alive(store) && (now / STEP_MILLIS + 3 * store) % BEAT_STEPS == 0) {
-                pd.storeHeartbeat(store, StoreStats.ofSpace(1_000 * GIB, 900 * GIB, 100 * GIB));
+                pd.storeHeartbeat(store, stats(store));
             }
         }
         for (Command command : pd.takeCommands()) {
@@ -198,10 +279,11 @@ final class OutageSimulation {
     }
 
     /**
-     * Sends a heartbeat. As in TiKV, a voter does not become pending just because it has failed.
+     * Sends a heartbeat. As in TiKV, a voter does not become pending just because it has failed,
+     * and only the periodic heartbeat shows that a restarted peer is behind.
      */
     private void report(long id) {
-        Region region = world.report(id);
+        Region region = world.reportWithLag(id);
         if (region == null || now < reconnectsAt.get(id) || !world.regions.get(id).quorum(now)) {
             return;
         }
@@ -218,8 +300,12 @@ final class OutageSimulation {
                         .filter(peer -> peer.isLearner() || world.alive(peer.storeId()))
                         .toList();
         pending.forEach(report::pending);
+        region.peers().stream()
+                .filter(peer -> isBehind(id, peer) && !pending.contains(peer))
+                .forEach(report::pending);
         List<Object> state = List.of(region.peers(), region.leader(), pending);
-        if (!state.equals(reported.put(id, state))) {
+        boolean due = (now / STEP_MILLIS + 7 * id) % REGION_BEAT_STEPS == 0;
+        if (!state.equals(reported.put(id, state)) || due) {
             pd.regionHeartbeat(report.build());
         }
     }
@@ -239,17 +325,40 @@ final class OutageSimulation {
         return members;
     }
 
-    /** Returns whether a TiFlash store is dead, or has sent no heartbeat to this PD leader. */
+    /**
+     * Returns whether a TiFlash store is dead, has sent no heartbeat to this PD leader, or is about
+     * to lose a peer.
+     */
     boolean tiflashInDoubt() {
-        return TIFLASH.stream()
-                .anyMatch(
-                        id ->
-                                !world.alive(id)
-                                        || !pd.cluster().stores().get(id).hasHeartbeatInTerm());
+        return known.stream()
+                        .flatMap(operator -> operator.steps().stream())
+                        .anyMatch(
+                                step ->
+                                        step instanceof RemovePeer remove
+                                                && TIFLASH.contains(remove.peer().storeId()))
+                || TIFLASH.stream()
+                        .anyMatch(
+                                id ->
+                                        !world.alive(id)
+                                                || !pd.cluster()
+                                                        .stores()
+                                                        .get(id)
+                                                        .hasHeartbeatInTerm());
+    }
+
+    /** Returns whether a store is catching up, or PD lists a peer as pending that is not. */
+    boolean lagInDoubt() {
+        for (Region cached : pd.cluster().regions().scan(KeySpan.ALL, 0)) {
+            Region actual = world.regions.get(cached.id()).report(now);
+            if (cached.pendingPeers().stream().anyMatch(peer -> !actual.isPending(peer.id()))) {
+                return true;
+            }
+        }
+        return pd.cluster().assess(restarted).is(StoreAssessment.State.CATCHING_UP);
     }
 
     ClusterSnapshot snapshot() {
-        return new ClusterSnapshot(pd.cluster(), pd.operators(), List.of());
+        return new ClusterSnapshot(pd.cluster(), pd.operators(), pd.maintenance(), List.of());
     }
 
     /**
@@ -280,12 +389,31 @@ final class OutageSimulation {
         List<Long> onTiflash =
                 world.regions.keySet().stream().filter(id -> onTiflash(id, stopping)).toList();
         stopping.forEach(store -> world.dead.putIfAbsent(store, now));
-        boolean outage = onTiflash.stream().anyMatch(id -> !servedByTiflash(id));
+        boolean outage =
+                onTiflash.stream().anyMatch(id -> !servedByTiflash(id))
+                        || !world.regions.keySet().stream().allMatch(id -> commits(id, stopping));
         for (int i = 0; i < 30 && !outage; i++) {
             outage = !world.regions.values().stream().allMatch(this::serves);
             step();
         }
         return outage;
+    }
+
+    /**
+     * Returns whether a quorum takes new entries. A peer that is behind matters only if the stop
+     * takes a vote.
+     */
+    private boolean commits(long id, Set<Long> stopped) {
+        List<Peer> peers = world.regions.get(id).report(now).peers();
+        boolean losesVote =
+                peers.stream()
+                        .anyMatch(peer -> !peer.isLearner() && stopped.contains(peer.storeId()));
+        return Quorum.serves(
+                peers,
+                i ->
+                        world.alive(peers.get(i).storeId())
+                                && !world.full.contains(peers.get(i).storeId())
+                                && !(losesVote && isBehind(id, peers.get(i))));
     }
 
     private boolean serves(SimulatedRegion region) {

@@ -36,17 +36,19 @@ class OutageSimulationTest {
             if (cluster.tiflashInDoubt()) {
                 definite = definite.accepting(Cause.LAST_TIFLASH_REPLICA);
             }
+            boolean lagInDoubt = cluster.lagInDoubt();
             boolean outage = cluster.stop(stores);
-
             String context = "seed " + seed + ": " + verdict;
             assertFalse(verdict.safe() && outage, "a wrong yes at " + context);
             assertTrue(
-                    outage || definite.safe() || definite.undecided(), "a wrong no at " + context);
+                    outage || lagInDoubt || definite.safe() || definite.undecided(),
+                    "a wrong no at " + context);
             counts.merge(verdict.safe() ? "yes" : outage ? "no" : "cautious no", 1, Integer::sum);
             verdict.problems().forEach(problem -> counts.merge(problem.cause(), 1, Integer::sum));
         }
         System.out.println(SEEDS + " clusters: " + counts);
         assertTrue(counts.get("yes") > SEEDS / 4 && counts.get("no") > SEEDS / 4, counts::toString);
+        assertTrue(counts.get("cautious no") < SEEDS / 6, counts::toString);
         for (Cause cause :
                 List.of(
                         Cause.NO_QUORUM,
@@ -56,6 +58,9 @@ class OutageSimulationTest {
                         Cause.STORE_DOWN,
                         Cause.STORE_SILENT,
                         Cause.STORE_UNKNOWN,
+                        Cause.STORE_FULL,
+                        Cause.STORE_CATCHING_UP,
+                        Cause.PENDING_PEER,
                         Cause.OPERATOR,
                         Cause.LAST_TIFLASH_REPLICA,
                         Cause.NOT_REPORTED,

@@ -168,7 +168,7 @@ final class RestartOperator extends Client {
     private void end() {
         batch.forEach(simulation.mayStop::remove);
         request(
-                requests -> requests.end(batch),
+                requests -> requests.end(batch, List.of()),
                 (ended, failure) -> {
                     if (failure == null) {
                         batch = List.of();

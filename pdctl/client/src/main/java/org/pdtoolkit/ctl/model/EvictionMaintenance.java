@@ -84,7 +84,23 @@ record EvictionMaintenance(PdClient client) implements StoreMaintenance {
             record.put("start_timestamp_at_begin", StoreStatus.require(all, id).startTime());
             record.put(EVICTED_BEFORE, evicted.contains(id));
             putIfAbsent(key(id), Json.compact(record));
+            Object stored = records().getOrDefault(id, record);
+            if (!Json.text(stored, "who").equals(who)) {
+                throw entry(id, stored).refusal("wait until its owner has ended it");
+            }
             if (!evicted.contains(id)) {
+                if (Boolean.TRUE.equals(Json.field(stored, EVICTED_BEFORE))) {
+                    // The earlier eviction is gone, so the one that follows is this maintenance's
+                    // own.
+                    Map<Object, Object> corrected = new LinkedHashMap<>((Map<?, ?>) stored);
+                    corrected.put(EVICTED_BEFORE, false);
+                    etcd().change(
+                                    "record the maintenance",
+                                    KV + "Put",
+                                    new ProtoMessage()
+                                            .with(1, key(id))
+                                            .with(2, Json.compact(corrected)));
+                }
                 LeaderEvictions.add(client, id);
             }
         }
@@ -101,10 +117,10 @@ record EvictionMaintenance(PdClient client) implements StoreMaintenance {
     }
 
     @Override
-    public void end(List<Long> stores) {
+    public void end(List<Long> stores, Set<String> owners) {
         Map<Long, Object> records = records();
         for (long id : stores) {
-            if (!records.containsKey(id)) {
+            if (!records.containsKey(id) || !owners.contains(Json.text(records.get(id), "who"))) {
                 continue;
             }
             if (!Boolean.TRUE.equals(Json.field(records.get(id), EVICTED_BEFORE))

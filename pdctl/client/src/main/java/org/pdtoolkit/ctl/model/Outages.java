@@ -11,7 +11,7 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.schedule.outage.Availability;
+import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.outage.Cause;
 import org.pdtoolkit.schedule.outage.ClusterFacts;
 import org.pdtoolkit.schedule.outage.FaultTolerance;
@@ -20,6 +20,7 @@ import org.pdtoolkit.schedule.outage.OutageVerdict;
 import org.pdtoolkit.schedule.outage.RegionSink;
 import org.pdtoolkit.schedule.outage.StoreHealth;
 import org.pdtoolkit.schedule.outage.ToleranceCheck;
+import org.pdtoolkit.schedule.store.StoreAssessment;
 
 /**
  * Finds out whether stores may stop, and which failures the cluster survives.
@@ -71,7 +72,7 @@ public final class Outages {
     /**
      * Returns whether the stores may stop together. PD cannot see that a store has failed since its
      * last heartbeat, so a safe verdict is returned only after each store that it relies on has
-     * sent a new one. That takes up to {@link StoreHealth#LATE_MILLIS}.
+     * sent a new one. That takes up to {@link StoreAssessment#LATE_MILLIS}.
      *
      * @param accepted the causes that the user accepts; the verdict omits them
      * @throws CtlException with {@link ExitCode#NOT_FOUND} if a store does not exist
@@ -100,7 +101,7 @@ public final class Outages {
                 client.pause(POLL_MILLIS);
             } while (firstStores != null
                     && awaited(verdict).stream()
-                            .anyMatch(store -> store.availability() == Availability.UP));
+                            .anyMatch(store -> store.assessment().voteObstacle() == null));
         }
     }
 
@@ -181,12 +182,7 @@ public final class Outages {
     }
 
     private ClusterFacts facts() {
-        Set<Long> leaving = leaving();
-        List<StoreHealth> stores =
-                health().stream()
-                        .map(store -> leaving.contains(store.id()) ? store.inMaintenance() : store)
-                        .toList();
-        return OperatorSteps.facts(stores, list("the operators", "operators"));
+        return OperatorSteps.facts(health(leaving()), list("the operators", "operators"));
     }
 
     /** Returns the stores that are shutting down or that are about to be restarted. */
@@ -200,6 +196,8 @@ public final class Outages {
             stores.addAll(maintenance.list().keySet());
         } else if (mayStop == null) {
             schedulers.add("evict-leader-scheduler");
+            // Another tool may have removed the eviction of a store that is still in maintenance.
+            stores.addAll(StoreMaintenance.listIfPossible(client).keySet());
         }
         schedulers.retainAll(list("the schedulers", "schedulers"));
         for (LeaderEvictions.Eviction eviction : LeaderEvictions.read(client, schedulers)) {
@@ -210,37 +208,35 @@ public final class Outages {
 
     /** Returns the verdict's unconfirmed stores that still have not sent a new heartbeat. */
     private List<StoreHealth> awaited(OutageVerdict verdict) {
-        return health().stream()
+        return health(Set.of()).stream()
                 .filter(store -> store.silentMillis() > 0)
                 .filter(store -> verdict.unconfirmed().contains(store.id()))
                 .toList();
     }
 
     /** Reads the stores. Those with a heartbeat since the first read have been silent for 0 ms. */
-    private List<StoreHealth> health() {
+    private List<StoreHealth> health(Set<Long> leaving) {
         StoreLiveness stores = StoreLiveness.read(client);
         if (firstStores == null) {
             firstStores = stores;
             firstReadMillis = elapsedMillis();
         }
-        long newest = StoreLiveness.newestHeartbeatMillis(stores.stores());
+
         List<StoreHealth> health = new ArrayList<>();
         for (long id : stores.states().keySet()) {
             long last = stores.get(id).lastHeartbeatMillis();
             boolean heard =
                     firstStores.get(id) == null || last > firstStores.get(id).lastHeartbeatMillis();
-            long silent = Math.max(newest - last, heard ? 0 : elapsedMillis() - firstReadMillis);
-            Availability state =
-                    switch (stores.states().get(id)) {
-                        case LIVE ->
-                                silent > StoreHealth.LATE_MILLIS
-                                        ? Availability.LATE
-                                        : Availability.UP;
-                        case UNKNOWN -> Availability.UNKNOWN;
-                        case SILENT, TOMBSTONE -> Availability.DOWN;
-                    };
-            long unheard = heard && state == Availability.UP ? 0 : Math.max(1, silent);
-            health.add(new StoreHealth(stores.get(id).info(), state, unheard));
+            StoreAssessment store =
+                    stores.facts(
+                                    id,
+                                    Settings.DEFAULTS,
+                                    heard ? 0 : elapsedMillis() - firstReadMillis)
+                            .state(StoreAssessment.State.MAINTENANCE, leaving.contains(id))
+                            .build();
+            long unheard =
+                    heard && store.voteObstacle() == null ? 0 : Math.max(1, store.silentMillis());
+            health.add(new StoreHealth(store, unheard, null));
         }
         return health;
     }

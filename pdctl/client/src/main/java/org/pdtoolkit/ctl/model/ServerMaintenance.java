@@ -1,14 +1,17 @@
 package org.pdtoolkit.ctl.model;
 
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.StringJoiner;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
@@ -76,12 +79,11 @@ record ServerMaintenance(PdClient client) implements StoreMaintenance {
     }
 
     @Override
-    public void end(List<Long> stores) {
-        client.delete(
-                "end the maintenance",
-                stores.stream()
-                        .map(id -> "store_id=" + Long.toUnsignedString(id))
-                        .collect(Collectors.joining("&", PATH + "?", "")));
+    public void end(List<Long> stores, Set<String> owners) {
+        StringJoiner query = new StringJoiner("&", PATH + "?", "");
+        stores.forEach(id -> query.add("store_id=" + Long.toUnsignedString(id)));
+        owners.forEach(who -> query.add("who=" + URLEncoder.encode(who, StandardCharsets.UTF_8)));
+        client.delete("end the maintenance", query.toString());
     }
 
     @Override

@@ -10,6 +10,9 @@ import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.schedule.option.Settings;
+import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreAssessment;
 
 /**
  * Decides which stores are alive from their heartbeats.
@@ -23,7 +26,7 @@ import org.pdtoolkit.ctl.client.PdClient;
 public record StoreLiveness(Map<Long, State> states, Map<Long, StoreStatus> stores) {
 
     /** PD calls a store disconnected after this time without a heartbeat. */
-    private static final long SILENT_MILLIS = 20_000;
+    private static final long SILENT_MILLIS = Store.DISCONNECTED_MILLIS;
 
     /** PD persists the time of a store's last heartbeat at this interval. */
     private static final long PERSIST_MILLIS = 300_000;
@@ -81,6 +84,30 @@ public record StoreLiveness(Map<Long, State> states, Map<Long, StoreStatus> stor
         return stores.get(id);
     }
 
+    /** Assesses a store as the PD leader would, except for its maintenance. */
+    public StoreAssessment assess(long id) {
+        return facts(id, Settings.DEFAULTS, 0).build();
+    }
+
+    /**
+     * Returns the facts about a store, to which the caller may add.
+     *
+     * @param unheardMillis how long the caller itself has waited for the store's next heartbeat
+     */
+    public StoreAssessment.Builder facts(long id, Settings settings, long unheardMillis) {
+        long silence =
+                Math.max(
+                        unheardMillis,
+                        newestHeartbeatMillis(stores) - get(id).lastHeartbeatMillis());
+        // PD's own verdict on whether the store is silent prevails over this estimate.
+        return get(id).facts(settings)
+                .heard(states.get(id) != State.UNKNOWN)
+                .silentMillis(
+                        dead(id)
+                                ? Math.max(silence, SILENT_MILLIS + 1)
+                                : Math.min(silence, SILENT_MILLIS));
+    }
+
     /** Returns the ids of the stores in a state, in ascending order. */
     public List<Long> in(State state) {
         return states.keySet().stream().filter(id -> states.get(id) == state).toList();
@@ -93,7 +120,7 @@ public record StoreLiveness(Map<Long, State> states, Map<Long, StoreStatus> stor
     }
 
     /** Returns the time of the newest heartbeat of a live store, or 0 if there is none. */
-    static long newestHeartbeatMillis(Map<Long, StoreStatus> stores) {
+    private static long newestHeartbeatMillis(Map<Long, StoreStatus> stores) {
         long newest = 0;
         for (StoreStatus store : stores.values()) {
             if (store.state().equals("Up") && store.hasStatistics()) {

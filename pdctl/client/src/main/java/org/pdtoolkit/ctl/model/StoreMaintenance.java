@@ -5,9 +5,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.text.Times;
@@ -22,6 +24,9 @@ public sealed interface StoreMaintenance permits ServerMaintenance, EvictionMain
     /** The longest maintenance that pd-node grants. */
     Duration DURATION_MAX = Duration.ofDays(7);
 
+    /** Follows the user's name as the owner of a maintenance that {@code store restart} began. */
+    String BY_RESTART = " (restart)";
+
     /**
      * The maintenance of one store.
      *
@@ -29,6 +34,22 @@ public sealed interface StoreMaintenance permits ServerMaintenance, EvictionMain
      * @param startTime the store's {@link StoreStatus#startTime} at the begin
      */
     record Entry(long store, Instant since, Optional<Instant> expires, String who, long startTime) {
+        /** Returns whether a user began this maintenance, directly or through a restart. */
+        public boolean belongsTo(String user) {
+            return who.equals(user) || who.equals(user + BY_RESTART);
+        }
+
+        /** Returns the error for a command of another user. */
+        public CtlException refusal(String hint) {
+            return new CtlException(
+                    ExitCode.REFUSED,
+                    "store "
+                            + Long.toUnsignedString(store)
+                            + " is in maintenance: "
+                            + describe(Instant.now()),
+                    hint);
+        }
+
         /** Returns a phrase such as {@code begun 5m ago by ana, expires in 25m}. */
         public String describe(Instant now) {
             return "begun "
@@ -65,13 +86,14 @@ public sealed interface StoreMaintenance permits ServerMaintenance, EvictionMain
      *
      * @param allowTiflashOutage whether regions may lose their last TiFlash replica
      * @return warnings for the user
-     * @throws CtlException with {@link ExitCode#REFUSED} if the server finds the stop unsafe
+     * @throws CtlException with {@link ExitCode#REFUSED} if the server finds the stop unsafe, or a
+     *     store is in another owner's maintenance
      */
     List<String> begin(
             List<Long> stores, Duration duration, String who, boolean allowTiflashOutage);
 
-    /** Ends the maintenance of those stores that are in maintenance, whatever their state. */
-    void end(List<Long> stores);
+    /** Ends the maintenance that one of the owners has begun, whatever the state of the stores. */
+    void end(List<Long> stores, Set<String> owners);
 
     /** Returns why these stores in maintenance may still lead regions, or an empty string. */
     String whyLeadersRemain(List<Long> stores);
@@ -86,14 +108,6 @@ public sealed interface StoreMaintenance permits ServerMaintenance, EvictionMain
      * none if they cannot be read.
      */
     static Map<Long, Entry> listIfPossible(PdClient client) {
-        try {
-            StoreMaintenance maintenance = of(client);
-            return maintenance.isNative() || !LeaderEvictions.manual(client).isEmpty()
-                    ? maintenance.list()
-                    : Map.of();
-        } catch (CtlException e) {
-            Cancellation.check();
-            return Map.of();
-        }
+        return Cancellation.<Map<Long, Entry>>orElse(() -> of(client).list(), Map.of());
     }
 }

@@ -12,7 +12,9 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.text.Sizes;
+import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.store.NodeState;
+import org.pdtoolkit.schedule.store.StoreAssessment;
 import org.pdtoolkit.schedule.store.StoreInfo;
 
 /**
@@ -186,6 +188,18 @@ public record StoreStatus(Object item) {
         NodeState state =
                 stays() ? NodeState.SERVING : isOffline() ? NodeState.REMOVING : NodeState.REMOVED;
         return StoreInfo.of(id(), address(), labels).withState(state);
+    }
+
+    /** Adds what the store has reported about itself to an assessment. */
+    StoreAssessment.Builder facts(Settings settings) {
+        return StoreAssessment.builder(info(), settings)
+                .space(
+                        size("available").isEmpty() ? 0 : bytes("capacity"),
+                        bytes("available"),
+                        (int) regionCount())
+                .busy(isBusy(), lastHeartbeatMillis() - startTime() * 1_000)
+                .slowScore((long) figure("slow_score", 0))
+                .state(StoreAssessment.State.EVICTED, refusesLeaders());
     }
 
     /** Returns the labels as {@code key=value}, in PD's order. */

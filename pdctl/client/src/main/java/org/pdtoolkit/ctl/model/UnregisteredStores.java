@@ -1,8 +1,11 @@
 package org.pdtoolkit.ctl.model;
 
 import java.util.List;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.text.Words;
 
 /**
@@ -34,6 +37,21 @@ public record UnregisteredStores(boolean tracked, List<Long> ids, List<Long> con
                         .filter(store -> Json.text(store, "connected").equals("true"))
                         .map(store -> JsonNumbers.unsigned(store, "id"))
                         .toList());
+    }
+
+    /**
+     * Returns what a wait for a store that PD did not find is waiting for.
+     *
+     * @throws CtlException the given failure, unless the store is unregistered
+     */
+    public static String awaited(PdClient client, long id, CtlException failure) {
+        if (failure.exit() != ExitCode.NOT_FOUND
+                || !of(client.json("get the stores", PATH)).ids().contains(id)) {
+            throw failure;
+        }
+        return "store "
+                + Long.toUnsignedString(id)
+                + " is unregistered; it registers when it restarts";
     }
 
     /** Describes the stores, of which there must be at least one. */

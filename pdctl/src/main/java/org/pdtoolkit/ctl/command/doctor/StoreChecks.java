@@ -12,6 +12,7 @@ import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.ctl.model.StoreLiveness.State;
 import org.pdtoolkit.ctl.model.UnregisteredStores;
 import org.pdtoolkit.ctl.text.Words;
+import org.pdtoolkit.schedule.store.StoreAssessment;
 
 /**
  * Checks the stores: registration, heartbeats, the GC hold, free space, and the progress of their
@@ -23,7 +24,6 @@ final class StoreChecks {
     private static final String SPACE = "space";
     private static final String SCALE_IN = "scale-in";
     private static final double DEFAULT_LOW_SPACE_RATIO = 0.8;
-    private static final double FULL_SHARE = 0.99;
 
     private final ClusterView cluster;
     private final StoreLiveness stores;
@@ -151,6 +151,16 @@ final class StoreChecks {
                         deletions);
             }
         }
+        List<Long> returning =
+                staying(State.LIVE).stream()
+                        .filter(id -> stores.assess(id).is(StoreAssessment.State.CATCHING_UP))
+                        .toList();
+        if (!returning.isEmpty()) {
+            report.warning(
+                    STORES,
+                    Words.stores(returning) + ": catching up after a restart",
+                    "wait up to five minutes before you stop another store");
+        }
         if (!staying(State.UNKNOWN).isEmpty()) {
             report.warning(
                     STORES,
@@ -178,7 +188,7 @@ final class StoreChecks {
             double used = stores.get(id).usedShare();
             if (!Double.isNaN(used)) {
                 most = Math.max(most, used);
-                if (used >= FULL_SHARE) {
+                if (stores.assess(id).is(StoreAssessment.State.FULL)) {
                     full.add(id);
                 } else if (used > ratio) {
                     low.add(id);

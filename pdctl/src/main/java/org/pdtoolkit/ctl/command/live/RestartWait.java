@@ -12,6 +12,7 @@ import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.StoreMaintenance;
 import org.pdtoolkit.ctl.model.StoreReturn;
 import org.pdtoolkit.ctl.model.StoreStatus;
+import org.pdtoolkit.ctl.model.UnregisteredStores;
 
 /** {@code wait restart}: waits until a store has a new start time and has caught up. */
 final class RestartWait {
@@ -69,6 +70,17 @@ final class RestartWait {
     }
 
     private String missing(PdClient client) {
+        try {
+            return whyNotBack(client);
+        } catch (CtlException e) {
+            String reason = UnregisteredStores.awaited(client, store, e);
+            // PD knows no start time of such a store, so its registration proves the restart.
+            previousStart = previousStart == null ? Long.valueOf(-1) : previousStart;
+            return reason;
+        }
+    }
+
+    private String whyNotBack(PdClient client) {
         if (condition == null) {
             StoreMaintenance maintenance = StoreMaintenance.of(client);
             if (previousStart == null) {

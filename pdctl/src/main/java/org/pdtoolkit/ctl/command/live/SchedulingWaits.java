@@ -18,6 +18,7 @@ import org.pdtoolkit.ctl.model.Explanation.Finding;
 import org.pdtoolkit.ctl.model.RegionQuorum;
 import org.pdtoolkit.ctl.model.SchedulingBlock;
 import org.pdtoolkit.ctl.model.StoreStatus;
+import org.pdtoolkit.ctl.model.UnregisteredStores;
 import org.pdtoolkit.ctl.text.Times;
 import org.pdtoolkit.ctl.text.Words;
 
@@ -74,7 +75,12 @@ final class SchedulingWaits {
     }
 
     private String whyNotInState(PdClient client, String id, String wanted) {
-        StoreStatus store = StoreStatus.read(client, id);
+        StoreStatus store;
+        try {
+            store = StoreStatus.read(client, id);
+        } catch (CtlException e) {
+            return UnregisteredStores.awaited(client, Long.parseUnsignedLong(id), e);
+        }
         String state = store.state();
         if (state.equals(wanted)) {
             return "";

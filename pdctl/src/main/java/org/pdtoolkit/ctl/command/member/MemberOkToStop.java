@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.member;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -8,6 +9,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Poller;
+import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
@@ -15,6 +18,7 @@ import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.MemberStates.Member;
 import org.pdtoolkit.ctl.model.MemberStates.Role;
 import org.pdtoolkit.ctl.model.Members;
+import org.pdtoolkit.ctl.model.PeerLinks;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
@@ -28,10 +32,17 @@ final class MemberOkToStop implements TableView {
     /** A follower that is further behind the leader cannot acknowledge new entries at once. */
     private static final long LAG_ENTRIES_MAX = 1_000;
 
+    /** Members redial a restarted peer several times a second. */
+    private static final Duration REDIAL = Duration.ofSeconds(3);
+
+    private static final long POLL_MILLIS = 500;
+
     private final MemberStates states;
+    private final PeerLinks links;
     private final SortedSet<String> names;
 
-    MemberOkToStop(MemberStates states, List<String> names) {
+    MemberOkToStop(MemberStates states, PeerLinks links, List<String> names) {
+        this.links = links;
         this.states = states;
         this.names = new TreeSet<>(names);
     }
@@ -43,8 +54,8 @@ final class MemberOkToStop implements TableView {
                         MemberOkToStop::run)
                 .varargs("NAME...", "the member names")
                 .about(
-                        "Exits with 0 if a majority of the voters remains healthy, and otherwise"
-                                + " with 7. Changes nothing, and reserves nothing.",
+                        "Exits with 0 if a majority of the voters remains healthy and connected,"
+                                + " and otherwise with 7. Changes nothing, and reserves nothing.",
                         "pdctl asks each member directly. A voter counts if it follows the current"
                                 + " leader and is at most 1,000 log entries behind. Learners do not"
                                 + " count, nor do members that pdctl cannot reach.")
@@ -69,8 +80,26 @@ final class MemberOkToStop implements TableView {
                 throw LeaderTransfer.unknownMember(name, new Members("", known, "", ""));
             }
         }
-        MemberOkToStop check = new MemberOkToStop(states, call.arguments());
+        Connection connection = call.settings().connection();
+        MemberOkToStop check =
+                Poller.until(
+                        call.client(),
+                        connection.isOffline() ? Duration.ZERO : REDIAL,
+                        POLL_MILLIS,
+                        () ->
+                                new MemberOkToStop(
+                                        states,
+                                        PeerLinks.read(connection, states.reachable()),
+                                        call.arguments()),
+                        latest -> !latest.isSplit());
         call.show(check);
+        List<Member> unknown =
+                check.staying().stream()
+                        .filter(m -> !check.links.connected().containsKey(m.id()))
+                        .toList();
+        if (unknown.size() > 1) {
+            call.note("not checked: the connections between " + MemberStates.names(unknown));
+        }
         if (!check.safe()) {
             throw new CtlException(ExitCode.REFUSED, check.message(), check.hint());
         }
@@ -112,12 +141,37 @@ final class MemberOkToStop implements TableView {
         return states.voters().size() / 2 + 1;
     }
 
+    private List<Member> staying() {
+        return states.voters().stream()
+                .filter(m -> !stops(m) && health(m).equals(HEALTHY))
+                .toList();
+    }
+
     private long remaining() {
-        return states.voters().stream().filter(m -> !stops(m) && health(m).equals(HEALTHY)).count();
+        return staying().size();
+    }
+
+    /**
+     * Returns whether enough voters remain, but none of them reaches a quorum and so could lead.
+     */
+    private boolean isSplit() {
+        List<Member> staying = staying();
+        return staying.size() >= quorum()
+                && staying.stream()
+                        .allMatch(
+                                one ->
+                                        staying.stream()
+                                                        .filter(
+                                                                other ->
+                                                                        !links.broken(
+                                                                                one.id(),
+                                                                                other.id()))
+                                                        .count()
+                                                < quorum());
     }
 
     boolean safe() {
-        return states.hasQuorum() && remaining() >= quorum();
+        return states.hasQuorum() && remaining() >= quorum() && !isSplit();
     }
 
     private List<String> unhealthy() {
@@ -132,6 +186,12 @@ final class MemberOkToStop implements TableView {
         if (!states.hasQuorum()) {
             return subject + ": PD has no quorum now";
         }
+        if (isSplit()) {
+            return subject
+                    + ": "
+                    + MemberStates.names(staying())
+                    + " would remain, but cannot reach each other, so none could lead";
+        }
         return "%s: %s of %s voters would remain healthy, and a quorum needs %s%s"
                 .formatted(
                         subject,
@@ -143,6 +203,9 @@ final class MemberOkToStop implements TableView {
 
     private String hint() {
         long staying = states.voters().stream().filter(member -> !stops(member)).count();
+        if (isSplit()) {
+            return "check the peer URLs, names and firewalls between these members";
+        }
         if (!states.hasQuorum() || staying >= quorum()) {
             return "'pdctl doctor' shows what is wrong with the other members";
         }

@@ -11,7 +11,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Poller;
 import org.pdtoolkit.ctl.cli.ShellCommands;
@@ -24,6 +26,7 @@ import org.pdtoolkit.ctl.model.LeaderEvictions;
 import org.pdtoolkit.ctl.model.Outages;
 import org.pdtoolkit.ctl.model.ServerProgram;
 import org.pdtoolkit.ctl.model.StoreMaintenance;
+import org.pdtoolkit.ctl.model.StoreMaintenance.Entry;
 import org.pdtoolkit.ctl.model.StoreReturn;
 import org.pdtoolkit.schedule.outage.Cause;
 import org.pdtoolkit.schedule.outage.OutageVerdict;
@@ -47,6 +50,7 @@ final class MaintenanceSteps {
                     Cause.STORE_SILENT,
                     Cause.STORE_UNKNOWN,
                     Cause.DOWN_PEER,
+                    Cause.STORE_CATCHING_UP,
                     Cause.PENDING_PEER,
                     Cause.OPERATOR,
                     Cause.UNKNOWN_OPERATOR,
@@ -62,9 +66,13 @@ final class MaintenanceSteps {
     /** The stores whose maintenance this command has begun, or tried to, and not ended. */
     private final Set<Long> own = new LinkedHashSet<>();
 
+    /** Decides which maintenance is this command's to renew or end. */
+    private final Predicate<Entry> owned;
+
     private Consumer<String> progress;
 
-    MaintenanceSteps(Invocation call, Duration limit) {
+    MaintenanceSteps(Invocation call, Duration limit, Predicate<Entry> owned) {
+        this.owned = owned;
         this.call = call;
         this.limit = limit;
         client = call.failFastClient();
@@ -177,7 +185,7 @@ final class MaintenanceSteps {
     }
 
     private String record(List<Long> stores, Duration duration, String who) {
-        Set<Long> existing = maintenance.list().keySet();
+        Set<Long> existing = requireOwned(maintenance.list(), stores).keySet();
         stores.stream().filter(id -> !existing.contains(id)).forEach(own::add);
         Cancellation.check();
         boolean tiflash = call.flag(StoreSelection.ALLOW_TIFLASH);
@@ -195,6 +203,25 @@ final class MaintenanceSteps {
             // The cluster has changed since the check. The next check classifies the cause.
             return e.getMessage();
         }
+    }
+
+    /** Returns the stores in maintenance, and throws if one of the given stores is another's. */
+    Map<Long, Entry> requireOwned(List<Long> stores) {
+        return requireOwned(read(maintenance::list), stores);
+    }
+
+    private Map<Long, Entry> requireOwned(Map<Long, Entry> entries, List<Long> stores) {
+        for (long id : stores) {
+            Entry entry = entries.get(id);
+            if (entry != null && !owned.test(entry)) {
+                String end = entry.belongsTo(who(call)) ? "end" : "end --force";
+                throw entry.refusal(
+                        "leave the store out, or wait until that maintenance ends; if it is"
+                                + " no longer needed: "
+                                + command("store maintenance " + end, List.of(id)));
+            }
+        }
+        return entries;
     }
 
     /** Makes {@link #abandon} end the maintenance that a killed pdctl has left on these stores. */
@@ -216,7 +243,16 @@ final class MaintenanceSteps {
         await(
                 longest,
                 () -> {
-                    maintenance.end(stores);
+                    // Filter here too, because pd-node 0.4.0 ignores the owners.
+                    List<Entry> mine =
+                            maintenance.list().values().stream()
+                                    .filter(owned.and(entry -> stores.contains(entry.store())))
+                                    .toList();
+                    if (!mine.isEmpty()) {
+                        maintenance.end(
+                                mine.stream().map(Entry::store).toList(),
+                                mine.stream().map(Entry::who).collect(Collectors.toSet()));
+                    }
                     return "";
                 });
         stores.forEach(own::remove);

@@ -37,8 +37,8 @@ final class OkToStopCommand {
                 .about(
                         "Exits with 0 if the stores may stop together. Otherwise names the regions"
                                 + " and the cause, and exits with 7. Reserves nothing.",
-                        "Down and pending peers do not count, nor do stores that are silent or in"
-                                + " maintenance (on pd-server: in evict-leader-scheduler)."
+                        "Down and pending peers do not count, nor do stores that are silent, full,"
+                                + " catching up or in maintenance (on pd-server, also evicted)."
                                 + " Witnesses, TiFlash replicas and running operators are checked."
                                 + " Any region that lacks a quorum or a heartbeat means no.",
                         "PD shows a failed store as Up for 20 s, so a yes waits up to 15 s for a"
@@ -103,6 +103,8 @@ final class OkToStopCommand {
                     "start " + others + " first, or wait until PD has replaced the peers";
             case STORE_SILENT, DOWN_PEER -> "check " + others + ", and try again";
             case MAINTENANCE -> "end the maintenance or leader eviction of " + others + " first";
+            case STORE_FULL -> "free disk space on " + others + " first";
+            case STORE_CATCHING_UP -> "try again in a minute; catching up takes at most five";
             case PENDING_PEER -> "try again when 'pdctl region check pending-peer' is empty";
             case LAST_TIFLASH_REPLICA ->
                     "add a TiFlash replica, or accept that TiFlash queries fail: "

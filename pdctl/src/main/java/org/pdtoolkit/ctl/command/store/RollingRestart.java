@@ -1,7 +1,6 @@
 package org.pdtoolkit.ctl.command.store;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -14,7 +13,6 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.StoreMaintenance;
-import org.pdtoolkit.ctl.model.StoreMaintenance.Entry;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.text.Times;
@@ -41,8 +39,12 @@ final class RollingRestart {
         this.steps = steps;
         this.journal = journal;
         this.limit = limit;
-        who = MaintenanceSteps.who(call) + " (restart)";
+        who = owner(call);
         steps.onProgress(this::progress);
+    }
+
+    static String owner(Invocation call) {
+        return MaintenanceSteps.who(call) + StoreMaintenance.BY_RESTART;
     }
 
     private void progress(String text) {
@@ -51,17 +53,7 @@ final class RollingRestart {
 
     /** Refuses stores whose maintenance the restart did not begin and must not end. */
     void requireNoOtherMaintenance(List<StoreStatus> stores) {
-        Map<Long, Entry> entries = steps.read(steps.maintenance()::list);
-        for (StoreStatus store : stores) {
-            Entry entry = entries.get(store.id());
-            if (entry != null && !entry.who().equals(who)) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
-                        store.name() + " is in maintenance: " + entry.describe(Instant.now()),
-                        "leave the store out, or end that maintenance first: "
-                                + steps.command("store maintenance end", List.of(store.id())));
-            }
-        }
+        steps.requireOwned(ids(stores));
     }
 
     /** Prints the steps, each checked against the present state of the cluster. */

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.GrpcDryRun;
 import org.pdtoolkit.ctl.cli.Invocation;
@@ -27,6 +28,7 @@ import org.pdtoolkit.schedule.outage.OutageVerdict;
 final class StoreMaintenanceCommand {
     private static final String FOR = "--for";
     private static final String NOW = "--now";
+    private static final String FORCE = "--force";
     private static final String BEGIN = "pdctl store maintenance begin 3 --for 30m";
     private static final String END = "pdctl store maintenance end 3";
     private static final String WAIT = "maximum time for each wait, default 10m";
@@ -72,6 +74,7 @@ final class StoreMaintenanceCommand {
                 CommandNode.command(
                         "end", "Returns stores to service.", StoreMaintenanceCommand::end);
         return Poller.withLimit(StoreSelection.addTo(node), WAIT)
+                .flag(FORCE, "also end a maintenance that another user has begun")
                 .flag(NOW, "do not wait, for example for a store that will not come back")
                 .about(
                         "Waits until the stores send heartbeats and have caught up, then lets the"
@@ -135,13 +138,16 @@ final class StoreMaintenanceCommand {
         List<Long> ids = StoreSelection.read(call, BEGIN);
         Map<Long, StoreStatus> stores = StoreStatus.readAll(call.client());
         ids.forEach(id -> StoreStatus.require(stores, id));
-        MaintenanceSteps steps = new MaintenanceSteps(call, limit);
+        String who = MaintenanceSteps.who(call);
+        MaintenanceSteps steps =
+                new MaintenanceSteps(call, limit, entry -> entry.who().equals(who));
         steps.noteLimits();
+        Map<Long, Entry> before = steps.requireOwned(ids);
         if (call.isDryRun()) {
             previewBegin(call, steps, ids, duration);
             return;
         }
-        Map<Long, Entry> before = steps.read(steps.maintenance()::list);
+
         for (long id : ids) {
             if (before.containsKey(id)) {
                 call.note(
@@ -153,7 +159,7 @@ final class StoreMaintenanceCommand {
         ShutdownGuard.run(
                 () -> {
                     try {
-                        steps.begin(ids, duration, MaintenanceSteps.who(call));
+                        steps.begin(ids, duration, who);
                     } catch (CtlException e) {
                         steps.abandon();
                         throw e;
@@ -193,8 +199,11 @@ final class StoreMaintenanceCommand {
         Duration limit = Poller.limit(call, MaintenanceSteps.DEFAULT_LIMIT);
         List<Long> ids = StoreSelection.read(call, END);
         Map<Long, StoreStatus> stores = StoreStatus.readAll(call.client());
-        MaintenanceSteps steps = new MaintenanceSteps(call, limit);
-        Map<Long, Entry> entries = steps.read(steps.maintenance()::list);
+        String who = MaintenanceSteps.who(call);
+        MaintenanceSteps steps =
+                new MaintenanceSteps(
+                        call, limit, entry -> call.flag(FORCE) || entry.belongsTo(who));
+        Map<Long, Entry> entries = steps.requireOwned(ids);
         for (long id : ids) {
             if (!entries.containsKey(id)) {
                 call.note(StoreStatus.require(stores, id).name() + " is not in maintenance");
@@ -208,7 +217,7 @@ final class StoreMaintenanceCommand {
                         "etcdserverpb.KV/DeleteRange",
                         null);
             }
-            StoreMaintenance.of(call.client()).end(ids);
+            StoreMaintenance.of(call.client()).end(ids, Set.of());
             return;
         }
         // A store that was removed during its maintenance never comes back.

@@ -75,7 +75,9 @@ final class StoreRestartCommand {
                 RestartJournal.open(call.session().console(), members.clusterId())) {
             List<StoreStatus> stores = select(call, journal, named, all);
             List<List<StoreStatus>> groups = group(call, stores, journal);
-            MaintenanceSteps steps = new MaintenanceSteps(call, limit);
+            MaintenanceSteps steps =
+                    new MaintenanceSteps(
+                            call, limit, entry -> entry.who().equals(RollingRestart.owner(call)));
             RollingRestart restart = new RollingRestart(call, steps, journal, limit);
             restart.requireNoOtherMaintenance(stores);
             steps.noteLimits();

@@ -4,11 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.MemberStates.Role;
+import org.pdtoolkit.ctl.model.PeerLinks;
 
 class MemberOkToStopTest {
     /** Creates a member from its role, or a follower that is BEHIND or in an OLD term. */
@@ -57,9 +63,42 @@ class MemberOkToStopTest {
         MemberStates cluster =
                 new MemberStates(members, !states.startsWith("LEADERLESS"), List.of(), List.of());
 
-        MemberOkToStop check = new MemberOkToStop(cluster, List.of(stop.split(" ", -1)));
+        MemberOkToStop check =
+                new MemberOkToStop(cluster, new PeerLinks(Map.of()), List.of(stop.split(" ", -1)));
 
         assertEquals(safe, check.safe(), check.message());
         assertTrue(check.message().contains(phrase), check.message());
+    }
+
+    /** A broken link {@code 23} means that member 2 reports no connection to member 3. */
+    @ParameterizedTest
+    @CsvSource({
+        "3, 23, pd1, false",
+        "3, 32, pd1, false",
+        "3, 23, pd2, true",
+        "3, 13, pd2, false",
+        "5, 23 24 25, pd1, true",
+        "5, 24 25 34 35, pd1, false",
+        "5, 34, pd1 pd2, true"
+    })
+    void oneOfTheRemainingVotersMustReachAQuorum(
+            int size, String broken, String stop, boolean safe) {
+        List<MemberStates.Member> members = new ArrayList<>();
+        Map<String, Set<String>> connected = new HashMap<>();
+        for (int number = 1; number <= size; number++) {
+            members.add(member(number, number == 1 ? "LEADER" : "FOLLOWER"));
+            String id = Integer.toString(number);
+            connected.put(
+                    id,
+                    Stream.of("1", "2", "3", "4", "5")
+                            .filter(peer -> !broken.contains(id + peer))
+                            .collect(Collectors.toSet()));
+        }
+        MemberOkToStop check =
+                new MemberOkToStop(
+                        new MemberStates(members, true, List.of(), List.of()),
+                        new PeerLinks(connected),
+                        List.of(stop.split(" ", -1)));
+        assertEquals(safe, check.safe(), check.message());
     }
 }

@@ -32,7 +32,8 @@ import org.pdtoolkit.wire.RequestErrors;
 /**
  * HTTP endpoints of {@code /stores/maintenance}, which pd-server does not have. GET lists the
  * stores in maintenance. POST begins or renews maintenance, or responds with 409 and the verdict if
- * the stores must not stop. DELETE ends maintenance without waiting. Times are Unix seconds.
+ * the stores must not stop. DELETE ends maintenance without waiting; with {@code who}, only that of
+ * the named owners. Times are Unix seconds.
  */
 public final class StoreMaintenanceEndpoints implements HttpEndpoints {
     private static final String PATH = "/stores/maintenance";
@@ -90,7 +91,7 @@ public final class StoreMaintenanceEndpoints implements HttpEndpoints {
         if (ids.isEmpty()) {
             throw invalid("query", "at least one store_id");
         }
-        return requests.end(ids)
+        return requests.end(ids, Query.values(call, "who"))
                 .thenApply(ended -> HttpResponses.tree(200, Map.of("ended", unsigned(ended))));
     }
 

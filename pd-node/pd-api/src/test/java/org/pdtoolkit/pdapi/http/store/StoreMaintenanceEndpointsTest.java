@@ -132,6 +132,18 @@ class StoreMaintenanceEndpointsTest {
     }
 
     @Test
+    void onlyTheOwnerRenewsOrEndsAMaintenance() {
+        String begin = "{'store_ids':[%s],'duration':'30m','who':'%s'}";
+        assertHas(response(send("POST", "", begin.formatted("4", "ana"))), "200 ");
+        assertHas(
+                response(send("POST", "", begin.formatted("4,5", "bob"))), "409 ", "begun by ana");
+        assertEquals("200 {'ended': []}", response(send("DELETE", "?store_id=4&who=bob", "")));
+        assertInMaintenance(4L);
+        assertEquals(
+                "200 {'ended': [4]}", response(send("DELETE", "?store_id=4&who=bob&who=ana", "")));
+    }
+
+    @Test
     void maintenanceBeginsIsRenewedAndEnds() {
         assertHas(begin("1,4,1", "30m"), "200 ", "'renewed': []");
         pass(10, 1, 2, 3, 4, 5);
