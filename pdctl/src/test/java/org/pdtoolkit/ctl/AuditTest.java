@@ -53,7 +53,7 @@ class AuditTest {
         String query = AUDIT + "1&before=1235";
         pd.on(query, 503, "[PD:apiutil:ErrRedirectNoLeader]redirect finds no leader")
                 .on(query + "&serializable=true", 200, "[" + RECORD + "]");
-        Cli cli = run("--timeout 2s audit show 1234");
+        Cli cli = run("--timeout 5s audit show 1234");
         assertTrue(cli.out().contains("batch: 4 -> null"), cli.err());
         assertTrue(cli.err().contains("the newest records may be missing"), cli.err());
     }

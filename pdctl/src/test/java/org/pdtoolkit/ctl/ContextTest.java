@@ -44,7 +44,7 @@ class ContextTest {
                 production = true
 
                 [aliases]
-                c = "cluster --timeout 5s"
+                c = "cluster --timeout 50s"
                 member = "tso 1"
                 """
                         .formatted(tokyo.url(), osaka.url()));

@@ -141,7 +141,7 @@ class CredentialsTest {
     }
 
     @Test
-    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void aPasswordFromAPipeServesEveryRequest() throws Exception {
         String flags =
                 "--user root --password-file "

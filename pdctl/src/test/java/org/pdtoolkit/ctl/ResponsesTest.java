@@ -149,9 +149,9 @@ class ResponsesTest {
     void unresponsiveServerTimesOut() {
         pd.stall("GET /pd/api/v1/health").stall("POST /pd/api/v1/members/name/pd1");
 
-        Cli read = Cli.run("-u", pd.url(), "--timeout", "1s", "health");
+        Cli read = Cli.run("-u", pd.url(), "--timeout", "3s", "health");
         Cli write =
-                Cli.run("-u", pd.url(), "--timeout=1s", "member", "leader_priority", "pd1", "1");
+                Cli.run("-u", pd.url(), "--timeout=3s", "member", "leader_priority", "pd1", "1");
 
         assertEquals(5, read.exit(), read.err());
         assertTrue(read.err().contains("timed out"), read.err());

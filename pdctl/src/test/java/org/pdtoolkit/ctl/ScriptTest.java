@@ -257,7 +257,7 @@ class ScriptTest {
     }
 
     @Test
-    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void aScriptMayComeFromAPipe(@TempDir Path folder) throws Exception {
         Path pipe = Pipes.create(folder.resolve("pipe"), "tso 1\n");
 

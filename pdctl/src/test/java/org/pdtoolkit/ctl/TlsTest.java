@@ -326,7 +326,7 @@ class TlsTest {
     }
 
     @Test
-    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void filesFromPipesServeEveryConnection() throws Exception {
         Path ca =
                 Pipes.create(

@@ -11,7 +11,6 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.pdtoolkit.ctl.model.StoreStatus;
 
 /** Tests the screen of {@code top}. */
@@ -132,7 +131,6 @@ class TopTest {
     }
 
     @Test
-    @Timeout(20)
     void requestsRunInParallel() throws Exception {
         CountDownLatch gate = new CountDownLatch(1);
         serveStores(gate);

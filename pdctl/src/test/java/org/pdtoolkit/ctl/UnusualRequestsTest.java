@@ -54,7 +54,7 @@ class UnusualRequestsTest {
     void unresponsiveServerTimesOut() {
         pd.stall(PATCH);
 
-        Cli cli = change(pd.url(), "--timeout", "1s");
+        Cli cli = change(pd.url(), "--timeout", "3s");
 
         assertEquals(5, cli.exit(), cli.err());
         assertTrue(cli.err().contains("timed out"), cli.err());

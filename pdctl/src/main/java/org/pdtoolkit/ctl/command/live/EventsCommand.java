@@ -57,6 +57,9 @@ public final class EventsCommand {
         if (Stream.of(TimeOptions.SINCE, TimeOptions.UNTIL, STORE, REGION, KIND, "--limit")
                         .allMatch(name -> call.option(name) == null)
                 && !call.client().connection().isOffline()) {
+            if (!call.flag(FOLLOW) && call.session().console().tty().out()) {
+                call.note("waiting for the next change; 'pdctl events --since 1h' lists past ones");
+            }
             watch(call, event -> true);
             return;
         }
