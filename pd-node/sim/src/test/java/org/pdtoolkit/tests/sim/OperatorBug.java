@@ -9,7 +9,7 @@ import org.pdtoolkit.mutation.PatchedClasses.Patch;
 enum OperatorBug {
     /** Peers compare only the ids that follow from their flags. */
     HISTORIES_NOT_COMPARED(
-            3,
+            15,
             "members of different histories exchange messages",
             patch("member", "group/HistoryStamp.java", "if (joining ||", "if (true ||")),
 
@@ -29,11 +29,15 @@ enum OperatorBug {
     LOST_STORE_NOT_FOUND(
             1,
             "a client drops a store that was never removed",
-            patch("pd-api", "grpc/store/StoreCalls.java", "stores.mayExist(id)", "false")),
+            patch(
+                    "cluster",
+                    "store/StoreDirectory.java",
+                    "RecoveredRecords.mayHaveLost(records, id)",
+                    "false")),
 
     /** A restore adds a constant to the backup's id limit, so a second one starts there too. */
     SECOND_RESTORE_REPEATS_IDS(
-            1,
+            6,
             "an id repeats",
             patch(
                     "placement",
@@ -86,7 +90,7 @@ enum OperatorBug {
 
     /** {@code storage repair} replaces the last copy by the data of an empty cluster. */
     REPAIR_TRUSTS_EMPTY_CLUSTER(
-            40,
+            98,
             "repair gives up a good copy",
             patch("tools", "storage/RepairEvidence.java", "if (!data.hasData())", "if (true)"));
 
