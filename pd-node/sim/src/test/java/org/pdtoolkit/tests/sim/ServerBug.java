@@ -69,7 +69,7 @@ enum ServerBug {
 
     /** One keyspace's GC hold keeps the safe points of all keyspaces from the stores. */
     GC_HOLD_OF_ALL_KEYSPACES(
-            1,
+            16,
             "does not end",
             patch(
                     "cluster",
@@ -79,7 +79,7 @@ enum ServerBug {
 
     /** A store whose tombstone was deleted holds the min resolved TS back while it runs. */
     DELETED_STORE_HOLDS_RESOLVED_TS(
-            1,
+            24,
             "the min resolved TS does not advance",
             patch(
                     "cluster",
