@@ -59,7 +59,11 @@ public final class WriteResults {
      */
     public record Done(String message, String text, String raw) implements View {
         public Done(String message) {
-            this(message, ("Success! " + message).strip(), ("Success! " + message).strip() + "\n");
+            this(message, success(message), success(message) + "\n");
+        }
+
+        private static String success(String message) {
+            return message.isEmpty() ? "Success!" : "Success! " + message;
         }
 
         @Override
