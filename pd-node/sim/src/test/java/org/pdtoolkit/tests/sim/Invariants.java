@@ -257,7 +257,12 @@ final class Invariants implements MemberObserver {
                 () -> node.name + " applies " + at.index() + " after " + indexBefore);
         onApplied(node, at);
         if (sameBatches) {
-            int hash = batch.writes().hashCode();
+            // A restore compacts too, and each member deletes the old revisions at its own pace.
+            int hash =
+                    batch.writes().stream()
+                            .filter(w -> w.space() != Space.HISTORY || w.value() != null)
+                            .toList()
+                            .hashCode();
             Integer known = batches.putIfAbsent(at.index(), hash);
             world.check(
                     known == null || known == hash,
