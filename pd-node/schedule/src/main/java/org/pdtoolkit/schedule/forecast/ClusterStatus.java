@@ -42,24 +42,17 @@ public record ClusterStatus(Map<Long, StoreStatus> stores, List<String> halts, b
             StoreAssessment assessment,
             long obstructedMillis,
             long leavingMillis) {
-        static final StoreStatus UNKNOWN = new StoreStatus(StoreStats.NONE, 0, 0, 0, false);
+        static final StoreStatus UNKNOWN =
+                new StoreStatus(
+                        StoreStats.NONE,
+                        0,
+                        0,
+                        StoreAssessment.builder(StoreInfo.of(0, "", Map.of()), Settings.DEFAULTS)
+                                .build());
 
         /** Creates the status that a client can read from PD's API. */
         public StoreStatus(StoreStats stats, int regions, long regionMib, StoreAssessment known) {
             this(stats, regions, regionMib, known, 0, 0);
-        }
-
-        /** Creates the status of a store of which only its silence and its eviction are known. */
-        public StoreStatus(
-                StoreStats stats, int regions, long regionMib, long silentMillis, boolean evicted) {
-            this(
-                    stats,
-                    regions,
-                    regionMib,
-                    StoreAssessment.builder(StoreInfo.of(0, "", Map.of()), Settings.DEFAULTS)
-                            .silentMillis(silentMillis)
-                            .state(State.EVICTED, evicted)
-                            .build());
         }
 
         /** Returns whether a scheduler keeps leaders off the store. */
