@@ -76,6 +76,12 @@ public final class PdEndpoints implements AutoCloseable {
         }
     }
 
+    /** Returns the members as a running member sees them, however slowly it responds. */
+    public GetMembersResponse awaitMembers(String url) {
+        return Await.value("the members at " + url, () -> members(url), Optional::isPresent)
+                .orElseThrow();
+    }
+
     /** Returns the leader's client URL, from the first member that knows a leader. */
     public Optional<String> leaderUrl() {
         for (String url : urls) {

@@ -76,7 +76,7 @@ class ContainmentProcessTest {
         Pdctl.assumePackaged();
         cluster = new LocalCluster(List.of("file", "h2", "file"), directory, List.of());
         cluster.start();
-        long id = cluster.endpoints().members(leaderUrl()).orElseThrow().getHeader().getClusterId();
+        long id = cluster.endpoints().awaitMembers(leaderUrl()).getHeader().getClusterId();
         header = RequestHeader.newBuilder().setClusterId(id).build();
         BootstrapRequest request =
                 BootstrapRequest.newBuilder()

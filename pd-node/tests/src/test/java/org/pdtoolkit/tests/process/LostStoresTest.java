@@ -84,8 +84,7 @@ class LostStoresTest {
     private RequestHeader header() {
         GetMembersResponse members =
                 cluster.endpoints()
-                        .members(cluster.clientUrl(cluster.awaitLeader(Await.LIMIT)))
-                        .orElseThrow();
+                        .awaitMembers(cluster.clientUrl(cluster.awaitLeader(Await.LIMIT)));
         return RequestHeader.newBuilder().setClusterId(members.getHeader().getClusterId()).build();
     }
 

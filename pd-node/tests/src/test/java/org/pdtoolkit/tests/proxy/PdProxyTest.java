@@ -56,7 +56,7 @@ class PdProxyTest {
         proxy = ProxyProcess.plain("proxy", directory, "--proxy=on", endpoints).start();
         reader = ProxyProcess.plain("reader", directory, "--proxy=readonly", endpoints).start();
         cluster.awaitLeader(Await.LIMIT);
-        leader = cluster.endpoints().leaderUrl().orElseThrow();
+        leader = cluster.clientUrl(cluster.awaitLeader(Await.LIMIT));
         proxy.awaitEndpoints(Set.copyOf(cluster.clientUrls()));
         reader.awaitEndpoints(Set.copyOf(cluster.clientUrls()));
     }
@@ -142,7 +142,7 @@ class PdProxyTest {
 
     @Test
     void httpRequestsAreForwarded() {
-        String name = "\"name\": \"" + cluster.leader().orElseThrow() + "\"";
+        String name = "\"name\": \"" + cluster.awaitLeader(Await.LIMIT) + "\"";
         assertTrue(proxy.get("/pd/api/v1/leader").body().contains(name));
         for (ProxyProcess through : List.of(proxy, reader)) {
             String members = through.get("/pd/api/v1/members").body();
@@ -164,6 +164,6 @@ class PdProxyTest {
                 "PERMISSION_DENIED this proxy is read-only and does not forward AllocID",
                 EtcdSession.refusal(
                         () -> PDGrpc.newBlockingStub(toLeader(reader)).allocID(oneId())));
-        assertEquals(3, cluster.endpoints().members(reader.url()).orElseThrow().getMembersCount());
+        assertEquals(3, cluster.endpoints().awaitMembers(reader.url()).getMembersCount());
     }
 }
