@@ -31,9 +31,9 @@ import org.pdtoolkit.schedule.store.Store;
  *
  * <p>Each scheduling round picks one {@link HotKind} and applies the best move that {@link
  * HotSearch} finds, as ranked by {@link HotRank}. Three rules keep regions from moving back and
- * forth: a store must stay hot or cold for minutes ({@link HotHistory}), the load of unfinished
- * moves is counted on both the source and the target store ({@link HotPendingInfluence}), and
- * nearly balanced stores are left unchanged.
+ * forth: a store must stay hot or cold for minutes ({@link StoreLoadSamples}), the load of
+ * unfinished moves is counted on both the source and the target store ({@link
+ * HotPendingInfluence}), and nearly balanced stores are left unchanged.
  */
 final class BalanceHotRegion implements Scheduler {
     private static final long INTERVAL_MILLIS = 1_000;
@@ -54,7 +54,7 @@ final class BalanceHotRegion implements Scheduler {
     private final OperatorController operators;
     private final HotPendingInfluence plans;
     private HotConfig config;
-    private HotHistory history;
+    private StoreLoadSamples history;
 
     /**
      * The kinds of load whose last search found no good move. For these kinds, the next search also
@@ -81,7 +81,7 @@ final class BalanceHotRegion implements Scheduler {
         this.cluster = cluster;
         this.operators = operators;
         plans = new HotPendingInfluence(cluster);
-        history = new HotHistory(0, 0);
+        history = new StoreLoadSamples(0, 0);
         applyConfig(config);
     }
 

@@ -115,7 +115,7 @@ final class HotPendingInfluence {
     }
 
     /** Stops tracking the operators that heartbeats reflect, and applies them to the history. */
-    void removeExpired(HotHistory history) {
+    void removeExpired(StoreLoadSamples history) {
         for (Iterator<Plan> all = plans.values().iterator(); all.hasNext(); ) {
             Plan plan = all.next();
             if (isReflected(plan)) {

@@ -55,7 +55,7 @@ final class HotSearch {
     private final HotKind kind;
     private final HotConfig config;
     private final HotRank rank;
-    private final HotHistory history;
+    private final StoreLoadSamples history;
     private final List<HotStore> stores;
     private final SkipRecorder skips;
     private final HotMoveFilter places;
@@ -68,7 +68,7 @@ final class HotSearch {
             OperatorController operators,
             HotConfig config,
             HotRank rank,
-            HotHistory history,
+            StoreLoadSamples history,
             List<HotStore> stores,
             SkipRecorder skips) {
         this.cluster = cluster;

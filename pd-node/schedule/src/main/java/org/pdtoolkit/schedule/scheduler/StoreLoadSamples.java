@@ -24,7 +24,7 @@ import org.pdtoolkit.schedule.hot.Loads;
  * mean also replaces the samples. This is a hysteresis: balancing starts only if every sample calls
  * for it, but one noisy sample does not stop it early.
  */
-final class HotHistory {
+final class StoreLoadSamples {
     /** The number of samples if no sample interval is set. */
     private static final int SAMPLES = 10;
 
@@ -57,7 +57,7 @@ final class HotHistory {
 
     private long sampledAt = Long.MIN_VALUE;
 
-    HotHistory(long durationMillis, long intervalMillis) {
+    StoreLoadSamples(long durationMillis, long intervalMillis) {
         this.durationMillis = durationMillis;
         this.intervalMillis = intervalMillis;
         long wanted = intervalMillis <= 0 ? SAMPLES : durationMillis / intervalMillis;
@@ -67,10 +67,10 @@ final class HotHistory {
     /**
      * Returns this history if the duration and interval are unchanged, or else an empty history.
      */
-    HotHistory with(long duration, long interval) {
+    StoreLoadSamples with(long duration, long interval) {
         return duration == durationMillis && interval == intervalMillis
                 ? this
-                : new HotHistory(duration, interval);
+                : new StoreLoadSamples(duration, interval);
     }
 
     /** Samples the loads of all kinds and stores if the sample interval has elapsed. */
