@@ -62,9 +62,16 @@ final class AccessWiring implements Wiring {
         Retry retry = new Retry(node.threads().timer(), AUDIT_RETRY_MILLIS, AUDIT_TIMEOUT_MILLIS);
         store = new AuditStore(placement.store(), placement.kv()::key, retry.timer());
         AuditLog log = new AuditLog(store, retry, SystemClock.INSTANCE::monotonicNanos);
+        // A longer election timeout says that the disks or the network may be that slow.
+        long auditWaitMillis =
+                Math.max(1_000, (long) node.config().tickMillis() * node.config().electionTicks());
         audit =
                 new Audit(
-                        log, node.config().name(), SystemClock.INSTANCE::wallMillis, retry.timer());
+                        log,
+                        node.config().name(),
+                        SystemClock.INSTANCE::wallMillis,
+                        retry.timer(),
+                        auditWaitMillis);
         callAudit =
                 new CallAudit(
                         audit,

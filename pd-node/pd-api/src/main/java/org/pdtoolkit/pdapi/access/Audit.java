@@ -51,7 +51,7 @@ public final class Audit {
      * The maximum time that a request waits for one read or write made for auditing. The limit also
      * applies when there is no quorum.
      */
-    private static final long WAIT_MILLIS = 1_000;
+    private final long waitMillis;
 
     private static final int NAME_CHARS_MAX = 128;
     private static final int TEXT_CHARS_MAX = 1_024;
@@ -85,7 +85,13 @@ public final class Audit {
      *
      * @param executor parses and compares responses, to keep that work off the request threads
      */
-    public Audit(AuditLog log, String member, LongSupplier wallMillis, Executor executor) {
+    public Audit(
+            AuditLog log,
+            String member,
+            LongSupplier wallMillis,
+            Executor executor,
+            long waitMillis) {
+        this.waitMillis = waitMillis;
         this.log = log;
         this.member = member;
         this.wallMillis = wallMillis;
@@ -192,7 +198,7 @@ public final class Audit {
                     .thenApply(this::subjectTarget)
                     .thenCompose(target -> router.internalGet(call, target))
                     .thenApply(this::rememberIfLarge)
-                    .orTimeout(WAIT_MILLIS, TimeUnit.MILLISECONDS)
+                    .orTimeout(waitMillis, TimeUnit.MILLISECONDS)
                     .handleAsync((reply, failure) -> state(reply), executor);
         }
 
@@ -278,7 +284,7 @@ public final class Audit {
         }
     }
 
-    /** Stores a record. The future completes when it is stored, or after {@link #WAIT_MILLIS}. */
+    /** Stores a record. The future completes when it is stored, or after {@link #waitMillis}. */
     CompletableFuture<Void> store(
             AuditRecord.Request request,
             long status,
@@ -287,7 +293,7 @@ public final class Audit {
             String note) {
         AuditRecord record =
                 new AuditRecord(request, status, cut(result, TEXT_CHARS_MAX), changes, note);
-        return log.append(record).completeOnTimeout(null, WAIT_MILLIS, TimeUnit.MILLISECONDS);
+        return log.append(record).completeOnTimeout(null, waitMillis, TimeUnit.MILLISECONDS);
     }
 
     AuditRecord.Request describe(HttpCall call, String body) {

@@ -48,7 +48,7 @@ class AuditTest {
     private final AtomicLong nanos = new AtomicLong();
     private final AuditStore stored = new AuditStore(kv, kv::key, timer);
     private final AuditLog log = on(kv);
-    private final Audit audit = new Audit(log, "pd1", () -> 0, timer);
+    private final Audit audit = new Audit(log, "pd1", () -> 0, timer, 1_000);
     private final AtomicInteger reads = new AtomicInteger();
     private volatile CompletionStage<HttpReply> subject;
 

@@ -98,7 +98,7 @@ class ToolsEndpointsTest {
         new ServiceMiddlewareEndpoints(
                         placement,
                         guard,
-                        new Audit(log, "pd1", () -> NOW, timer),
+                        new Audit(log, "pd1", () -> NOW, timer, 1_000),
                         "GetRegion"::equals,
                         metrics)
                 .addTo(router);

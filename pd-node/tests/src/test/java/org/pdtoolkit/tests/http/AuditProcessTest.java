@@ -63,9 +63,6 @@ class AuditProcessTest {
               audit.enable-audit false true
             """;
 
-    private static final int ATTEMPTS = 4;
-    private static final String NOT_COMPARED = "note=could not be compared";
-
     @TempDir private Path directory;
     private HttpClient http = HttpClient.newHttpClient();
 
@@ -74,33 +71,16 @@ class AuditProcessTest {
 
     /**
      * Tests that configuration changes are audited and that the records survive a leader change.
-     * The audit log must read the old and new state within one second, which can fail on an
-     * overloaded machine. The test then retries on a new cluster; one attempt must record every
-     * change.
      */
     @Test
     void changesAreRecordedAndOutliveTheLeader() {
-        for (int attempt = 1; ; attempt++) {
-            try {
-                recordChangesAndLoseTheLeader(directory.resolve("attempt" + attempt));
-                return;
-            } catch (AssertionError e) {
-                if (attempt == ATTEMPTS || !String.valueOf(e.getMessage()).contains(NOT_COMPARED)) {
-                    throw e;
-                }
-                System.out.println("repeating the scenario after: " + e.getMessage());
-            }
-        }
-    }
-
-    private void recordChangesAndLoseTheLeader(Path run) {
         try (LocalCluster cluster =
-                        new LocalCluster(List.of("file", "h2", "file"), run, Elections.SLOW);
+                        new LocalCluster(List.of("file", "h2", "file"), directory, Elections.SLOW);
                 NodeProcess stores =
                         new NodeProcess(
                                 "stores",
                                 List.of("stores", "--pd", String.join(",", cluster.clientUrls())),
-                                run.resolve("stores"))) {
+                                directory.resolve("stores"))) {
             cluster.start();
             String leader = cluster.awaitLeader(Await.LIMIT);
             String follower = leader.equals("pd2") ? "pd3" : "pd2";

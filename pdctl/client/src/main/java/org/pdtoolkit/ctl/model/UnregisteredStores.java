@@ -23,7 +23,8 @@ public record UnregisteredStores(boolean tracked, List<Long> ids, List<Long> con
             "restart these TiKV processes, so that they register; each logs"
                     + " its store_id when it starts. If one has the address"
                     + " of a store that was removed after the backup, first run 'pdctl store"
-                    + " delete --destroyed' for the removed store";
+                    + " delete --destroyed' for the removed store. Stop a store that was"
+                    + " removed on purpose";
 
     private static final String FIELD = "unregistered_stores";
 
@@ -58,6 +59,7 @@ public record UnregisteredStores(boolean tracked, List<Long> ids, List<Long> con
     public String finding() {
         return "PD has no record of "
                 + Words.allStores(ids.stream().map(Long::toUnsignedString).toList())
-                + ", which probably joined after the backup that PD was restored from";
+                + ": joined after the backup that PD was restored from, or still running after its"
+                + " tombstone was removed";
     }
 }
