@@ -30,7 +30,9 @@ class HeatRouteTest {
             for (String query :
                     List.of("step=0", "step=1h", "step=" + Long.MAX_VALUE, "end_key=t")) {
                 String error =
-                        assertThrows(AssertionError.class, () -> node.get(HEAT + "?" + query))
+                        assertThrows(
+                                        IllegalStateException.class,
+                                        () -> node.get(HEAT + "?" + query))
                                 .getMessage();
                 assertTrue(error.contains(": 400 "), error);
             }
