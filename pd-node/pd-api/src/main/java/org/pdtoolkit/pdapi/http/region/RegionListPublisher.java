@@ -1,5 +1,8 @@
 package org.pdtoolkit.pdapi.http.region;
 
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.IOException;
+import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -10,6 +13,7 @@ import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionReader;
+import org.pdtoolkit.schedule.region.RegionRun;
 
 /**
  * Streams a list of regions as JSON, one chunk at a time as the client reads. The body for a
@@ -33,7 +37,32 @@ final class RegionListPublisher {
 
     /** Returns a response with all regions in key order. */
     static HttpReply all(RegionReader regions, Executor writers) {
-        return reply(regions.size(), new SnapshotIterator(regions), writers);
+        return reply(regions.size(), new SnapshotIterator(regions, KeySpan.ALL), writers);
+    }
+
+    /** Returns a response with the totals of the regions in a span, by key prefix. */
+    static HttpReply runs(RegionReader regions, KeySpan span, int prefixBytes, Executor writers) {
+        Iterator<RegionRun> runs =
+                RegionRun.all(new SnapshotIterator(regions, span), regions::reported, prefixBytes);
+        return HttpReply.streamed(
+                200,
+                FIELDS,
+                new JsonListPublisher<>(
+                        "{\"ranges\":[", runs, RegionListPublisher::write, writers));
+    }
+
+    private static void write(JsonGenerator json, RegionRun run) throws IOException {
+        HexFormat hex = HexFormat.of().withUpperCase();
+        json.writeStartObject();
+        json.writeStringField("start_key", hex.formatHex(run.span().start().toArray()));
+        json.writeStringField("end_key", hex.formatHex(run.span().end().toArray()));
+        json.writeNumberField("count", run.regions());
+        json.writeNumberField("unreported", run.unreported());
+        json.writeNumberField("size_mib", run.sizeMib());
+        json.writeNumberField("keys", run.keys());
+        json.writeNumberField("write_rate", run.write());
+        json.writeNumberField("read_rate", run.read());
+        json.writeEndObject();
     }
 
     private static HttpReply reply(int count, Iterator<Region> regions, Executor writers) {
@@ -45,26 +74,28 @@ final class RegionListPublisher {
     /** Iterates over a snapshot in batches, without copying all regions into a list. */
     private static final class SnapshotIterator implements Iterator<Region> {
         private final RegionReader regions;
+        private final KeySpan keys;
         private Iterator<Region> some;
         private Bytes reached = Bytes.EMPTY;
         private boolean atEnd;
 
-        SnapshotIterator(RegionReader regions) {
+        SnapshotIterator(RegionReader regions, KeySpan keys) {
             this.regions = regions;
-            next(KeySpan.ALL);
+            this.keys = keys;
+            next(keys);
         }
 
         private void next(KeySpan span) {
             List<Region> found = regions.scan(span, JsonListPublisher.CHUNK_ELEMENTS);
             some = found.iterator();
             reached = found.isEmpty() ? Bytes.EMPTY : found.get(found.size() - 1).endKey();
-            atEnd = reached.isEmpty();
+            atEnd = reached.isEmpty() || !keys.contains(reached);
         }
 
         @Override
         public boolean hasNext() {
             if (!some.hasNext() && !atEnd) {
-                next(new KeySpan(reached, Bytes.EMPTY));
+                next(new KeySpan(reached, keys.end()));
             }
             return some.hasNext();
         }

@@ -6,6 +6,7 @@ import java.util.concurrent.CompletionStage;
 import org.pdtoolkit.cluster.region.RegionStatistics;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.GoNumbers;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Query;
@@ -20,8 +21,8 @@ import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.RegionReader;
 
 /**
- * The endpoint for the region count and size of a key range, in total and per store. TiDB uses it
- * to show table statistics.
+ * The endpoints for the region count and size of a key range: per store for TiDB, and by key prefix
+ * for {@code pdctl table}.
  */
 public final class RegionStatsEndpoints implements HttpEndpoints {
     private final PdCluster bootstrap;
@@ -30,7 +31,7 @@ public final class RegionStatsEndpoints implements HttpEndpoints {
     private final BackgroundPool readers;
 
     /**
-     * Creates the endpoint.
+     * Creates the endpoints.
      *
      * @param readers the thread pool on which the statistics are computed
      */
@@ -47,12 +48,28 @@ public final class RegionStatsEndpoints implements HttpEndpoints {
 
     @Override
     public void addTo(Router router) {
-        new ClusterRoutes(router, bootstrap).add("GET", "/stats/region", this::stats);
+        new ClusterRoutes(router, bootstrap)
+                .add("GET", "/stats/region", this::stats)
+                .add("GET", "/stats/ranges", this::ranges);
+    }
+
+    private CompletionStage<HttpReply> ranges(HttpCall call, List<String> variables) {
+        long prefixBytes =
+                Query.has(call, "prefix_bytes")
+                        ? GoNumbers.parseLong(Query.first(call, "prefix_bytes"))
+                        : 0;
+        int bounded = (int) Math.max(0, Math.min(prefixBytes, Integer.MAX_VALUE));
+        return V2Api.done(
+                RegionListPublisher.runs(
+                        cluster.regions(), span(call), bounded, readers.executor()));
+    }
+
+    private static KeySpan span(HttpCall call) {
+        return new KeySpan(RawQuery.first(call, "start_key"), RawQuery.first(call, "end_key"));
     }
 
     private CompletionStage<HttpReply> stats(HttpCall call, List<String> variables) {
-        KeySpan span =
-                new KeySpan(RawQuery.first(call, "start_key"), RawQuery.first(call, "end_key"));
+        KeySpan span = span(call);
         RegionReader regions = cluster.regions();
         if (Query.has(call, "count")) {
             return V2Api.done(HttpResponses.tree(200, RegionStats.ofCount(regions.count(span))));
